@@ -8,16 +8,16 @@ import { runTool } from "./support/run-tool.js";
 let daemon: CannedDaemon;
 
 before(async () => {
-  const scores = { ...member([]), attributes: { "master-db": "10", pingd: "300" } };
+  const nodeWithScores = { ...member([]), attributes: { "master-db": "10", pingd: "300" } };
   const configuration = { ...clusterState().revision.configuration, nodes: { lb2: { attributes: { site: "west" } } } };
-  daemon = await cannedDaemon(clusterState({ nodes: { lb2: scores }, configuration }));
+  daemon = await cannedDaemon(clusterState({ nodes: { lb2: nodeWithScores }, configuration }));
 });
 
 after(() => daemon.close());
 
 type ToolName = Parameters<typeof runTool>[0];
 
-async function run(line: string, environment: Readonly<Record<string, string>> = {}): Promise<string> {
+async function runCommandLine(line: string, environment: Readonly<Record<string, string>> = {}): Promise<string> {
   const [tool = "", ...argv] = line.split(" ");
   const requestCount = daemon.requests.length;
   const { stdout, stderr, exitCode } = await runTool(tool as ToolName, argv, daemon.socket, "", undefined, environment);
@@ -25,30 +25,39 @@ async function run(line: string, environment: Readonly<Record<string, string>> =
   return `${stdout}${stderr}${requests.join("")}exit ${exitCode}`;
 }
 
-const PROMOTED = '> {"kind":"set-status-attributes","node":"lb1","set":{"master-db":"10"},"remove":[]}\nexit 0';
+const SET_SCORE_OUTPUT = '> {"kind":"set-status-attributes","node":"lb1","set":{"master-db":"10"},"remove":[]}\nexit 0';
 const AGENT_ENVIRONMENT = { OCF_RESOURCE_INSTANCE: "db", OCF_RESKEY_CRM_meta_on_node: "lb1" };
 
 test("an agent sets its promotion score", async () => {
   for (const line of ["crm_attribute --promotion -v 10", "crm_attribute -p db -v 10", "crm_master -l reboot -v 10"])
-    assert.equal(await run(line, AGENT_ENVIRONMENT), PROMOTED, line);
+    assert.equal(await runCommandLine(line, AGENT_ENVIRONMENT), SET_SCORE_OUTPUT, line);
   assert.equal(
-    await run("crm_master -D -r other -N lb2"),
+    await runCommandLine("crm_master -D -r other -N lb2"),
     '> {"kind":"set-status-attributes","node":"lb2","set":{},"remove":["master-other"]}\nexit 0',
   );
-  assert.match(await run("crm_master -r db -v -INFINITY", AGENT_ENVIRONMENT), /"set":\{"master-db":"-INFINITY"\}/);
-  assert.match(await run("crm_attribute -p -v 10"), /^crm_attribute: no resource given.*\nexit 64$/);
+  assert.match(
+    await runCommandLine("crm_master -r db -v -INFINITY", AGENT_ENVIRONMENT),
+    /"set":\{"master-db":"-INFINITY"\}/,
+  );
+  assert.match(await runCommandLine("crm_attribute -p -v 10"), /^crm_attribute: no resource given.*\nexit 64$/);
 });
 
 test("an agent stores values in its own property set", async () => {
   const edit = (change: string) =>
     `> {"kind":"edit","edit":{"kind":"property",${change}},"comment":"crm_attribute db_REPL"}\nexit 0`;
-  const common = "crm_attribute --type crm_config --name db_REPL -s redis_replication";
+  const baseCommand = "crm_attribute --type crm_config --name db_REPL -s redis_replication";
   assert.equal(
-    await run(`${common} -v lb1 -q`),
+    await runCommandLine(`${baseCommand} -v lb1 -q`),
     edit('"set":{"db_REPL":"lb1"},"remove":[],"propertySet":"redis_replication"'),
   );
-  assert.equal(await run(`${common} -D`), edit('"set":{},"remove":["db_REPL"],"propertySet":"redis_replication"'));
-  assert.equal(await run(`${common} --query -q`), "crm_attribute: attribute db_REPL not found\nexit 105");
+  assert.equal(
+    await runCommandLine(`${baseCommand} -D`),
+    edit('"set":{},"remove":["db_REPL"],"propertySet":"redis_replication"'),
+  );
+  assert.equal(
+    await runCommandLine(`${baseCommand} --query -q`),
+    "crm_attribute: attribute db_REPL not found\nexit 105",
+  );
 });
 
 test("queries print scores, attributes and node information", async () => {
@@ -73,22 +82,22 @@ test("queries print scores, attributes and node information", async () => {
     ["crm_node -N 2", "lb2\nexit 0"],
     ["crm_node -q -l", "1 lb1 lost\n2 lb2 lost\n3 lb3 lost\nexit 0"],
   ];
-  for (const [line, answer] of cases) assert.equal(await run(line), answer, line);
+  for (const [line, expected] of cases) assert.equal(await runCommandLine(line), expected, line);
 });
 
 test("updates change attributes and properties", async () => {
-  for (const letter of ["U", "B", "v"])
+  for (const updateFlag of ["U", "B", "v"])
     assert.equal(
-      await run(`attrd_updater -n pingd -${letter} 100 -d 5s`, AGENT_ENVIRONMENT),
+      await runCommandLine(`attrd_updater -n pingd -${updateFlag} 100 -d 5s`, AGENT_ENVIRONMENT),
       '> {"kind":"set-status-attributes","node":"lb1","set":{"pingd":"100"},"remove":[],"delayMs":5000}\nexit 0',
-      letter,
+      updateFlag,
     );
   assert.equal(
-    await run("crm_attribute -N lb2 -n site -v east"),
+    await runCommandLine("crm_attribute -N lb2 -n site -v east"),
     '> {"kind":"edit","edit":{"kind":"node-attribute","node":"lb2","set":{"site":"east"},"remove":[]},"comment":"attribute site of lb2"}\nexit 0',
   );
   assert.equal(
-    await run("crm_attribute -n maintenance-mode -D"),
+    await runCommandLine("crm_attribute -n maintenance-mode -D"),
     '> {"kind":"edit","edit":{"kind":"property","set":{},"remove":["maintenance-mode"]},"comment":"crm_attribute maintenance-mode"}\nexit 0',
   );
 });
@@ -96,7 +105,7 @@ test("updates change attributes and properties", async () => {
 test("crm_node removes a stopped node", async () => {
   const edit = '{"kind":"remove-node","node":"lb3"}';
   assert.equal(
-    await run("crm_node -R lb3 -f"),
+    await runCommandLine("crm_node -R lb3 -f"),
     `INFO: removed lb3 from the cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-membership","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
   );
 });
@@ -113,11 +122,14 @@ test("an agent can tell an unreachable cluster from a missing value", async () =
 
 test("an invalid command line sends no request", async () => {
   assert.match(
-    await run("crm_attribute -G -D -n a"),
+    await runCommandLine("crm_attribute -G -D -n a"),
     /^crm_attribute: --query and --delete cannot be combined\nexit 64$/,
   );
-  assert.match(await run("crm_attribute -G"), /no attribute name given.*\nexit 64$/);
-  assert.match(await run("attrd_updater -n a"), /no command given.*\nexit 64$/);
-  assert.match(await run("crm_node --lsit"), /^crm_node: unknown option '--lsit'.*\nexit 64$/);
-  assert.match(await run("crm_attribute -n a -t tickets -G"), /--type tickets is not supported: .*\nexit 3$/);
+  assert.match(await runCommandLine("crm_attribute -G"), /no attribute name given.*\nexit 64$/);
+  assert.match(await runCommandLine("attrd_updater -n a"), /no command given.*\nexit 64$/);
+  assert.match(await runCommandLine("crm_node --lsit"), /^crm_node: unknown option '--lsit'.*\nexit 64$/);
+  assert.match(
+    await runCommandLine("crm_attribute -n a -t tickets -G"),
+    /--type tickets is not supported: .*\nexit 3$/,
+  );
 });

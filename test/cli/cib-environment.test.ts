@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { acceptAll, WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
+import { acceptAll, WEB_CLUSTER } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 
@@ -12,7 +12,7 @@ before(async () => {
 
 after(() => daemon.close());
 
-function run(line: string, environment: Record<string, string>) {
+function runCommandLine(line: string, environment: Record<string, string>) {
   const [tool = "", ...argv] = line.split(" ");
   return runTool(tool, argv, daemon.socket, "", process.cwd(), environment);
 }
@@ -27,13 +27,13 @@ for (const [variable, line] of [
   ["CIB_user", "crm_resource -C"],
 ] as const) {
   test(`${line} refuses ${variable}`, async () => {
-    const { exitCode, stderr } = await run(line, { [variable]: "other" });
+    const { exitCode, stderr } = await runCommandLine(line, { [variable]: "other" });
     assert.match(stderr, new RegExp(`${variable} is not supported: unset it`));
     assert.equal(exitCode, 3);
   });
 }
 
 test("crm_mon ignores CIB_file when an agent uses it to pipe in the live CIB", async () => {
-  const { stdout } = await run("crm_mon -1", { CIB_file: "/dev/fd/63", OCF_RESOURCE_INSTANCE: "redis" });
+  const { stdout } = await runCommandLine("crm_mon -1", { CIB_file: "/dev/fd/63", OCF_RESOURCE_INSTANCE: "redis" });
   assert.match(stdout, /Current DC/);
 });

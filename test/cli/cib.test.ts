@@ -5,16 +5,16 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
+import { BASE_CONFIGURATION, BASE_STATE } from "./support/base-configuration.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { checkTranscript } from "./support/transcript.js";
-import { BEFORE, STATE } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 let directory: string;
 
 before(async () => {
   directory = await mkdtemp(join(tmpdir(), "quorate-shadow-"));
-  daemon = await cannedDaemon(STATE);
+  daemon = await cannedDaemon(BASE_STATE);
 });
 
 after(async () => {
@@ -24,7 +24,7 @@ after(async () => {
 
 function formatRequest(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
-  return [request.comment, ...diffConfigurations(BEFORE, request.configuration)].join("\n");
+  return [request.comment, ...diffConfigurations(BASE_CONFIGURATION, request.configuration)].join("\n");
 }
 
 function expectTranscript(transcript: string): Promise<void> {

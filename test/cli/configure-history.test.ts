@@ -8,10 +8,10 @@ import { clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
-const NINE = new Date(2026, 10, 21, 9, 0, 0).getTime();
+const REVISION_TIME = new Date(2026, 10, 21, 9, 0, 0).getTime();
 
 function revision(version: RevisionVersion, parent: RevisionVersion, comment: string): Revision {
-  return { version, parent, author: "root", time: NINE, comment, configuration: EMPTY_CONFIGURATION };
+  return { version, parent, author: "root", time: REVISION_TIME, comment, configuration: EMPTY_CONFIGURATION };
 }
 
 const REVISIONS = [
@@ -45,12 +45,12 @@ test("history supports JSON output", async () => {
   const { format, revisions } = JSON.parse(stdout);
   assert.equal(format, "quorate-configuration-history/1");
   assert.deepEqual(
-    revisions.map((each: Record<string, unknown>) => [
-      each.version,
-      each.parent,
-      each.orphaned,
-      each.outrunBy,
-      each.inForce,
+    revisions.map((entry: Record<string, unknown>) => [
+      entry.version,
+      entry.parent,
+      entry.orphaned,
+      entry.outrunBy,
+      entry.inForce,
     ]),
     [
       ["8.3", "7.2", false, null, true],
@@ -58,7 +58,7 @@ test("history supports JSON output", async () => {
       ["7.2", "0.0", false, null, false],
     ],
   );
-  assert.equal(revisions[0].time, new Date(NINE).toISOString());
+  assert.equal(revisions[0].time, new Date(REVISION_TIME).toISOString());
 });
 
 test("history is empty on a new cluster, and rejects unknown output formats", async () => {
@@ -71,13 +71,13 @@ test("history is empty on a new cluster, and rejects unknown output formats", as
 });
 
 test("diff compares revisions, and rollback restores one", async () => {
-  const options = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "true" } };
-  const older: Revision = {
+  const olderConfiguration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "true" } };
+  const olderRevision: Revision = {
     ...revision({ epoch: 7, number: 4 }, { epoch: 7, number: 3 }, "x"),
-    configuration: options,
+    configuration: olderConfiguration,
   };
-  storedRevisions = [...REVISIONS, older, revision({ epoch: 8, number: 5 }, { epoch: 7, number: 4 }, "y")];
-  const crm = (...words: string[]) => runTool("crm", ["configure", ...words], daemon.socket, "");
+  storedRevisions = [...REVISIONS, olderRevision, revision({ epoch: 8, number: 5 }, { epoch: 7, number: 4 }, "y")];
+  const crm = (...args: string[]) => runTool("crm", ["configure", ...args], daemon.socket, "");
   assert.equal((await crm("diff")).stdout, "- property stonith-enabled: true\n");
   assert.equal((await crm("diff", "7.2", "4")).stdout, "+ property stonith-enabled: true\n");
   assert.match((await crm("diff", "3")).stderr, /ambiguous version 3: it could be 7.3, 8.3/);
@@ -86,5 +86,5 @@ test("diff compares revisions, and rollback restores one", async () => {
   assert.equal((await crm("rollback", "4")).exitCode, 0);
   const request = daemon.requests.slice(requestCount).find(({ kind }) => kind === "replace-configuration");
   assert.ok(request?.kind === "replace-configuration");
-  assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4", options]);
+  assert.deepEqual([request.comment, request.configuration], ["crm configure rollback 4", olderConfiguration]);
 });

@@ -2,14 +2,14 @@
 import { after, before, test } from "node:test";
 import { diffConfigurations } from "../../src/core/cib/editing/diff.js";
 import type { Request } from "../../src/core/protocol/client-api.js";
+import { BASE_CONFIGURATION, BASE_STATE } from "./support/base-configuration.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { checkTranscript } from "./support/transcript.js";
-import { BEFORE, STATE } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 
 before(async () => {
-  daemon = await cannedDaemon(STATE);
+  daemon = await cannedDaemon(BASE_STATE);
 });
 
 after(() => daemon.close());
@@ -25,7 +25,7 @@ function expectTranscript(
 /** Formats a configuration change as its comment followed by the differences. */
 function formatRequest(request: Request): string {
   if (request.kind !== "replace-configuration") return JSON.stringify(request);
-  return [request.comment, ...diffConfigurations(BEFORE, request.configuration)].join("\n");
+  return [request.comment, ...diffConfigurations(BASE_CONFIGURATION, request.configuration)].join("\n");
 }
 
 test("primitives, groups, constraints and nodes can be defined", async () => {
@@ -186,18 +186,18 @@ exit 107
 });
 
 test("edit applies the changes and deletions made in the editor", async () => {
-  const sed = (script: string) => ({ EDITOR: `sed -i -e '${script}'`, VISUAL: "" });
-  const changed = `
+  const sedAsEditor = (script: string) => ({ EDITOR: `sed -i -e '${script}'`, VISUAL: "" });
+  const transcript = `
 $ crm configure edit type:location d
 > crm configure edit type:location d
 > ~ d: op monitor every 10s: (defaults) -> timeout=7s
 > - constraint l-web: location g-web 100 on lb1
 `;
-  await expectTranscript(changed, "", sed("/^location/d; s/interval=10s/interval=10s timeout=7s/"));
-  await expectTranscript("$ crm configure edit d\n! INFO: nothing was changed\n", "", sed("s/x/x/"));
+  await expectTranscript(transcript, "", sedAsEditor("/^location/d; s/interval=10s/interval=10s timeout=7s/"));
+  await expectTranscript("$ crm configure edit d\n! INFO: nothing was changed\n", "", sedAsEditor("s/x/x/"));
 });
 
-const DOCUMENT = `
+const PROPOSED_CONFIGURATION = `
 node lb1 attributes rack=r1 zone=a
 primitive fence-lb1 stonith:fence_ipmilan op monitor interval=10s
 primitive vip IPaddr2 op monitor interval=10s
@@ -238,6 +238,6 @@ $ crm -F configure apply - --base 1.4
 > + cl-api: meta clone-max: 2
 > ~ constraint l-web: location g-web 100 on lb1 -> location g-web INFINITY on lb2
 `,
-    DOCUMENT,
+    PROPOSED_CONFIGURATION,
   );
 });

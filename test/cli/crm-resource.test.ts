@@ -1,8 +1,8 @@
 /** `crm_resource` against a canned daemon. */
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { acceptAll, WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { checkTranscript } from "./support/transcript.js";
+import { acceptAll, WEB_CLUSTER } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 

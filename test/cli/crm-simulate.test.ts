@@ -10,13 +10,13 @@ import { after, test } from "node:test";
 import { runTool } from "./support/run-tool.js";
 
 const root = process.env.QUORATE_ROOT ?? process.cwd();
-const transcripts = join(root, "test", "cli", "transcripts", "crm_simulate.txt");
+const transcriptFile = join(root, "test", "cli", "transcripts", "crm_simulate.txt");
 const directory = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
 cpSync(join(root, "test", "fixtures", "cib"), directory, { recursive: true });
 
 after(() => {
   rmSync(directory, { recursive: true });
-  if (process.env.REWRITE) writeFileSync(transcripts, blocks.map(({ text }) => text).join(""));
+  if (process.env.REWRITE) writeFileSync(transcriptFile, blocks.map(({ text }) => text).join(""));
 });
 
 /** One command with its expected output. The comment above the command is the test's title. */
@@ -26,7 +26,7 @@ interface Block {
   readonly command: string;
 }
 
-const blocks: Block[] = readFileSync(transcripts, "utf8")
+const blocks: Block[] = readFileSync(transcriptFile, "utf8")
   .split(/^(?=# )/m)
   .map((text) => {
     const [comment = "", command = ""] = text.split("\n");
@@ -42,7 +42,7 @@ for (const block of blocks) {
 }
 
 async function runBlock({ name, command }: Block): Promise<string> {
-  const { tool, argv, from } = readCommand(command);
+  const { tool, argv, from } = parseCommand(command);
   const input = from === undefined ? "" : readFileSync(join(directory, from), "utf8");
   const { stdout, stderr, exitCode } = await runTool(tool, argv, join(directory, "no.sock"), input, directory);
   const errors = stderr.replaceAll(directory, "TMPDIR").replace(/^/gm, "! ").replace(/! $/, "");
@@ -51,10 +51,10 @@ async function runBlock({ name, command }: Block): Promise<string> {
 }
 
 /** Parses a line such as `$ crm_simulate -p -S < web.xml`. Quoting is not supported. */
-function readCommand(command: string): { tool: "crm_simulate"; argv: readonly string[]; from: string | undefined } {
-  const [, tool, words = "", from] = /^\$ (crm_simulate) ?(.*?)(?: < (\S+))?$/.exec(command) ?? [];
+function parseCommand(command: string): { tool: "crm_simulate"; argv: readonly string[]; from: string | undefined } {
+  const [, tool, argumentText = "", from] = /^\$ (crm_simulate) ?(.*?)(?: < (\S+))?$/.exec(command) ?? [];
   assert.equal(tool, "crm_simulate", command);
-  return { tool: "crm_simulate", argv: words.split(" ").filter(Boolean), from };
+  return { tool: "crm_simulate", argv: argumentText.split(" ").filter(Boolean), from };
 }
 
 /** Masks the timings of `--profile`. */

@@ -21,7 +21,7 @@ import { runTool } from "./support/run-tool.js";
 
 let daemon: CannedDaemon;
 
-const sticky = { "resource-stickiness": "100" };
+const stickyMeta = { "resource-stickiness": "100" };
 
 before(async () => {
   const haproxy = { ...HAPROXY, meta: { "migration-threshold": "1" } };
@@ -32,8 +32,8 @@ before(async () => {
       ...EMPTY_CONFIGURATION,
       nodes: { lb2: { attributes: { standby: "on" } } },
       resources: [
-        { ...FENCE, meta: sticky },
-        { kind: "group", id: "g-web", members: [VIP, haproxy], meta: sticky },
+        { ...FENCE, meta: stickyMeta },
+        { kind: "group", id: "g-web", members: [VIP, haproxy], meta: stickyMeta },
         { kind: "clone", id: "cl-api", child: API, meta: {} },
       ],
       constraints: [{ kind: "location", id: "cli-ban-api", resource: "cl-api", node: "lb3", score: -1_000_000 }],

@@ -18,8 +18,13 @@ function id(view: string, number: number): EntryId {
   return { view: { epoch: Number(epoch), node, incarnation: 1 }, number };
 }
 
-function entry(at: EntryId, ms: number, event: JournalEvent, more: Partial<JournalEntry> = {}): JournalEntry {
-  return { id: at, time: START + ms, node: at.view.node, event, ...more };
+function entry(
+  entryId: EntryId,
+  offsetMs: number,
+  event: JournalEvent,
+  overrides: Partial<JournalEntry> = {},
+): JournalEntry {
+  return { id: entryId, time: START + offsetMs, node: entryId.view.node, event, ...overrides };
 }
 
 const FENCING = {
@@ -35,7 +40,7 @@ const FENCING = {
   time: START,
 } as const;
 
-const ON_LB2 = { resource: "vip", operation: "start", interval: 0, node: "lb2" } as const;
+const START_ON_LB2 = { resource: "vip", operation: "start", interval: 0, node: "lb2" } as const;
 const SUCCESS = { outcome: "complete", rc: 0, expectedRc: 0, exitReason: "", execMs: 120, queueMs: 0 } as const;
 
 const JOURNAL: readonly JournalEntry[] = [
@@ -114,8 +119,8 @@ const JOURNAL: readonly JournalEntry[] = [
     { kind: "fencing", record: { ...FENCING, state: "succeeded", delegate: "lb3", device: "fence-lb1" } },
     { cause: id("7@lb2", 4) },
   ),
-  entry(id("7@lb2", 7), 1301, { kind: "ordered", actions: [ON_LB2] }, { cause: id("7@lb2", 2) }),
-  entry(id("7@lb2", 8), 1450, { kind: "operation", ...ON_LB2, ...SUCCESS }, { cause: id("7@lb2", 2) }),
+  entry(id("7@lb2", 7), 1301, { kind: "ordered", actions: [START_ON_LB2] }, { cause: id("7@lb2", 2) }),
+  entry(id("7@lb2", 8), 1450, { kind: "operation", ...START_ON_LB2, ...SUCCESS }, { cause: id("7@lb2", 2) }),
   entry(
     id("7@lb2", 9),
     1510,
@@ -156,19 +161,19 @@ after(() => daemon.close());
 /** Standard output, standard error after `!`, and the exit code if it is not 0. */
 async function runHistory(...argv: readonly string[]): Promise<string> {
   const { stdout, stderr, exitCode } = await runTool("crm", ["history", ...argv], daemon.socket, "");
-  const rows = (text: string) => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
+  const splitLines = (text: string) => (text === "" ? [] : text.replace(/\n$/, "").split("\n"));
   return [
     "",
-    ...rows(stdout),
-    ...rows(stderr).map((row) => `! ${row}`),
+    ...splitLines(stdout),
+    ...splitLines(stderr).map((row) => `! ${row}`),
     ...(exitCode === 0 ? [] : [`exit ${exitCode}`]),
     "",
   ].join("\n");
 }
 
-const SINCE = "--from=2020-11-21T09:20";
+const FROM_OPTION = "--from=2020-11-21T09:20";
 
-const FAILOVER = `
+const FAILOVER_OUTPUT = `
 2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
@@ -183,29 +188,36 @@ const FAILOVER = `
 `;
 
 test("transition shows the trigger, the planned changes with reasons, the actions and the result", async () => {
-  for (const which of [["transition", "1"], ["transition", "-1"], ["transition", "7@lb2#1"], ["latest"]]) {
-    assert.equal(await runHistory(...which), FAILOVER, which.join(" "));
+  for (const args of [["transition", "1"], ["transition", "-1"], ["transition", "7@lb2#1"], ["latest"]]) {
+    assert.equal(await runHistory(...args), FAILOVER_OUTPUT, args.join(" "));
   }
 });
 
 test("latest includes the aborted transitions that precede the last one", async () => {
-  const moves = (from: string, to: string) => [{ change: "move", subject: "vip", from, to, because: [] }] as const;
-  const transitionStarted = (number: number, ms: number, why: string, summary: ReturnType<typeof moves>) =>
+  const moveSummary = (from: string, to: string) =>
+    [{ change: "move", subject: "vip", from, to, because: [] }] as const;
+  const transitionStarted = (number: number, ms: number, why: string, summary: ReturnType<typeof moveSummary>) =>
     entry(id("7@lb2", number), ms, { kind: "decided", transition: number, why, summary, more: 0 });
-  const ended = (number: number, ms: number, how: "complete" | "stopped", of: number) => {
-    const event = { kind: "transition-ended", transition: of, how, why: "", uneventfulMonitors: 0 } as const;
-    return entry(id("7@lb2", number), ms, event, { cause: id("7@lb2", of) });
+  const transitionEnded = (number: number, ms: number, how: "complete" | "stopped", transitionNumber: number) => {
+    const event = {
+      kind: "transition-ended",
+      transition: transitionNumber,
+      how,
+      why: "",
+      uneventfulMonitors: 0,
+    } as const;
+    return entry(id("7@lb2", number), ms, event, { cause: id("7@lb2", transitionNumber) });
   };
   const entries = [
     ...JOURNAL,
-    transitionStarted(12, 70_000, "vip moves to lb3", moves("lb2", "lb3")),
-    ended(13, 70_100, "stopped", 12),
-    transitionStarted(14, 70_100, "configuration 7.2", moves("lb2", "lb1")),
-    ended(15, 70_200, "complete", 14),
+    transitionStarted(12, 70_000, "vip moves to lb3", moveSummary("lb2", "lb3")),
+    transitionEnded(13, 70_100, "stopped", 12),
+    transitionStarted(14, 70_100, "configuration 7.2", moveSummary("lb2", "lb1")),
+    transitionEnded(15, 70_200, "complete", 14),
   ];
-  const other = await cannedDaemon(clusterState(), () => ({ kind: "journal" as const, entries }));
-  const { stdout } = await runTool("crm", ["history", "latest"], other.socket, "");
-  await other.close();
+  const otherDaemon = await cannedDaemon(clusterState(), () => ({ kind: "journal" as const, entries }));
+  const { stdout } = await runTool("crm", ["history", "latest"], otherDaemon.socket, "");
+  await otherDaemon.close();
   assert.deepEqual(stdout.match(/transition 7@lb2#\d+(: move vip from \w+ to \w+| \w+)/g), [
     "transition 7@lb2#12: move vip from lb2 to lb3",
     "transition 7@lb2#12 aborted",
@@ -233,7 +245,7 @@ exit 64
 
 test("transitions lists one transition per line", async () => {
   assert.equal(
-    await runHistory("transitions", SINCE),
+    await runHistory("transitions", FROM_OPTION),
     `
 2020-11-21 09:20:30.010  7@lb2#1  complete after 1.5 s  (view 7)  fence lb1; move vip from lb1 to lb2
 `,
@@ -264,7 +276,7 @@ Commands: 2
 
 test("events shows only notable entries", async () => {
   assert.equal(
-    await runHistory("events", SINCE),
+    await runHistory("events", FROM_OPTION),
     `
 2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
@@ -279,7 +291,7 @@ test("events shows only notable entries", async () => {
 
 test("resource and node filter the entries", async () => {
   assert.equal(
-    await runHistory("resource", "vip", "--detail", SINCE),
+    await runHistory("resource", "vip", "--detail", FROM_OPTION),
     `
 2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
                               triggered by: view 7@lb2: lb2 lb3; DC lb2; lost lb1
@@ -291,7 +303,7 @@ test("resource and node filter the entries", async () => {
 `,
   );
   assert.equal(
-    await runHistory("node", "lb3", SINCE),
+    await runHistory("node", "lb3", FROM_OPTION),
     `
 2020-11-21 09:20:30.900  lb3  quorated on lb3 stalled for 700 ms: consider raising the token timeout from 1000 ms to 3500 ms
 2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
@@ -310,14 +322,14 @@ exit 105
 test("latest supports JSON output", async () => {
   const { format, transition, how, entries } = JSON.parse(await runHistory("latest", "--output-as=json"));
   assert.deepEqual([format, transition, how], ["quorate-journal/1", "7@lb2#1", "complete"]);
-  const started = entries.find(({ kind }: { kind: string }) => kind === "operation");
-  assert.deepEqual(started, {
+  const operationEntry = entries.find(({ kind }: { kind: string }) => kind === "operation");
+  assert.deepEqual(operationEntry, {
     id: "7@lb2/8",
     time: "2020-11-21T09:20:31.450Z",
     where: "lb2",
     cause: "7@lb2/2",
     kind: "operation",
-    ...ON_LB2,
+    ...START_ON_LB2,
     ...SUCCESS,
   });
 });
@@ -354,8 +366,8 @@ test("the journal of a report can be read without a cluster", async () => {
     );
     assert.equal(fromReport.stdout, live.stdout);
   }
-  const none = await runTool("crm", ["-H", directory, "history", "latest"], "/nonexistent.sock");
-  assert.match(none.stderr, /cannot read the journal from the report .*: ENOENT/);
-  assert.equal(none.exitCode, 66);
+  const withoutReport = await runTool("crm", ["-H", directory, "history", "latest"], "/nonexistent.sock");
+  assert.match(withoutReport.stderr, /cannot read the journal from the report .*: ENOENT/);
+  assert.equal(withoutReport.exitCode, 66);
   rmSync(directory, { recursive: true });
 });

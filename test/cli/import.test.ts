@@ -65,7 +65,7 @@ exit 78
 });
 
 test("corosync.conf is converted to cluster settings", async () => {
-  const node = (id: number) => `  node {
+  const nodeBlock = (id: number) => `  node {
     name: lb${id}
     nodeid: ${id}
     ring0_addr: 198.18.0.1${id}
@@ -78,7 +78,7 @@ test("corosync.conf is converted to cluster settings", async () => {
   crypto_cipher: aes256
 }
 nodelist {
-${node(1)}${node(2)}}
+${nodeBlock(1)}${nodeBlock(2)}}
 quorum {
   provider: corosync_votequorum
   two_node: 1
@@ -104,14 +104,17 @@ quorum:                                                            # stdin:20
 `,
     text,
   );
-  const refused = (error: string) => `
+  const errorTranscript = (error: string) => `
 $ crm configure import -
 ! ERROR: configure.import: stdin:${error}
 exit 78
 `;
-  await expectTranscript(refused('3:3: token is "soon", but must be a whole number'), text.replace("3000", "soon"));
   await expectTranscript(
-    refused("13:3: address 198.18.0.11 is already used on line 7"),
+    errorTranscript('3:3: token is "soon", but must be a whole number'),
+    text.replace("3000", "soon"),
+  );
+  await expectTranscript(
+    errorTranscript("13:3: address 198.18.0.11 is already used on line 7"),
     text.replace("198.18.0.12", "198.18.0.11"),
   );
 });

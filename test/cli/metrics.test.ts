@@ -10,7 +10,7 @@ import { cannedDaemon } from "./support/canned-daemon.js";
 
 const LAUNCHER = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/quorate-metrics.js");
 
-function start(context: TestContext, socket: string, ...argv: readonly string[]) {
+function startExporter(context: TestContext, socket: string, ...argv: readonly string[]) {
   const env = { ...process.env, QUORATE_SOCKET: socket };
   const child = spawn(process.execPath, [LAUNCHER, ...argv], { env, stdio: ["ignore", "ignore", "pipe"] });
   context.after(() => child.kill("SIGKILL"));
@@ -18,17 +18,17 @@ function start(context: TestContext, socket: string, ...argv: readonly string[])
 }
 
 test("every object has a series, and quorate_up is 0 once the daemon is gone", async (context) => {
-  const down = { ...member([]), state: "left" as const };
-  const servers = { "servers-up.haproxy.app": "2", "servers-down.haproxy.app": "1" };
+  const departedNode = { ...member([]), state: "left" as const };
+  const serverAttributes = { "servers-up.haproxy.app": "2", "servers-down.haproxy.app": "1" };
   const daemon = await cannedDaemon(
-    clusterState({ nodes: { lb2: member(running(VIP), { attributes: servers }), lb3: down } }),
+    clusterState({ nodes: { lb2: member(running(VIP), { attributes: serverAttributes }), lb3: departedNode } }),
   );
   context.after(() => daemon.close());
   const port = await freePort();
-  const child = start(context, daemon.socket, "--listen", String(port));
+  const child = startExporter(context, daemon.socket, "--listen", String(port));
   await once(child.stderr, "data");
-  const read = async (path: string) => (await fetch(`http://127.0.0.1:${port}${path}`)).text();
-  const metrics = await read("/metrics");
+  const fetchText = async (path: string) => (await fetch(`http://127.0.0.1:${port}${path}`)).text();
+  const metrics = await fetchText("/metrics");
   for (const line of [
     "quorate_up 1",
     "quorate_health 2",
@@ -48,10 +48,10 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
   ]) {
     assert.ok(metrics.includes(`\n${line}\n`), `${line} is not in\n${metrics}`);
   }
-  assert.match(await read("/"), /metrics are at \/metrics/);
+  assert.match(await fetchText("/"), /metrics are at \/metrics/);
   await daemon.close();
   const errorOutput = once(child.stderr, "data");
-  const seriesWithoutDaemon = (await read("/metrics"))
+  const seriesWithoutDaemon = (await fetchText("/metrics"))
     .split("\n")
     .filter((line) => line !== "" && !line.startsWith("#"));
   assert.deepEqual(seriesWithoutDaemon, ["quorate_up 0"]);
@@ -61,7 +61,7 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
 });
 
 test("an invalid listen address is a usage error", async (context) => {
-  const child = start(context, "/nonexistent.sock", "--listen", "lb1:http");
+  const child = startExporter(context, "/nonexistent.sock", "--listen", "lb1:http");
   const [message] = await once(child.stderr, "data");
   assert.equal(
     String(message),

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
-import { WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
 import { checkTranscript } from "./support/transcript.js";
+import { WEB_CLUSTER } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 

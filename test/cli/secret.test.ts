@@ -1,17 +1,21 @@
 /** `crm resource secret`: the value appears in the request, but not in the comment or the configuration. */
 import { after, before, test } from "node:test";
+import { BASE_CONFIGURATION, BASE_STATE } from "./support/base-configuration.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { checkTranscript } from "./support/transcript.js";
-import { BEFORE, STATE } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 
 before(async () => {
-  const resources = BEFORE.resources.map((each) =>
+  const resources = BASE_CONFIGURATION.resources.map((each) =>
     each.id === "d" && each.kind === "primitive" ? { ...each, params: { key: "lrm://" } } : each,
   );
-  const revision = { ...STATE.revision, configuration: { ...BEFORE, resources }, secrets: { d: { key: "hidden" } } };
-  daemon = await cannedDaemon({ ...STATE, revision });
+  const revision = {
+    ...BASE_STATE.revision,
+    configuration: { ...BASE_CONFIGURATION, resources },
+    secrets: { d: { key: "hidden" } },
+  };
+  daemon = await cannedDaemon({ ...BASE_STATE, revision });
 });
 
 after(() => daemon.close());

@@ -73,19 +73,19 @@ test("a script stops at its first error unless forced", async () => {
 });
 
 test("configuration changes are committed on leaving the level, and discarded after an error", async () => {
-  const change = "> crm configure delete l-web: 0 constraints\n";
+  const changeRequest = "> crm configure delete l-web: 0 constraints\n";
   assert.equal(
     await runCrm("configure delete l-web\nnode shwo\n"),
-    `! ERROR: crm: unknown command 'shwo' of \`crm node\` (did you mean "show"?)\n${change}exit 64\n`,
+    `! ERROR: crm: unknown command 'shwo' of \`crm node\` (did you mean "show"?)\n${changeRequest}exit 64\n`,
   );
-  assert.equal(await runCrm("delete l-web\n", "configure"), change);
+  assert.equal(await runCrm("delete l-web\n", "configure"), changeRequest);
   assert.equal(
     await runCrm("configure\ndelete l-web\nshwo\n"),
     "! ERROR: configure: unknown command 'shwo' of `crm configure` (did you mean \"show\"?)\n! WARNING: discarded the uncommitted changes\nexit 64\n",
   );
   const file = join(home, "change.crm");
   writeFileSync(file, "configure\r\ndelete l-web\r\nup\r\nnode show lb1\r\n");
-  assert.equal(await runCrm("", "-f", file), `lb1(1): member\n${change}`);
+  assert.equal(await runCrm("", "-f", file), `lb1(1): member\n${changeRequest}`);
 });
 
 test("control characters and oversized lines get a short error", async () => {
@@ -93,13 +93,13 @@ test("control characters and oversized lines get a short error", async () => {
     await runCrm("node show l\u0007b1\n"),
     /^! ERROR: crm: control character at position 2 of "l\\u0007b1"\nexit 64\n$/,
   );
-  const long = await runCrm(`${"x".repeat(1024 * 1024)}\n`);
-  assert.match(long, /^! ERROR: crm: unknown command 'x+\[\d+ more characters\]x*', known: .*\nexit 64\n$/);
-  assert.ok(long.length < 2100);
+  const longLineOutput = await runCrm(`${"x".repeat(1024 * 1024)}\n`);
+  assert.match(longLineOutput, /^! ERROR: crm: unknown command 'x+\[\d+ more characters\]x*', known: .*\nexit 64\n$/);
+  assert.ok(longLineOutput.length < 2100);
 });
 
 test("a destructive command asks for confirmation and can be declined", async () => {
-  for (const [answer, said] of [
+  for (const [answer, expectedOutput] of [
     ["n", "cancelled; nothing was changed"],
     ["y", "INFO: "],
   ]) {
@@ -109,7 +109,7 @@ test("a destructive command asks for confirmation and can be declined", async ()
     await terminal.expect("Do you want to fence lb2 (y/n)? ");
     const requestCount = daemon.requests.length;
     terminal.type(`${answer}\r`);
-    await terminal.expect(said ?? "");
+    await terminal.expect(expectedOutput ?? "");
     await terminal.exitCode();
     assert.equal(daemon.requests.length - requestCount, answer === "y" ? 1 : 0);
   }

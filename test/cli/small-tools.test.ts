@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
-import { acceptAll, WEB_CLUSTER } from "./support/loaded-cluster.js";
 import { runTool } from "./support/run-tool.js";
 import { checkTranscript } from "./support/transcript.js";
+import { acceptAll, WEB_CLUSTER } from "./support/web-cluster.js";
 
 let daemon: CannedDaemon;
 

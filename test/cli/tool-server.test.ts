@@ -23,10 +23,10 @@ async function setUp(context: TestContext) {
   await eventually("the tool server listens", () => existsSync(server.path));
   const call = async (environment: Readonly<Record<string, string>>, name: string, ...args: readonly string[]) => {
     const env = { ...process.env, QUORATE_SOCKET: daemon.socket, OCF_RESOURCE_INSTANCE: "db", ...environment };
-    const before = daemon.requests.length;
+    const requestCount = daemon.requests.length;
     const child = spawn(join(AGENT_TOOLS, name), args, { env, stdio: ["ignore", "pipe", "pipe"] });
     const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
-    return { stdout, stderr, code, asked: daemon.requests.slice(before) };
+    return { stdout, stderr, code, asked: daemon.requests.slice(requestCount) };
   };
   return { helper: server, call };
 }
@@ -84,10 +84,10 @@ test("the tool server survives malformed requests and killed callers", async (co
     caller.resume();
     await closed;
   }
-  const killed = connect(server.path);
-  killed.write("crm_node\x001\0-n");
-  await once(killed, "connect");
-  killed.destroy();
+  const killedCaller = connect(server.path);
+  killedCaller.write("crm_node\x001\0-n");
+  await once(killedCaller, "connect");
+  killedCaller.destroy();
   const result = await call({ QUORATE_TOOLS: server.path, QUORATE_SOCKET: "/nowhere" }, "crm_node", "-n");
   assert.deepEqual([result.stdout, result.code], ["lb1\n", 0]);
 });

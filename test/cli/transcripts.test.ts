@@ -287,7 +287,7 @@ exit 78
   );
 });
 
-const FOREIGN = `<cib validate-with="pacemaker-3.9"><configuration>
+const PACEMAKER_CIB = `<cib validate-with="pacemaker-3.9"><configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
   <nvpair id="p1" name="dc-version" value="2.1.5"/>
   <nvpair id="p2" name="shutdown-lock" value="true"/>
@@ -325,7 +325,7 @@ $ crm -F configure import - --apply
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}
 exit 103
 `,
-    FOREIGN,
+    PACEMAKER_CIB,
   );
   await expectTranscript(
     `
@@ -349,7 +349,7 @@ $ crm configure load xml -
 ! ERROR: configure.load: expected: load [xml] replace | update | push FILE
 exit 64
 `,
-    FOREIGN,
+    PACEMAKER_CIB,
   );
 });
 
@@ -428,9 +428,9 @@ test("status reports an unreachable daemon", async () => {
     result.stderr,
     /^ERROR: status: Connection to cluster failed: cannot connect to quorated at \/nonexistent\.sock/,
   );
-  const verdict = await runTool("crm_mon", ["-s"], "/nonexistent.sock");
-  assert.equal(verdict.exitCode, 2);
-  assert.match(verdict.stdout, /^CLUSTER CRIT: Connection to cluster failed: /);
+  const healthCheck = await runTool("crm_mon", ["-s"], "/nonexistent.sock");
+  assert.equal(healthCheck.exitCode, 2);
+  assert.match(healthCheck.stdout, /^CLUSTER CRIT: Connection to cluster failed: /);
 });
 
 test("crm_mon supports JSON output", async () => {

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RefusalCode } from "../../src/core/model/refusal.js";
+import { BASE_STATE } from "./support/base-configuration.js";
 import { cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
-import { STATE } from "./support/web-cluster.js";
 
 const NO_CHANGE = "property batch-limit=";
 const CHANGE = "property batch-limit=7";
 
-const ROWS: readonly [
+const CASES: readonly [
   title: string,
   line: string,
   answers: (RefusalCode | "done")[],
@@ -33,14 +33,14 @@ const ROWS: readonly [
   ],
 ];
 
-for (const [title, line, answers, exitCode, input = ""] of ROWS) {
+for (const [title, line, responses, exitCode, input = ""] of CASES) {
   test(`${title}: exit code ${exitCode}`, async (context) => {
-    const daemon = await cannedDaemon(STATE, () => {
-      const code = answers.shift() ?? "done";
+    const daemon = await cannedDaemon(BASE_STATE, () => {
+      const code = responses.shift() ?? "done";
       return code === "done" ? doneResponse("") : { kind: "refused", code, message: code };
     });
     context.after(() => daemon.close());
     const result = await runTool("crm", line.split(" "), daemon.socket, input);
-    assert.deepEqual([result.exitCode, answers], [exitCode, []], result.stderr);
+    assert.deepEqual([result.exitCode, responses], [exitCode, []], result.stderr);
   });
 }

@@ -21,7 +21,7 @@ export interface CannedDaemon {
 
 export async function cannedDaemon(
   state: ClusterState,
-  answer: Responder = () => doneResponse(""),
+  responder: Responder = () => doneResponse(""),
 ): Promise<CannedDaemon> {
   const directory = await mkdtemp(join(tmpdir(), "quorate-cli-"));
   const socket = join(directory, "quorated.sock");
@@ -29,7 +29,7 @@ export async function cannedDaemon(
   const connections = new Set<Socket>();
   const server = createServer((connection) => {
     connections.add(connection);
-    serve(connection, (frame) => respond(frame, state, answer, requests));
+    serve(connection, (frame) => respond(frame, state, responder, requests));
   });
   await new Promise<void>((resolve) => server.listen(socket, resolve));
   const close = async () => {
@@ -51,8 +51,8 @@ function serve(connection: Socket, respond: (frame: ClientFrame) => Uint8Array |
     reader.push(chunk);
     for (let bytes = reader.next(); bytes; bytes = reader.next()) {
       const decoded = clientFrameCodec.decode(bytes);
-      const answer = decoded.ok ? respond(decoded.value) : undefined;
-      if (answer) connection.write(frame(answer));
+      const reply = decoded.ok ? respond(decoded.value) : undefined;
+      if (reply) connection.write(frame(reply));
     }
   });
 }
@@ -60,7 +60,7 @@ function serve(connection: Socket, respond: (frame: ClientFrame) => Uint8Array |
 function respond(
   frame: ClientFrame,
   state: ClusterState,
-  answer: Responder,
+  responder: Responder,
   requests: Request[],
 ): Uint8Array | undefined {
   switch (frame.kind) {
@@ -73,7 +73,8 @@ function respond(
     case "request": {
       const { attempt: _, ...request } = frame.request;
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
-      const response = frame.request.kind === "get-state" ? { kind: "state" as const, state } : answer(frame.request);
+      const response =
+        frame.request.kind === "get-state" ? { kind: "state" as const, state } : responder(frame.request);
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response });
     }
   }

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { END } from "./command-runner-process.js";
+import { END_OF_OUTPUT } from "./command-runner-process.js";
 import type { ToolResult } from "./run-tool.js";
 
-const PROCESS = fileURLToPath(new URL("./command-runner-process.js", import.meta.url));
+const CHILD_SCRIPT = fileURLToPath(new URL("./command-runner-process.js", import.meta.url));
 const TIMEOUT_MS = 60_000;
-const KEEPS_RUNNING_MS = 2000;
+const STOP_DELAY_MS = 2000;
 
 export class CommandRunner {
   private onExit: (exitCode: number | null) => void = () => undefined;
@@ -26,9 +26,9 @@ export class CommandRunner {
   /** Pass `folder` to continue in the directory of a runner that was killed. */
   static async start(socket: string, folder?: string): Promise<CommandRunner> {
     folder ??= await mkdtemp(join(tmpdir(), "quorate-runner-"));
-    const programs = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
-    const env = { ...process.env, ...programs, QUORATE_SOCKET: socket, HOME: folder, TZ: "UTC", NO_COLOR: "1" };
-    const child = fork(PROCESS, [], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });
+    const programVariables = { PATH: `${join(folder, "bin")}:${process.env.PATH}`, VISUAL: "true" };
+    const env = { ...process.env, ...programVariables, QUORATE_SOCKET: socket, HOME: folder, TZ: "UTC", NO_COLOR: "1" };
+    const child = fork(CHILD_SCRIPT, [], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe", "ipc"], execArgv: [] });
     return new CommandRunner(folder, child);
   }
 
@@ -39,7 +39,7 @@ export class CommandRunner {
   async run(tool: string, argv: readonly string[], stopWhen?: (output: string) => boolean): Promise<ToolResult> {
     const { stdout, stderr } = this.child as { stdout: Readable; stderr: Readable };
     const outputs = Promise.all([readToEnd(stdout), readToEnd(stderr)]);
-    const end = new Promise<number | null>((resolve) => {
+    const exited = new Promise<number | null>((resolve) => {
       this.onExit = resolve;
     });
     this.child.send({ tool, argv });
@@ -47,16 +47,16 @@ export class CommandRunner {
     const timer = setTimeout(kill, TIMEOUT_MS);
     let output = "";
     let stopTimer: NodeJS.Timeout | undefined;
-    const check = (chunk: Buffer | string) => {
+    const onOutput = (chunk: Buffer | string) => {
       output += chunk;
-      if (stopWhen?.(output)) stopTimer ??= setTimeout(kill, KEEPS_RUNNING_MS);
+      if (stopWhen?.(output)) stopTimer ??= setTimeout(kill, STOP_DELAY_MS);
     };
-    for (const stream of [stdout, stderr]) stream.on("data", check);
-    check("");
-    const exitCode = await end;
+    for (const stream of [stdout, stderr]) stream.on("data", onOutput);
+    onOutput("");
+    const exitCode = await exited;
     clearTimeout(timer);
     clearTimeout(stopTimer);
-    for (const stream of [stdout, stderr]) stream.off("data", check);
+    for (const stream of [stdout, stderr]) stream.off("data", onOutput);
     const [out, err] = await outputs;
     return { stdout: out, stderr: err, exitCode };
   }
@@ -73,11 +73,11 @@ async function readToEnd(stream: Readable): Promise<string> {
     const finish = () => {
       stream.off("data", read);
       stream.off("close", finish);
-      resolve(text.replace(END, ""));
+      resolve(text.replace(END_OF_OUTPUT, ""));
     };
     const read = (chunk: Buffer) => {
       text += chunk;
-      if (text.endsWith(END)) finish();
+      if (text.endsWith(END_OF_OUTPUT)) finish();
     };
     stream.on("data", read);
     stream.once("close", finish);

@@ -33,20 +33,20 @@ export class PseudoTerminal {
   /** Waits for `text` and returns the output up to and including it. Fails if the text does not appear. */
   async expect(text: string): Promise<string> {
     const timer = setTimeout(() => this.child.kill(), TIMEOUT_MS);
-    const shown = await new Promise<string | undefined>((resolve) => {
+    const output = await new Promise<string | undefined>((resolve) => {
       this.onOutput = () => {
-        const plain = stripVTControlCharacters(this.unread);
-        const at = plain.indexOf(text);
-        if (at < 0) return;
-        this.unread = plain.slice(at + text.length);
-        resolve(plain.slice(0, at + text.length));
+        const plainText = stripVTControlCharacters(this.unread);
+        const position = plainText.indexOf(text);
+        if (position < 0) return;
+        this.unread = plainText.slice(position + text.length);
+        resolve(plainText.slice(0, position + text.length));
       };
       this.onOutput();
       void this.ended.then(() => resolve(undefined));
     });
     clearTimeout(timer);
-    assert.ok(shown !== undefined, `waited for ${JSON.stringify(text)}, saw ${JSON.stringify(this.unread)}`);
-    return shown.replaceAll("\r", "");
+    assert.ok(output !== undefined, `waited for ${JSON.stringify(text)}, saw ${JSON.stringify(this.unread)}`);
+    return output.replaceAll("\r", "");
   }
 
   async exitCode(): Promise<unknown> {

@@ -10,7 +10,7 @@ export interface ToolResult {
 }
 
 /** The same code as in the launchers in bin/. */
-const LAUNCH = `require(${JSON.stringify(join(ROOT, "bin/command.js"))}).runCommand(process.argv[1])`;
+const LAUNCHER_SCRIPT = `require(${JSON.stringify(join(ROOT, "bin/command.js"))}).runCommand(process.argv[1])`;
 
 export async function runTool(
   tool: string,
@@ -22,17 +22,17 @@ export async function runTool(
 ): Promise<ToolResult> {
   if (!(tool in COMMANDS)) throw new Error(`there is no command ${tool}`);
   const env = { ...process.env, QUORATE_SOCKET: socket, TZ: "UTC", NO_COLOR: "1", ...environment };
-  const child = spawn(process.execPath, ["-e", LAUNCH, "--", tool, ...argv], { env, cwd });
+  const child = spawn(process.execPath, ["-e", LAUNCHER_SCRIPT, "--", tool, ...argv], { env, cwd });
   child.stdin.end(input);
   const [stdout, stderr, exitCode] = await Promise.all([
-    collect(child.stdout),
-    collect(child.stderr),
+    readAll(child.stdout),
+    readAll(child.stderr),
     new Promise<number | null>((resolve) => child.once("close", resolve)),
   ]);
   return { stdout, stderr, exitCode };
 }
 
-async function collect(stream: NodeJS.ReadableStream): Promise<string> {
+async function readAll(stream: NodeJS.ReadableStream): Promise<string> {
   let text = "";
   for await (const chunk of stream) text += String(chunk);
   return text;

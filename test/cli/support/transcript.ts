@@ -23,7 +23,7 @@ export async function checkTranscript(setup: TranscriptSetup, transcript: string
 }
 
 async function runAndRecord(
-  { daemon, formatRequest: shown = JSON.stringify, environment }: TranscriptSetup,
+  { daemon, formatRequest: formatRequest = JSON.stringify, environment }: TranscriptSetup,
   command: string,
   input: string,
 ): Promise<string> {
@@ -33,7 +33,9 @@ async function runAndRecord(
   return [
     ...splitLines(result.stdout).map(maskTimes),
     ...splitLines(result.stderr).map((row) => `! ${row}`),
-    ...daemon.requests.slice(requestCount).flatMap((request) => splitLines(shown(request)).map((row) => `> ${row}`)),
+    ...daemon.requests
+      .slice(requestCount)
+      .flatMap((request) => splitLines(formatRequest(request)).map((row) => `> ${row}`)),
     ...(result.exitCode === 0 ? [] : [`exit ${result.exitCode}`]),
   ].join("\n");
 }

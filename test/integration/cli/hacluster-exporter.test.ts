@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { cannedDaemon } from "../../cli/support/canned-daemon.js";
-import { WEB_CLUSTER } from "../../cli/support/loaded-cluster.js";
+import { WEB_CLUSTER } from "../../cli/support/web-cluster.js";
 import { freePort } from "../../unit/daemon/loopback.js";
 
 const EXPORTER = "ha_cluster_exporter";

@@ -14,10 +14,10 @@ import type { Placement, Problem, Selector } from "../../../../src/core/schedule
 import { Random } from "../../../../src/sim/random.js";
 import { type RunningResources, runTransition } from "../../../unit/core/scheduler/run-transitions.js";
 import * as small from "../../../unit/core/scheduler/small-cluster.js";
-import { createScorer, isValid, optimum } from "../../../unit/core/scheduler/solve/brute-force.js";
+import { bestCriteria, createScorer, isValid } from "../../../unit/core/scheduler/solve/brute-force.js";
 import {
   nextProblem,
-  on,
+  onNode,
   ProblemBuilder,
   promoted,
   range,
@@ -94,7 +94,7 @@ class RandomCluster {
       const node = this.nodes.findIndex(
         (name, index) => (pinnedNode ?? index) === index && this.running.has(`${id}@${name}`),
       );
-      return node < 0 ? undefined : on(node, this.promotions.has(`${id}@n${node}`));
+      return node < 0 ? undefined : onNode(node, this.promotions.has(`${id}@n${node}`));
     });
   }
 
@@ -175,7 +175,7 @@ test("5,000 small clusters are placed optimally, and every fifth also when a nod
       randomCluster.setStandby(node, standby);
       placement = randomCluster.transition(label);
       assert.ok(isValid(problem, placement), `${label}: invalid`);
-      assert.deepEqual(createScorer(problem)(placement), optimum(problem), `${label}: not optimal`);
+      assert.deepEqual(createScorer(problem)(placement), bestCriteria(problem), `${label}: not optimal`);
     }
   }
 });

@@ -19,40 +19,51 @@ import {
   record,
 } from "../../status/cluster-states.js";
 
-const values = { anything: "LEAK" };
-const sets = [{ id: "set", score: 0, values }];
+const secretValues = { anything: "LEAK" };
+const sets = [{ id: "set", score: 0, values: secretValues }];
 const operations = [{ name: "start", interval: 0, options: { description: "LEAK" }, paramSets: sets }];
 const DB = primitive("db", "stonith:fence_apc", {
-  params: { ...values, pcmk_host_list: "lb1" },
+  params: { ...secretValues, pcmk_host_list: "lb1" },
   description: "LEAK",
   operations,
-  ...values,
+  ...secretValues,
 });
 const configuration: Configuration = {
   ...CONFIGURATION,
-  ...values,
+  ...secretValues,
   propertySets: sets,
-  nodes: { lb1: { attributes: { ...values, rack: "r1" } } },
-  resources: [DB, { kind: "group", id: "g", meta: values, paramSets: sets, members: [DB] }],
+  nodes: { lb1: { attributes: { ...secretValues, rack: "r1" } } },
+  resources: [DB, { kind: "group", id: "g", meta: secretValues, paramSets: sets, members: [DB] }],
   templates: [{ ...DB, kind: "template" }],
   constraints: [{ kind: "colocation", id: "c", score: 1, resource: "db", with: "g", nodeAttribute: "rack" }],
   alerts: [
-    { id: "hook", path: "/a", attributes: values, meta: {}, recipients: [{ value: "LEAK", attributes: {}, meta: {} }] },
+    {
+      id: "hook",
+      path: "/a",
+      attributes: secretValues,
+      meta: {},
+      recipients: [{ value: "LEAK", attributes: {}, meta: {} }],
+    },
   ],
   xmlNotes: [{ path: "LEAK" }],
 };
-const failed = record(DB, "start", { digest: "LEAK", restartDigest: "LEAK", exitReason: "LEAK rejected", ...values });
-const plain = clusterState({
+const failedStart = record(DB, "start", {
+  digest: "LEAK",
+  restartDigest: "LEAK",
+  exitReason: "LEAK rejected",
+  ...secretValues,
+});
+const baseState = clusterState({
   configuration,
-  nodes: { lb1: member([failed], { attributes: { ...values, "#digests-all": "LEAK" } }) },
+  nodes: { lb1: member([failedStart], { attributes: { ...secretValues, "#digests-all": "LEAK" } }) },
 });
 const revision = {
-  ...plain.revision,
-  ...values,
+  ...baseState.revision,
+  ...secretValues,
   comment: "crm resource param db set a LEAK2",
-  secrets: { db: values },
+  secrets: { db: secretValues },
 };
-const state = { ...plain, ...values, revision, activity: "start failed (LEAK)" };
+const state = { ...baseState, ...secretValues, revision, activity: "start failed (LEAK)" };
 
 test("the public view and reports contain only allow-listed values and fields", () => {
   for (const projection of [PUBLIC_PROJECTION, reportProjection([revision], ["lb1"])]) {
@@ -66,30 +77,30 @@ test("the public view and reports contain only allow-listed values and fields", 
 });
 
 test("the public view gives the same metrics as the full state", async () => {
-  for (const full of [clusterState(), FAILING_CLUSTER]) {
-    const seen = projectResponse({ kind: "state", state: full }, PUBLIC_PROJECTION);
-    assert.ok(seen.kind === "state");
+  for (const fullState of [clusterState(), FAILING_CLUSTER]) {
+    const publicView = projectResponse({ kind: "state", state: fullState }, PUBLIC_PROJECTION);
+    assert.ok(publicView.kind === "state");
     assert.equal(
-      await renderMetrics(buildStatusModel(seen.state, NOW)),
-      await renderMetrics(buildStatusModel(full, NOW)),
+      await renderMetrics(buildStatusModel(publicView.state, NOW)),
+      await renderMetrics(buildStatusModel(fullState, NOW)),
     );
   }
 });
 
 test("a secret that an agent quotes is masked", () => {
-  assert.equal(maskExitReason(failed, revision).exitReason, "****** rejected");
+  assert.equal(maskExitReason(failedStart, revision).exitReason, "****** rejected");
 });
 
 test("every field of a denied request is truncated", () => {
-  const long = "x".repeat(10_000);
-  const edit = { kind: "resource-meta", resource: long, set: {}, remove: Array(100).fill(long) } as const;
-  assert.ok(JSON.stringify(summariseCommand({ kind: "edit", edit, comment: long }, DENIED_LIMITS)).length < 700);
+  const longText = "x".repeat(10_000);
+  const edit = { kind: "resource-meta", resource: longText, set: {}, remove: Array(100).fill(longText) } as const;
+  assert.ok(JSON.stringify(summariseCommand({ kind: "edit", edit, comment: longText }, DENIED_LIMITS)).length < 700);
 });
 
 test("unauthenticated callers share one quota of journal entries for denied requests; known users have their own", () => {
   const budget = new RefusalBudget();
-  const anonymous = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
-  assert.equal(Array.from({ length: 100 }, (_, index) => anonymous(index * 6000)).filter(Boolean).length, 10);
+  const admitAnonymous = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
+  assert.equal(Array.from({ length: 100 }, (_, index) => admitAnonymous(index * 6000)).filter(Boolean).length, 10);
   assert.equal(budget.admit({ name: "alice", isProven: true }, "denied", 600_000), "denied");
-  assert.match(anonymous(4_000_000) ?? "", /90 earlier refusals/);
+  assert.match(admitAnonymous(4_000_000) ?? "", /90 earlier refusals/);
 });

@@ -25,7 +25,7 @@ function cib({ role, ip = "192.0.2.1", mode = "false", pin = false, more = [] }:
   const meta = role === undefined ? [] : [element("meta_attributes", { id: "m" }, pair("m", "target-role", role))];
   const params = element("instance_attributes", { id: "p" }, pair("p", "ip", ip), pair("p", "password", "x"));
   const vip = element("primitive", { id: "vip", class: "ocf", type: "IPaddr2" }, params, ...meta);
-  const rule = element("rsc_location", { id: "cli-prefer-vip", rsc: "vip", node: "lb1", score: "INFINITY" });
+  const constraint = element("rsc_location", { id: "cli-prefer-vip", rsc: "vip", node: "lb1", score: "INFINITY" });
   const options = element("cluster_property_set", { id: "o" }, pair("o", "maintenance-mode", mode));
   return element(
     "cib",
@@ -35,16 +35,16 @@ function cib({ role, ip = "192.0.2.1", mode = "false", pin = false, more = [] }:
       {},
       element("crm_config", {}, options),
       element("resources", {}, element("group", { id: "web", description: "why" }, vip), ...more),
-      element("constraints", {}, ...(pin ? [rule] : [])),
+      element("constraints", {}, ...(pin ? [constraint] : [])),
     ),
   );
 }
 
 function permissions(...texts: readonly string[]): readonly Permission[] {
   return texts.map((text) => {
-    const read = parsePermission(text);
-    assert.ok("kind" in read, JSON.stringify(read));
-    return read;
+    const parsed = parsePermission(text);
+    assert.ok("kind" in parsed, JSON.stringify(parsed));
+    return parsed;
   });
 }
 
@@ -65,10 +65,10 @@ test("a change needs write access, and the refusal names the narrowest sufficien
     ["location:vip", { pin: true }, {}],
     ["xpath://primitive[@id='db']", {}, { more: [element("primitive", { id: "db", type: "Dummy" })] }],
   ];
-  for (const [needed, before, after] of cases) {
-    assert.equal(missingPermission(["read cib"], before, after), needed);
-    assert.equal(missingPermission([`write ${needed}`], before, after), undefined, needed);
-    assert.equal(missingPermission(["write cib", `deny ${needed}`], before, after), needed);
+  for (const [subject, before, after] of cases) {
+    assert.equal(missingPermission(["read cib"], before, after), subject);
+    assert.equal(missingPermission([`write ${subject}`], before, after), undefined, subject);
+    assert.equal(missingPermission(["write cib", `deny ${subject}`], before, after), subject);
   }
   assert.equal(missingPermission([], { role: "Stopped" }, { role: "Stopped" }), undefined);
 });
@@ -85,18 +85,21 @@ test("the innermost permission wins; on one element deny overrides write, which 
 });
 
 test("unreadable elements are hidden, and ancestors of readable ones keep only their identity", () => {
-  const whole = cib({ role: "Started" });
-  assert.equal(filterReadable(permissions("read cib"), whole), whole);
-  assert.equal(filterReadable(permissions("read ref:other"), whole), undefined);
-  const tags = (from: CibElement | undefined): readonly string[] =>
-    from ? [from.attributes.name ?? from.tag, ...from.children.flatMap(tags)] : [];
-  const seen = filterReadable(permissions("read cib", "deny params:vip", "read params:vip:ip", "deny property"), whole);
-  assert.deepEqual(tags(seen), [
+  const fullCib = cib({ role: "Started" });
+  assert.equal(filterReadable(permissions("read cib"), fullCib), fullCib);
+  assert.equal(filterReadable(permissions("read ref:other"), fullCib), undefined);
+  const listNames = (from: CibElement | undefined): readonly string[] =>
+    from ? [from.attributes.name ?? from.tag, ...from.children.flatMap(listNames)] : [];
+  const visible = filterReadable(
+    permissions("read cib", "deny params:vip", "read params:vip:ip", "deny property"),
+    fullCib,
+  );
+  assert.deepEqual(listNames(visible), [
     ...["cib", "configuration", "resources", "group", "primitive", "instance_attributes", "ip"],
     ...["meta_attributes", "target-role", "constraints"],
   ]);
-  const part = filterReadable(permissions("read meta:vip:target-role"), whole);
-  const group = part?.children[0]?.children[0]?.children[0];
+  const targetRoleOnly = filterReadable(permissions("read meta:vip:target-role"), fullCib);
+  const group = targetRoleOnly?.children[0]?.children[0]?.children[0];
   assert.deepEqual(group?.attributes, { id: "web" });
   assert.deepEqual(group?.children[0]?.attributes, { id: "vip", class: "ocf", type: "IPaddr2" });
 });
@@ -111,13 +114,13 @@ test("with enable-acl, only root and hacluster have access without a role", () =
     ],
     aclTargets: ["joe", "root", "hacluster", "eve"].map((id) => ({ id, roles: id === "eve" ? [] : ["reader"] })),
   };
-  const access = (user: string, changed = {}) => {
-    const found = userPermissions(user, { ...configuration, ...changed });
-    return found && accessAt(found, "cib", "status");
+  const statusAccess = (user: string, overrides = {}) => {
+    const granted = userPermissions(user, { ...configuration, ...overrides });
+    return granted && accessAt(granted, "cib", "status");
   };
   assert.deepEqual(
-    ["joe", "eve", "ann", "root", "hacluster"].map((user) => access(user)),
+    ["joe", "eve", "ann", "root", "hacluster"].map((user) => statusAccess(user)),
     ["read", "deny", "deny", undefined, undefined],
   );
-  assert.equal(access("joe", { properties: {} }), undefined);
+  assert.equal(statusAccess("joe", { properties: {} }), undefined);
 });

@@ -21,49 +21,49 @@ function version(text: string): RevisionVersion {
   return { epoch, number };
 }
 
-function revision(own: string, parent?: string): Revision {
+function revision(versionText: string, parent?: string): Revision {
   const fields = { author: "root", time: 0, comment: "", configuration: EMPTY_CONFIGURATION };
-  return { version: version(own), ...fields, ...(parent === undefined ? {} : { parent: version(parent) }) };
+  return { version: version(versionText), ...fields, ...(parent === undefined ? {} : { parent: version(parent) }) };
 }
 
-function versions(history: readonly Revision[]): string {
+function formatVersions(history: readonly Revision[]): string {
   return history.map((each) => formatVersion(each.version)).join(" ");
 }
 
-function orphans(...revisions: readonly Revision[]): string {
+function formatOrphans(...revisions: readonly Revision[]): string {
   return findOrphans(buildHistory(revisions))
     .map((orphan) => `${formatVersion(orphan.revision.version)}<${formatVersion(orphan.supersededBy.version)}`)
     .join(" ");
 }
 
 test("revisions are sorted by version and deduplicated, regardless of arrival order", () => {
-  assert.equal(versions(buildHistory([])), formatVersion(NO_REVISION.version));
+  assert.equal(formatVersions(buildHistory([])), formatVersion(NO_REVISION.version));
   assert.equal(
-    versions(buildHistory([revision("7.3"), revision("1.1"), revision("8.1"), revision("7.3")])),
+    formatVersions(buildHistory([revision("7.3"), revision("1.1"), revision("8.1"), revision("7.3")])),
     "1.1 7.3 8.1",
   );
 });
 
 test("revisions written by the losing partition are orphaned", () => {
   const chain = [revision("1.1", "0.0"), revision("7.2", "1.1"), revision("8.3", "7.2"), revision("8.4", "8.3")];
-  assert.equal(orphans(...chain), "");
-  assert.equal(orphans(...chain, revision("7.3", "7.2")), "7.3<8.3");
-  assert.equal(orphans(...chain, revision("7.3", "7.2"), revision("7.4", "7.3")), "7.4<8.3 7.3<8.3");
+  assert.equal(formatOrphans(...chain), "");
+  assert.equal(formatOrphans(...chain, revision("7.3", "7.2")), "7.3<8.3");
+  assert.equal(formatOrphans(...chain, revision("7.3", "7.2"), revision("7.4", "7.3")), "7.4<8.3 7.3<8.3");
 });
 
 test("an orphan rejoins the chain when a newer revision descends from it", () => {
-  const both = [revision("1.1", "0.0"), revision("7.2", "1.1"), revision("8.2", "1.1")];
-  assert.equal(orphans(...both), "7.2<8.2");
-  assert.equal(orphans(...both, revision("9.3", "7.2")), "8.2<9.3");
+  const forked = [revision("1.1", "0.0"), revision("7.2", "1.1"), revision("8.2", "1.1")];
+  assert.equal(formatOrphans(...forked), "7.2<8.2");
+  assert.equal(formatOrphans(...forked, revision("9.3", "7.2")), "8.2<9.3");
 });
 
 test("revisions older than a missing ancestor are not reported as orphans", () => {
-  assert.equal(orphans(revision("5.1"), revision("7.3", "7.2"), revision("8.4", "8.3")), "");
-  assert.equal(orphans(revision("5.1"), revision("7.3", "7.2"), revision("8.4", "7.2")), "7.3<8.4");
+  assert.equal(formatOrphans(revision("5.1"), revision("7.3", "7.2"), revision("8.4", "8.3")), "");
+  assert.equal(formatOrphans(revision("5.1"), revision("7.3", "7.2"), revision("8.4", "7.2")), "7.3<8.4");
 });
 
 test("a revision without a parent orphans all older ones", () => {
-  assert.equal(orphans(revision("3.1", "0.0"), revision("7.1")), "3.1<7.1");
+  assert.equal(formatOrphans(revision("3.1", "0.0"), revision("7.1")), "3.1<7.1");
 });
 
 test("the retained revisions do not depend on arrival order, and include the newest", () => {
@@ -72,13 +72,13 @@ test("the retained revisions do not depend on arrival order, and include the new
     fc.tuple(fc.constant(list), fc.shuffledSubarray(list, { minLength: list.length })),
   );
   fc.assert(
-    fc.property(shuffled, ([one, other]) => {
-      const keep = (list: readonly number[]) =>
-        list.reduce((known, n) => withRevision(known, revision(`1.${n}`)), buildHistory([]));
-      const [a, b] = [keep(one), keep(other)];
-      assert.equal(versions(a), versions(b));
-      assert.equal(a.length, Math.min(HISTORY_LIMIT, one.length));
-      assert.equal(a.at(-1)?.version.number, Math.max(...one));
+    fc.property(shuffled, ([order, otherOrder]) => {
+      const addRevisions = (list: readonly number[]) =>
+        list.reduce((history, n) => withRevision(history, revision(`1.${n}`)), buildHistory([]));
+      const [a, b] = [addRevisions(order), addRevisions(otherOrder)];
+      assert.equal(formatVersions(a), formatVersions(b));
+      assert.equal(a.length, Math.min(HISTORY_LIMIT, order.length));
+      assert.equal(a.at(-1)?.version.number, Math.max(...order));
       assert.deepEqual(
         a,
         [...a].sort((x, y) => compareVersions(x.version, y.version)),

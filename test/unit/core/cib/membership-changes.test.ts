@@ -16,8 +16,8 @@ test("changes to nodes, votes, addresses and options are listed", () => {
     "expected_votes: 5 -> default",
     "two_node: false -> true",
   ]);
-  const moved = { ...before, nodes: { ...before.nodes, a: { id: 9, addresses: ["198.18.0.7"], votes: 1 } } };
-  assert.deepEqual(describeMembershipChanges(before, moved), [
+  const readdressed = { ...before, nodes: { ...before.nodes, a: { id: 9, addresses: ["198.18.0.7"], votes: 1 } } };
+  assert.deepEqual(describeMembershipChanges(before, readdressed), [
     "id of a: 1 -> 9",
     "addresses of a: 198.18.0.1 -> 198.18.0.7",
   ]);

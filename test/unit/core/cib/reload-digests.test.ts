@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { applyReload, isReload } from "../../../../src/core/cib/reload-digests.js";
 import { type OperationRecord, operationKey } from "../../../../src/core/cib/status.js";
 
-function record(operation: string, callId: number, more: Partial<OperationRecord> = {}): OperationRecord {
+function record(operation: string, callId: number, overrides: Partial<OperationRecord> = {}): OperationRecord {
   return {
     resource: "web",
     agent: { class: "ocf", provider: "test", type: "Reloadable" },
@@ -18,12 +18,14 @@ function record(operation: string, callId: number, more: Partial<OperationRecord
     execMs: 0,
     queueMs: 0,
     digest: "old",
-    ...more,
+    ...overrides,
   };
 }
 
 function byKey(...records: readonly OperationRecord[]) {
-  return Object.fromEntries(records.map((one) => [operationKey(one.resource, one.operation, one.interval), one]));
+  return Object.fromEntries(
+    records.map((entry) => [operationKey(entry.resource, entry.operation, entry.interval), entry]),
+  );
 }
 
 const RELOAD = record("reload-agent", 9, { digest: "new", restartDigest: "r", restartNames: ["file"] });

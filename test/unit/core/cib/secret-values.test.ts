@@ -14,36 +14,40 @@ function withDbParams(params: Values): Configuration {
   return { ...EMPTY_CONFIGURATION, resources: [db] };
 }
 
-function paramsOf({ resources: [db] }: Configuration): Values | undefined {
+function dbParams({ resources: [db] }: Configuration): Values | undefined {
   return db?.kind === "primitive" ? db.params : undefined;
 }
 
 /** Returns the stored parameters, the agent's parameters and the secrets after a change, or the refusal. */
-function applySecretChange(params: Values, kept: Values, change: Omit<SecretChange, "resource">) {
-  const revision = { configuration: withDbParams(params), secrets: { db: kept } };
+function applySecretChange(params: Values, storedSecrets: Values, change: Omit<SecretChange, "resource">) {
+  const revision = { configuration: withDbParams(params), secrets: { db: storedSecrets } };
   const changed = changeSecret(revision, { resource: "db", ...change });
   if (changed.kind === "refused") return changed.message;
   const { configuration, secrets = revision.secrets } = changed;
   const next = { configuration, ...referencedSecrets(configuration, secrets) };
-  return [paramsOf(configuration), paramsOf(withSecretValues(next)), next.secrets ?? {}];
+  return [dbParams(configuration), dbParams(withSecretValues(next)), next.secrets ?? {}];
 }
 
-const SECRET = { user: "u", key: "lrm://" };
+const PARAMS_WITH_SECRET = { user: "u", key: "lrm://" };
 
 test("a secret can be set, stashed, unstashed and deleted", () => {
-  const given = { user: "u", key: "new" };
+  const plainParams = { user: "u", key: "new" };
   assert.deepEqual(applySecretChange({ user: "u" }, {}, { name: "key", change: "set", value: "new" }), [
-    SECRET,
-    given,
+    PARAMS_WITH_SECRET,
+    plainParams,
     { db: { key: "new" } },
   ]);
-  assert.deepEqual(applySecretChange(given, {}, { name: "key", change: "stash" }), [
-    SECRET,
-    given,
+  assert.deepEqual(applySecretChange(plainParams, {}, { name: "key", change: "stash" }), [
+    PARAMS_WITH_SECRET,
+    plainParams,
     { db: { key: "new" } },
   ]);
-  assert.deepEqual(applySecretChange(SECRET, { key: "new" }, { name: "key", change: "unstash" }), [given, given, {}]);
-  assert.deepEqual(applySecretChange(SECRET, { key: "new" }, { name: "key", change: "delete" }), [
+  assert.deepEqual(applySecretChange(PARAMS_WITH_SECRET, { key: "new" }, { name: "key", change: "unstash" }), [
+    plainParams,
+    plainParams,
+    {},
+  ]);
+  assert.deepEqual(applySecretChange(PARAMS_WITH_SECRET, { key: "new" }, { name: "key", change: "delete" }), [
     { user: "u" },
     { user: "u" },
     {},
@@ -52,21 +56,21 @@ test("a secret can be set, stashed, unstashed and deleted", () => {
 
 test("invalid secret changes are refused", () => {
   assert.equal(
-    applySecretChange(SECRET, { key: "x" }, { name: "key", change: "stash" }),
+    applySecretChange(PARAMS_WITH_SECRET, { key: "x" }, { name: "key", change: "stash" }),
     "key of db is already a secret",
   );
   assert.equal(applySecretChange({}, {}, { name: "key", change: "stash" }), "db has no parameter key");
   assert.equal(applySecretChange({ key: "x" }, {}, { name: "key", change: "unstash" }), "key of db is not a secret");
   assert.equal(applySecretChange({ key: "x" }, {}, { name: "key", change: "delete" }), "key of db is not a secret");
   assert.equal(applySecretChange({}, {}, { name: "key", change: "set" }), "the value of key is missing");
-  const other = changeSecret(
+  const unknownResource = changeSecret(
     { configuration: withDbParams({}) },
     { resource: "dv", name: "key", change: "set", value: "x" },
   );
-  assert.equal(other.kind === "refused" && other.code, "no-such-object");
+  assert.equal(unknownResource.kind === "refused" && unknownResource.code, "no-such-object");
 });
 
 test("a placeholder without a stored value is reported", () => {
-  assert.equal(referencedSecrets(withDbParams(SECRET), {}).missing, "key of db");
-  assert.equal(referencedSecrets(withDbParams(SECRET), { db: { key: "" } }).missing, undefined);
+  assert.equal(referencedSecrets(withDbParams(PARAMS_WITH_SECRET), {}).missing, "key of db");
+  assert.equal(referencedSecrets(withDbParams(PARAMS_WITH_SECRET), { db: { key: "" } }).missing, undefined);
 });

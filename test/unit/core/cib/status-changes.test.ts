@@ -33,19 +33,19 @@ const KEY = "vip_monitor_1000";
 
 test("status: an older record from the DC does not overwrite a node's own record", () => {
   const before = clusterStatus({ operations: { [KEY]: record({ rc: 7 }) } });
-  const echo = { kind: "operation" as const, node: "a", key: KEY, record: record({ rc: 0 }) };
-  assert.equal(applyChanges(before, [echo], "a").nodes.a?.operations[KEY]?.rc, 7);
-  assert.equal(applyChanges(before, [echo], "b").nodes.a?.operations[KEY]?.rc, 0);
-  const newer = { ...echo, record: record({ rc: 0, callId: 6 }) };
-  assert.equal(applyChanges(before, [newer], "a").nodes.a?.operations[KEY]?.rc, 0);
+  const changeFromDc = { kind: "operation" as const, node: "a", key: KEY, record: record({ rc: 0 }) };
+  assert.equal(applyChanges(before, [changeFromDc], "a").nodes.a?.operations[KEY]?.rc, 7);
+  assert.equal(applyChanges(before, [changeFromDc], "b").nodes.a?.operations[KEY]?.rc, 0);
+  const newerChange = { ...changeFromDc, record: record({ rc: 0, callId: 6 }) };
+  assert.equal(applyChanges(before, [newerChange], "a").nodes.a?.operations[KEY]?.rc, 0);
 });
 
 test("status: a late result does not replace the pending record of a newer call", () => {
   const before = clusterStatus({ operations: { [KEY]: record({ outcome: "pending", callId: 6 }) } });
-  const late = { kind: "operation" as const, node: "a", key: KEY, record: record({ callId: 5 }) };
-  assert.equal(applyChanges(before, [late], "b").nodes.a?.operations[KEY]?.outcome, "pending");
-  const answer = { ...late, record: record({ callId: 6 }) };
-  assert.equal(applyChanges(before, [answer], "b").nodes.a?.operations[KEY]?.outcome, "complete");
+  const lateResult = { kind: "operation" as const, node: "a", key: KEY, record: record({ callId: 5 }) };
+  assert.equal(applyChanges(before, [lateResult], "b").nodes.a?.operations[KEY]?.outcome, "pending");
+  const currentResult = { ...lateResult, record: record({ callId: 6 }) };
+  assert.equal(applyChanges(before, [currentResult], "b").nodes.a?.operations[KEY]?.outcome, "complete");
 });
 
 test("status: changes are idempotent", () => {
@@ -55,9 +55,9 @@ test("status: changes are idempotent", () => {
     { kind: "clear-operations" as const, node: "a", keys: ["other"] },
     { kind: "one-shot-requests" as const, oneShotRequests: [] },
   ];
-  const once = applyChanges(clusterStatus({ attributes: { y: "2" } }), changes, "b");
-  assert.deepEqual(applyChanges(once, changes, "b"), once);
-  assert.deepEqual(once.nodes.a?.attributes, { x: "1" });
+  const appliedOnce = applyChanges(clusterStatus({ attributes: { y: "2" } }), changes, "b");
+  assert.deepEqual(applyChanges(appliedOnce, changes, "b"), appliedOnce);
+  assert.deepEqual(appliedOnce.nodes.a?.attributes, { x: "1" });
 });
 
 const FAILURES: readonly {
@@ -81,10 +81,10 @@ const FAILURES: readonly {
   { why: "a failed stop is fatal", record: { operation: "stop", interval: 0, rc: 1 }, count: "INFINITY" },
 ];
 
-for (const { why, record: changes, options = {}, count } of FAILURES) {
-  test(`fail counts: ${why}`, () => {
+for (const { why: title, record: changes, options = {}, count } of FAILURES) {
+  test(`fail counts: ${title}`, () => {
     const result = record(changes);
-    const found = failureChanges(
+    const statusChanges = failureChanges(
       { ...EMPTY_CONFIGURATION, properties: options },
       "a",
       clusterStatus().nodes.a,
@@ -92,7 +92,7 @@ for (const { why, record: changes, options = {}, count } of FAILURES) {
       0,
       120_000,
     );
-    const attributes = found.flatMap((change) => (change.kind === "attributes" ? [change.set] : []));
+    const attributes = statusChanges.flatMap((change) => (change.kind === "attributes" ? [change.set] : []));
     const suffix = `vip#${result.operation}_${result.interval}`;
     const expected =
       count === undefined ? [] : [{ [`fail-count-${suffix}`]: count, [`last-failure-${suffix}`]: "120" }];

@@ -7,7 +7,7 @@ import type { Request } from "../../../../src/core/protocol/client-api.js";
 const EDIT: Request = { kind: "edit", edit: { kind: "property", set: {}, remove: ["x"] }, comment: "" };
 const FENCE: Request = { kind: "fence", node: "lb1" };
 const READ: Request = { kind: "get-state" };
-const SINCE = { epoch: 1, number: 1 };
+const BASE_VERSION = { epoch: 1, number: 1 };
 
 type Result = RefusalCode | "done" | "not-sent" | "no-answer";
 
@@ -17,8 +17,8 @@ function attemptResult(name: Result): AttemptResult {
 }
 
 /** Submits a request whose attempts have the given results. The retry window allows three attempts. */
-function play(request: Request, results: readonly Result[]) {
-  let submission: Submission = { request, id: "id", since: SINCE, retryUntil: 2 };
+function runAttempts(request: Request, results: readonly Result[]) {
+  let submission: Submission = { request, id: "id", since: BASE_VERSION, retryUntil: 2 };
   const sent: Request[] = [];
   for (const [now, result] of results.entries()) {
     sent.push(nextAttempt(submission));
@@ -29,7 +29,7 @@ function play(request: Request, results: readonly Result[]) {
   return assert.fail("the client retries too often");
 }
 
-const ROWS: readonly [title: string, request: Request, results: readonly Result[], end: Result][] = [
+const CASES: readonly [title: string, request: Request, results: readonly Result[], end: Result][] = [
   ["a request that no node accepted is retried", FENCE, ["not-connected", "try-again", "done"], "done"],
   ["a refusal is reported at once", EDIT, ["no-quorum"], "no-quorum"],
   ["a missing daemon is reported at once", EDIT, ["not-sent"], "not-connected"],
@@ -43,19 +43,24 @@ const ROWS: readonly [title: string, request: Request, results: readonly Result[
     "outcome-unknown",
   ],
   ["a conflict does not resolve an unknown outcome", EDIT, ["outcome-unknown", "conflict"], "outcome-unknown"],
-  ["already-exists does not resolve an unknown outcome", EDIT, ["outcome-unknown", "already-exists"], "outcome-unknown"],
+  [
+    "already-exists does not resolve an unknown outcome",
+    EDIT,
+    ["outcome-unknown", "already-exists"],
+    "outcome-unknown",
+  ],
   ["an unanswered fence request is not retried", FENCE, ["no-answer"], "outcome-unknown"],
   ["a read has no unknown outcome", READ, ["outcome-unknown", "no-answer"], "not-connected"],
 ];
 
-for (const [what, request, results, expected] of ROWS) {
-  test(what, () => {
-    const { sent, end } = play(request, results);
+for (const [title, request, results, expected] of CASES) {
+  test(title, () => {
+    const { sent, end } = runAttempts(request, results);
     assert.deepEqual([sent.length, end], [results.length, expected]);
   });
 }
 
 test("all attempts have one id, and those after an unknown outcome are marked as retries", () => {
-  const attempts = play(EDIT, ["not-connected", "no-answer", "done"]).sent.map(({ attempt }) => attempt);
-  assert.deepEqual(attempts, [{ id: "id" }, { id: "id" }, { id: "id", retrySince: SINCE }]);
+  const attempts = runAttempts(EDIT, ["not-connected", "no-answer", "done"]).sent.map(({ attempt }) => attempt);
+  assert.deepEqual(attempts, [{ id: "id" }, { id: "id" }, { id: "id", retrySince: BASE_VERSION }]);
 });

@@ -22,8 +22,8 @@ test("a device without a host list is queried for its targets", () => {
   const fencer = new FencerHarness({ resources: [device("rack", {})] });
   fencer.fence("c").agentExits(0, "c,\nd,\n").agentExits(0);
   assert.deepEqual(fencer.lines, ["a runs rack list", "a runs rack reboot c", "c fenced"]);
-  const other = new FencerHarness({ resources: [device("rack", {})] });
-  assert.deepEqual(other.fence("c").agentExits(0, "d,\n").lines, [
+  const withoutTarget = new FencerHarness({ resources: [device("rack", {})] });
+  assert.deepEqual(withoutTarget.fence("c").agentExits(0, "d,\n").lines, [
     "a runs rack list",
     "c not fenced: no fence device can fence c",
   ]);
@@ -43,16 +43,16 @@ test("devices with a static host list are tried before devices that must be quer
 
 test("pcmk_host_check=status accepts a target whose power is reported as on or off", () => {
   const params = { pcmk_host_check: "status", pcmk_host_map: "c:9" };
-  const on = new FencerHarness({ resources: [device("bmc", params)] });
-  assert.deepEqual(on.fence("c").agentExits(0).agentExits(0).lines, [
+  const poweredOn = new FencerHarness({ resources: [device("bmc", params)] });
+  assert.deepEqual(poweredOn.fence("c").agentExits(0).agentExits(0).lines, [
     "a runs bmc status 9",
     "a runs bmc reboot 9",
     "c fenced",
   ]);
-  const off = new FencerHarness({ resources: [device("bmc", params)] });
-  assert.deepEqual(off.fence("c").agentExits(2).lines, ["a runs bmc status 9", "a runs bmc reboot 9"]);
-  const unknown = new FencerHarness({ resources: [device("bmc", params)] });
-  assert.deepEqual(unknown.fence("c").agentExits(1).agentExits(1).lines, [
+  const poweredOff = new FencerHarness({ resources: [device("bmc", params)] });
+  assert.deepEqual(poweredOff.fence("c").agentExits(2).lines, ["a runs bmc status 9", "a runs bmc reboot 9"]);
+  const unknownPower = new FencerHarness({ resources: [device("bmc", params)] });
+  assert.deepEqual(unknownPower.fence("c").agentExits(1).agentExits(1).lines, [
     "a runs bmc status 9",
     "b runs bmc status 9",
     "c not fenced: bmc cannot report the power state of c: device error",
@@ -102,25 +102,27 @@ test("each action has its own agent action name, timeout and retry count", () =>
 });
 
 test("pcmk_action_limit limits the concurrent actions of a device", () => {
-  const one = new FencerHarness({ resources: [device("power", { pcmk_host_check: "none", pcmk_action_limit: "1" })] });
-  one.fence("c").fence("d").fence("e");
-  assert.deepEqual(one.lines.splice(0), ["a runs power reboot c"]);
-  assert.match(one.progress("d"), /waiting for power, which is busy/);
-  assert.deepEqual(one.agentExits(0).agentExits(0).agentExits(0).lines, [
+  const limitedToOne = new FencerHarness({
+    resources: [device("power", { pcmk_host_check: "none", pcmk_action_limit: "1" })],
+  });
+  limitedToOne.fence("c").fence("d").fence("e");
+  assert.deepEqual(limitedToOne.lines.splice(0), ["a runs power reboot c"]);
+  assert.match(limitedToOne.progress("d"), /waiting for power, which is busy/);
+  assert.deepEqual(limitedToOne.agentExits(0).agentExits(0).agentExits(0).lines, [
     "c fenced",
     "a runs power reboot d",
     "d fenced",
     "a runs power reboot e",
     "e fenced",
   ]);
-  const limited = (limit: string) =>
+  const concurrentActions = (limit: string) =>
     new FencerHarness({ resources: [device("power", { pcmk_host_check: "none", pcmk_action_limit: limit })] })
       .fence("c")
       .fence("d")
       .fence("e").lines.length;
-  assert.deepEqual([limited("2"), limited("-1")], [2, 3]);
-  const free = new FencerHarness({ resources: [device("power")] });
-  assert.deepEqual(free.fence("c").fence("b").lines, ["a runs power reboot c", "a runs power reboot b"]);
+  assert.deepEqual([concurrentActions("2"), concurrentActions("-1")], [2, 3]);
+  const unlimited = new FencerHarness({ resources: [device("power")] });
+  assert.deepEqual(unlimited.fence("c").fence("b").lines, ["a runs power reboot c", "a runs power reboot b"]);
 });
 
 test("pcmk_host_map sets the port, and pcmk_reboot_action sets the action", () => {
@@ -141,12 +143,12 @@ test("pcmk_delay_base also applies after a list query", () => {
 
 test("pcmk_delay_max adds a random delay that varies by seed and stays below the maximum", () => {
   const params = { pcmk_host_list: "c", pcmk_delay_base: "c:2s", pcmk_delay_max: "10s" };
-  const waits = Array.from({ length: 200 }, (_, seed) => {
+  const delays = Array.from({ length: 200 }, (_, seed) => {
     const fencer = new FencerHarness({ resources: [device("power", params)] });
     fencer.state = newFencer(seed);
     return fencerDeadline(fencer.fence("c").state);
   });
-  assert.ok(waits.every((ms) => ms >= 2000 && ms < 10_000));
-  assert.ok(new Set(waits).size > 180);
-  assert.ok(Math.min(...waits) < 2500 && Math.max(...waits) > 9500);
+  assert.ok(delays.every((ms) => ms >= 2000 && ms < 10_000));
+  assert.ok(new Set(delays).size > 180);
+  assert.ok(Math.min(...delays) < 2500 && Math.max(...delays) > 9500);
 });

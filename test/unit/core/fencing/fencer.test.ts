@@ -140,22 +140,22 @@ test("levels match by pattern or attribute if none matches by name", () => {
     { target: "c", index: 1, devices: ["named"] },
   ];
   const nodes = { c4: { attributes: { rack: "r1" } }, c5: { attributes: { rack: "r2" } } };
-  const first = (target: string) => new FencerHarness({ resources, fencingTopology, nodes }).fence(target).lines[0];
-  assert.equal(first("c"), "a runs named reboot c");
-  assert.equal(first("d"), "a runs matched reboot d");
-  assert.equal(first("c4"), "a runs marked reboot c4");
-  assert.equal(first("c5"), "c5 not fenced: no fence device can fence c5");
+  const firstLine = (target: string) => new FencerHarness({ resources, fencingTopology, nodes }).fence(target).lines[0];
+  assert.equal(firstLine("c"), "a runs named reboot c");
+  assert.equal(firstLine("d"), "a runs matched reboot d");
+  assert.equal(firstLine("c4"), "a runs marked reboot c4");
+  assert.equal(firstLine("c5"), "c5 not fenced: no fence device can fence c5");
 });
 
 test("a device that timed out is not retried on the same member", () => {
-  const two = new FencerHarness({ resources: [device("power")] });
-  assert.deepEqual(two.fence("c").agentTimesOut().agentTimesOut().lines, [
+  const twoMembers = new FencerHarness({ resources: [device("power")] });
+  assert.deepEqual(twoMembers.fence("c").agentTimesOut().agentTimesOut().lines, [
     "a runs power reboot c",
     "b runs power reboot c",
     "c not fenced: power: timed out",
   ]);
-  const alone = new FencerHarness({ resources: [device("power"), device("other")] }, ["a"]);
-  assert.deepEqual(alone.fence("c").agentTimesOut().lines, ["a runs power reboot c", "a runs other reboot c"]);
+  const oneMember = new FencerHarness({ resources: [device("power"), device("other")] }, ["a"]);
+  assert.deepEqual(oneMember.fence("c").agentTimesOut().lines, ["a runs power reboot c", "a runs other reboot c"]);
 });
 
 test("a queued attempt is cancelled when its target rejoins", () => {
@@ -182,15 +182,15 @@ test("the progress text shows earlier failures, the current step and the remaini
 });
 
 test("the delay is skipped only if the target is already off", () => {
-  const delayed = () =>
+  const fenceWithDelay = () =>
     new FencerHarness({ resources: [device("power", { pcmk_host_list: "c", pcmk_delay_base: "3s" })] }).fence("c");
-  assert.deepEqual(delayed().agentExits(2).agentExits(0).lines, [
+  assert.deepEqual(fenceWithDelay().agentExits(2).agentExits(0).lines, [
     "a runs power status c",
     "a runs power reboot c",
     "c fenced",
   ]);
   for (const rc of [0, 1]) {
-    const fencer = delayed().agentExits(rc);
+    const fencer = fenceWithDelay().agentExits(rc);
     assert.equal(fencerDeadline(fencer.state), 3000);
     assert.deepEqual(fencer.at(3000).agentExits(0).lines, [
       "a runs power status c",
@@ -198,7 +198,7 @@ test("the delay is skipped only if the target is already off", () => {
       "c fenced",
     ]);
   }
-  const fencer = delayed();
+  const fencer = fenceWithDelay();
   assert.deepEqual(
     fencer.runs.map(({ timeoutMs }) => timeoutMs),
     [3000],
@@ -225,11 +225,11 @@ test("another member runs the device when its executor leaves the view", () => {
 });
 
 test("the on action of a power device runs on another member, and that of an unfencing device on the target", () => {
-  const power = new FencerHarness({ resources: [device("power")] }, ["a", "b", "c"]);
-  assert.deepEqual(power.fence("c", { action: "on" }).agentExits(0).lines, ["a runs power on c", "c fenced"]);
+  const powerFencer = new FencerHarness({ resources: [device("power")] }, ["a", "b", "c"]);
+  assert.deepEqual(powerFencer.fence("c", { action: "on" }).agentExits(0).lines, ["a runs power on c", "c fenced"]);
   const scsi: Primitive = { ...device("scsi"), meta: { provides: "unfencing" } };
-  const fabric = new FencerHarness({ resources: [device("power"), scsi] }, ["a", "b", "c"]);
-  assert.deepEqual(fabric.fence("c", { action: "on" }).agentExits(0).lines, ["c runs scsi on c", "c fenced"]);
+  const fabricFencer = new FencerHarness({ resources: [device("power"), scsi] }, ["a", "b", "c"]);
+  assert.deepEqual(fabricFencer.fence("c", { action: "on" }).agentExits(0).lines, ["c runs scsi on c", "c fenced"]);
 });
 
 test("fencing preempts unfencing, and unfencing is rejected while fencing is in progress", () => {
@@ -251,9 +251,9 @@ test("a request during power-on waits for the running command and drops the rema
       .fence("c")
       .agentExits(0)
       .agentExits(0);
-  const again = fencer().fence("c").agentExits(0);
-  assert.deepEqual(again.lines.slice(-2), ["a runs x on c", "a runs x off c"]);
-  assert.deepEqual(again.agentExits(0).agentExits(0).agentExits(0).agentExits(0).lines.slice(-4), [
+  const fencedAgain = fencer().fence("c").agentExits(0);
+  assert.deepEqual(fencedAgain.lines.slice(-2), ["a runs x on c", "a runs x off c"]);
+  assert.deepEqual(fencedAgain.agentExits(0).agentExits(0).agentExits(0).agentExits(0).lines.slice(-4), [
     "a runs y off c",
     "c fenced",
     "a runs x on c",

@@ -109,13 +109,20 @@ test("fencing fails if a member does not leave after the self-fence request", ()
 });
 
 test("a watchdog is not relied on if it was not armed, with two_node, or with unsafe timeouts", () => {
-  const unarmed = { nodes: { c: { ...NEW_NODE_STATUS, state: "lost" as const } }, fencing: [], oneShotRequests: [] };
-  assert.match(new WatchdogHarness({ status: unarmed }).step(FENCE, 3000).lines.join(), /c had no armed watchdog/);
+  const unarmedStatus = {
+    nodes: { c: { ...NEW_NODE_STATUS, state: "lost" as const } },
+    fencing: [],
+    oneShotRequests: [],
+  };
+  assert.match(
+    new WatchdogHarness({ status: unarmedStatus }).step(FENCE, 3000).lines.join(),
+    /c had no armed watchdog/,
+  );
   assert.match(new WatchdogHarness({ twoNode: true }).step(FENCE, 3000).lines.join(), /unsafe with two_node/);
   assert.match(new WatchdogHarness({ tokenMs: 9000 }).step(FENCE, 3000).lines.join(), /would reset a healthy node/);
-  const short = { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "12s" } };
+  const withShortTimeout = { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "12s" } };
   assert.match(
-    new WatchdogHarness({ configuration: short }).step(FENCE, 3000).lines.join(),
+    new WatchdogHarness({ configuration: withShortTimeout }).step(FENCE, 3000).lines.join(),
     /requires at least 12075ms/,
   );
 });

@@ -15,38 +15,38 @@ function membershipOfSize(size: number, quorum: Partial<QuorumOptions> = {}): Me
   return { nodes: Object.fromEntries(nodes), quorum: { ...DEFAULT_QUORUM, ...quorum } };
 }
 
-const lb3 = { node: "lb3", addresses: ["198.18.0.3"] };
+const joinRequest = { node: "lb3", addresses: ["198.18.0.3"] };
 
 test("a new machine is added as a node", () => {
-  const admission = admitNode(membershipOfSize(1), lb3);
-  assert.deepEqual(admission, { kind: "new", edits: [{ kind: "add-node", ...lb3 }] });
+  const admission = admitNode(membershipOfSize(1), joinRequest);
+  assert.deepEqual(admission, { kind: "new", edits: [{ kind: "add-node", ...joinRequest }] });
 });
 
 test("a third node disables two_node and wait_for_all", () => {
-  const two = membershipOfSize(2, { twoNode: true, waitForAll: true });
-  const admission = admitNode(two, lb3);
+  const twoNodeConfig = membershipOfSize(2, { twoNode: true, waitForAll: true });
+  const admission = admitNode(twoNodeConfig, joinRequest);
   assert.ok(admission.kind === "new");
-  const edited = applyMembershipEdits(two, admission.edits);
+  const edited = applyMembershipEdits(twoNodeConfig, admission.edits);
   assert.ok(edited.kind === "edited");
   const { twoNode, waitForAll } = edited.config.quorum;
   assert.deepEqual([twoNode, waitForAll, edited.notes], [false, false, []]);
 });
 
 test("a repeated join is accepted, and a duplicate name with other addresses is refused", () => {
-  assert.deepEqual(admitNode(membershipOfSize(3), lb3), { kind: "known" });
-  const other = admitNode(membershipOfSize(3), { node: "lb3", addresses: ["198.18.0.9"] });
-  assert.ok(other.kind === "refused" && other.code === "already-exists");
-  assert.match(other.message, /lb3 is already a cluster node, at 198.18.0.3: .*crm cluster remove lb3$/);
+  assert.deepEqual(admitNode(membershipOfSize(3), joinRequest), { kind: "known" });
+  const duplicate = admitNode(membershipOfSize(3), { node: "lb3", addresses: ["198.18.0.9"] });
+  assert.ok(duplicate.kind === "refused" && duplicate.code === "already-exists");
+  assert.match(duplicate.message, /lb3 is already a cluster node, at 198.18.0.3: .*crm cluster remove lb3$/);
 });
 
 test("two_node is enabled only for two nodes without another tie-breaker", () => {
   assert.deepEqual(quorumForSize(membershipOfSize(2)), { two_node: "true" });
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-  const unchanged = [
+  const needNoChange = [
     membershipOfSize(1),
     membershipOfSize(3),
     membershipOfSize(2, { twoNode: true }),
     membershipOfSize(2, { witness }),
   ];
-  for (const membership of unchanged) assert.equal(quorumForSize(membership), undefined);
+  for (const membership of needNoChange) assert.equal(quorumForSize(membership), undefined);
 });

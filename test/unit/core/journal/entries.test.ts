@@ -24,8 +24,8 @@ function formatIds(entries: readonly JournalEntry[]): string {
   return entries.map(({ id }) => formatEntryId(id)).join(" ");
 }
 
-function formatSpans(list: readonly JournalSpan[]): string {
-  return list.map(({ view, first, last }) => `${view.epoch}@${view.node}/${first}-${last}`).join(" ");
+function formatSpans(spans: readonly JournalSpan[]): string {
+  return spans.map(({ view, first, last }) => `${view.epoch}@${view.node}/${first}-${last}`).join(" ");
 }
 
 test("entries are sorted by id and deduplicated, in any order of arrival", () => {
@@ -40,11 +40,11 @@ test("a known entry is not replaced by another with the same id", () => {
 });
 
 test("a full replica keeps the newest entries and ignores older ones", () => {
-  const full = Array.from({ length: KEPT_ENTRIES }, (_, index) => entry(5, "a", index + 1));
-  assert.deepEqual(selectNewEntries(full, [entry(4, "a", 1)]), []);
-  const more = merge(full, [entry(6, "a", 1)]);
-  assert.equal(more.length, KEPT_ENTRIES);
-  assert.deepEqual([more[0]?.id.number, more.at(-1)?.id.view.epoch], [2, 6]);
+  const fullReplica = Array.from({ length: KEPT_ENTRIES }, (_, index) => entry(5, "a", index + 1));
+  assert.deepEqual(selectNewEntries(fullReplica, [entry(4, "a", 1)]), []);
+  const afterMerge = merge(fullReplica, [entry(6, "a", 1)]);
+  assert.equal(afterMerge.length, KEPT_ENTRIES);
+  assert.deepEqual([afterMerge[0]?.id.number, afterMerge.at(-1)?.id.view.epoch], [2, 6]);
 });
 
 test("spans describe the entries that a replica has and lacks", () => {
@@ -79,14 +79,14 @@ const anyEntries = fc.array(
 
 test("two replicas converge by fetching the spans that they lack", () => {
   fc.assert(
-    fc.property(anyEntries, anyEntries, fc.integer({ min: 1, max: 7 }), (localEntries, remoteEntries, batch) => {
+    fc.property(anyEntries, anyEntries, fc.integer({ min: 1, max: 7 }), (localEntries, remoteEntries, batchSize) => {
       let local = merge([], localEntries);
       const remote = merge([], remoteEntries);
       for (let rounds = 0; rounds < 100; rounds++) {
-        const lacking = newestSpans(subtractSpans(toSpans(remote), toSpans(local)), batch);
-        if (lacking.length === 0) break;
-        const fetched = entriesIn(remote, lacking, batch);
-        assert.ok(fetched.length > 0 && fetched.length <= batch);
+        const missingSpans = newestSpans(subtractSpans(toSpans(remote), toSpans(local)), batchSize);
+        if (missingSpans.length === 0) break;
+        const fetched = entriesIn(remote, missingSpans, batchSize);
+        assert.ok(fetched.length > 0 && fetched.length <= batchSize);
         local = merge(local, fetched);
       }
       assert.deepEqual(local, merge(remote, localEntries));

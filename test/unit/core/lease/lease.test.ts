@@ -3,16 +3,16 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { leaseExpiredAt, leaseMs, lifetimeUntil } from "../../../../src/core/lease/lease.js";
 
-const token = fc.integer({ min: 50, max: 10_000 });
+const anyTokenMs = fc.integer({ min: 50, max: 10_000 });
 /** The time from sending the acknowledged heartbeat to the renewal, or to the heartbeat's arrival. */
-const delay = fc.integer({ min: 0, max: 20_000 });
+const anyDelayMs = fc.integer({ min: 0, max: 20_000 });
 
 test("the kernel removes the address before a peer considers the lease expired", () => {
   fc.assert(
-    fc.property(token, delay, delay, (tokenMs, renewedAfter, arrivedAfter) => {
+    fc.property(anyTokenMs, anyDelayMs, anyDelayMs, (tokenMs, renewedAfter, arrivedAfter) => {
       const seconds = lifetimeUntil(leaseMs(tokenMs), renewedAfter);
-      const gone = seconds === 0 ? 0 : renewedAfter + 1000 * seconds + 50;
-      assert.ok(gone < leaseExpiredAt(arrivedAfter, tokenMs));
+      const addressRemovedAt = seconds === 0 ? 0 : renewedAfter + 1000 * seconds + 50;
+      assert.ok(addressRemovedAt < leaseExpiredAt(arrivedAfter, tokenMs));
     }),
   );
 });

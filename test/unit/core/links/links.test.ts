@@ -11,8 +11,8 @@ import {
 } from "../../../../src/core/links/links.js";
 import type { DownLinks, Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 
-const TOKEN = 1000;
-const BEAT = TOKEN / 5;
+const TOKEN_MS = 1000;
+const HEARTBEAT_MS = TOKEN_MS / 5;
 
 function membershipConfig(nodes: readonly string[], links: number): MembershipConfig {
   const entries = nodes.map((name, index) => {
@@ -53,11 +53,11 @@ class LinksHarness {
     downLinks: readonly DownLinks[] = [],
   ): this {
     for (let round = 0; round < count; round++) {
-      this.now += BEAT;
+      this.now += HEARTBEAT_MS;
       for (const [peer, links] of Object.entries(received)) {
         for (const link of links) this.receive(peer, link, heartbeat(this.now, downLinks));
       }
-      this.apply(handleHeartbeatSent(this.state, [], TOKEN, { mono: this.now, wall: this.now }));
+      this.apply(handleHeartbeatSent(this.state, [], TOKEN_MS, { mono: this.now, wall: this.now }));
     }
     return this;
   }
@@ -88,12 +88,12 @@ describe("with one link", () => {
     assert.equal(harness.receive("b", 0, heartbeat(1)), true);
     assert.equal(harness.state, state);
     const reachable = [{ node: "b", incarnation: 1 }];
-    harness.apply(handleHeartbeatSent(harness.state, reachable, TOKEN, { mono: 200, wall: 5000 }));
+    harness.apply(handleHeartbeatSent(harness.state, reachable, TOKEN_MS, { mono: 200, wall: 5000 }));
     assert.deepEqual(harness.state.statuses, [{ peer: "b", link: 0, address: "198.18.0.2", up: true, since: 5000 }]);
-    const { statuses: shown } = harness.state;
-    harness.apply(handleHeartbeatSent(harness.state, reachable, TOKEN, { mono: 400, wall: 6000 }));
-    assert.equal(harness.state.statuses, shown);
-    harness.apply(handleHeartbeatSent(harness.state, [], TOKEN, { mono: 600, wall: 7000 }));
+    const { statuses } = harness.state;
+    harness.apply(handleHeartbeatSent(harness.state, reachable, TOKEN_MS, { mono: 400, wall: 6000 }));
+    assert.equal(harness.state.statuses, statuses);
+    harness.apply(handleHeartbeatSent(harness.state, [], TOKEN_MS, { mono: 600, wall: 7000 }));
     assert.deepEqual(harness.up("b"), []);
     assert.deepEqual(harness.output, []);
   });
@@ -177,21 +177,21 @@ describe("with several links", () => {
   test("a second heartbeat in a round updates only the sequence number", () => {
     const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
     harness.receive("b", 0, heartbeat(harness.now + 1));
-    const { lastReceivedRound: heardIn, peers, statuses: shown } = harness.state;
+    const { lastReceivedRound, peers, statuses } = harness.state;
     harness.receive("b", 0, heartbeat(harness.now + 2));
     assert.deepEqual(
-      [heardIn, peers, shown],
+      [lastReceivedRound, peers, statuses],
       [harness.state.lastReceivedRound, harness.state.peers, harness.state.statuses],
     );
-    assert.equal(harness.state.lastReceivedRound, heardIn);
+    assert.equal(harness.state.lastReceivedRound, lastReceivedRound);
     assert.equal(harness.state.peers, peers);
   });
 
   test("a stall of this node does not take links down, in whatever order the sockets are read", () => {
     const harness = new LinksHarness(["a", "b"], 2).runRounds(5, { b: [0, 1] });
-    harness.now += 10 * TOKEN;
+    harness.now += 10 * TOKEN_MS;
     for (let missed = 1; missed <= 50; missed++) harness.receive("b", 1, heartbeat(harness.now - 51 + missed));
-    harness.apply(handleHeartbeatSent(harness.state, [], TOKEN, { mono: harness.now, wall: harness.now }));
+    harness.apply(handleHeartbeatSent(harness.state, [], TOKEN_MS, { mono: harness.now, wall: harness.now }));
     for (let missed = 1; missed <= 50; missed++) harness.receive("b", 0, heartbeat(harness.now - 51 + missed));
     harness.runRounds(3, { b: [0, 1] });
     assert.deepEqual(harness.output, []);
@@ -202,7 +202,7 @@ describe("with several links", () => {
     for (let extra = 0; extra < 10; extra++) {
       harness.now += 1;
       harness.receive("b", 1, heartbeat(harness.now));
-      harness.apply(handleHeartbeatSent(harness.state, [], TOKEN, { mono: harness.now, wall: harness.now }));
+      harness.apply(handleHeartbeatSent(harness.state, [], TOKEN_MS, { mono: harness.now, wall: harness.now }));
     }
     assert.deepEqual(harness.up("b"), [0, 1]);
   });

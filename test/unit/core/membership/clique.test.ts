@@ -8,21 +8,21 @@ type Linked = (a: string, b: string) => boolean;
 
 function partition(nodes: readonly string[], linked: Linked, preferred: readonly string[], first?: number): string[][] {
   const rankSet = (predicate: (node: string) => boolean) => {
-    const found = nodes.flatMap((node, rank) => (predicate(node) ? rank : []));
-    return setFromRanks(found, nodes.length);
+    const result = nodes.flatMap((node, rank) => (predicate(node) ? rank : []));
+    return setFromRanks(result, nodes.length);
   };
   const links = nodes.map((a) => rankSet((b) => a !== b && linked(a, b)));
   const kept = rankSet((node) => preferred.includes(node));
-  const found = partitionIntoCliques(
+  const result = partitionIntoCliques(
     rankSet(() => true),
     links,
     { kept, first },
   );
-  return [...found].map((clique) => nodes.filter((_, rank) => hasRank(clique, rank)));
+  return [...result].map((clique) => nodes.filter((_, rank) => hasRank(clique, rank)));
 }
 
 /** `a-b` lists the broken pairs; every other pair is linked. */
-function cliques(nodes: string, broken: string, preferred = ""): string {
+function formatCliques(nodes: string, broken: string, preferred = ""): string {
   const pairs = new Set(broken.split(" ").flatMap((pair) => [pair, pair.split("-").reverse().join("-")]));
   const linked = (a: string, b: string) => !pairs.has(`${a}-${b}`);
   return partition(nodes.split(" "), linked, preferred.split(" "))
@@ -47,7 +47,7 @@ const CASES: readonly { title: string; nodes: string; broken: string; preferred?
 ];
 
 for (const { title, nodes, broken, preferred, cliques: expected } of CASES) {
-  test(`cliques: ${title}`, () => assert.equal(cliques(nodes, broken, preferred), expected));
+  test(`cliques: ${title}`, () => assert.equal(formatCliques(nodes, broken, preferred), expected));
 }
 
 test("the result is a partition into cliques for any set of broken pairs", () => {
@@ -58,11 +58,11 @@ test("the result is a partition into cliques for any set of broken pairs", () =>
   fc.assert(
     fc.property(graph, ({ size, broken }) => {
       const nodes = Array.from({ length: size }, (_, index) => `n${String(index).padStart(2, "0")}`);
-      const cut = new Set(broken.flatMap(([a, b]) => [`${nodes[a]}-${nodes[b]}`, `${nodes[b]}-${nodes[a]}`]));
-      const linked = (a: string, b: string) => !cut.has(`${a}-${b}`);
-      const found = partition(nodes, linked, []);
-      assert.deepEqual(found.flat().sort(), nodes);
-      for (const clique of found) {
+      const brokenPairs = new Set(broken.flatMap(([a, b]) => [`${nodes[a]}-${nodes[b]}`, `${nodes[b]}-${nodes[a]}`]));
+      const linked = (a: string, b: string) => !brokenPairs.has(`${a}-${b}`);
+      const result = partition(nodes, linked, []);
+      assert.deepEqual(result.flat().sort(), nodes);
+      for (const clique of result) {
         for (const a of clique) for (const b of clique) assert.ok(a === b || linked(a, b), `${a} ${b} in ${clique}`);
       }
     }),
@@ -79,8 +79,8 @@ test("the largest clique is found for any set of broken pairs", () => {
   fc.assert(
     fc.property(pairs, (broken) => {
       const nodes = [..."abcdefgh"];
-      const cut = new Set(broken.flatMap(([a, b]) => [`${nodes[a]}${nodes[b]}`, `${nodes[b]}${nodes[a]}`]));
-      const linked = (a: string, b: string) => !cut.has(`${a}${b}`);
+      const brokenPairs = new Set(broken.flatMap(([a, b]) => [`${nodes[a]}${nodes[b]}`, `${nodes[b]}${nodes[a]}`]));
+      const linked = (a: string, b: string) => !brokenPairs.has(`${a}${b}`);
       const subsets = Array.from({ length: 2 ** 8 }, (_, bits) => nodes.filter((_, rank) => (bits >> rank) & 1));
       const cliques = subsets.filter((set) => set.every((a) => set.every((b) => a === b || linked(a, b))));
       const largest = Math.max(...cliques.map((set) => set.length));

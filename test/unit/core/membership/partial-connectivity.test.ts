@@ -15,13 +15,13 @@ const CASES: readonly (readonly [nodes: number, cut: number, networks: number])[
   [24, 0.3, 1],
 ];
 
-for (const [count, share, networks] of CASES) {
-  test(`${count} nodes converge when ${100 * share} % of their pairs are cut`, () => {
-    for (let seed = 1; seed <= networks; seed++) {
-      const world = startCluster(count, seed);
+for (const [nodeCount, cutProbability, seedCount] of CASES) {
+  test(`${nodeCount} nodes converge when ${100 * cutProbability} % of their pairs are cut`, () => {
+    for (let seed = 1; seed <= seedCount; seed++) {
+      const world = startCluster(nodeCount, seed);
       const random = new Random(seed, "cuts");
-      for (const [a, b] of pairs(world)) {
-        if (random.chance(share)) for (const link of linksBetween(world, a, b)) link.cut = true;
+      for (const [a, b] of nodePairs(world)) {
+        if (random.chance(cutProbability)) for (const link of linksBetween(world, a, b)) link.cut = true;
       }
       world.runFor(40_000);
       const convergedAt = world.now;
@@ -36,8 +36,8 @@ for (const [count, share, networks] of CASES) {
   });
 }
 
-function startCluster(count: number, seed: number): World<ReturnType<typeof productionCore.create>["state"]> {
-  const nodes = Array.from({ length: count }, (_, index) => `n${index + 1}`);
+function startCluster(nodeCount: number, seed: number): World<ReturnType<typeof productionCore.create>["state"]> {
+  const nodes = Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`);
   const options = { seed, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: Number.POSITIVE_INFINITY };
   const world = new World(productionCore, { ...options, links: 1 });
   for (const node of nodes) world.boot(node);
@@ -45,7 +45,7 @@ function startCluster(count: number, seed: number): World<ReturnType<typeof prod
   return world;
 }
 
-function pairs({ machines }: ReturnType<typeof startCluster>): readonly (readonly [string, string])[] {
+function nodePairs({ machines }: ReturnType<typeof startCluster>): readonly (readonly [string, string])[] {
   return machines.flatMap((a, index) => machines.slice(0, index).map((b) => [a.name, b.name] as const));
 }
 

@@ -16,7 +16,7 @@ it("accepts the same addresses as node:net", () => {
     fc.ipV6(),
     fc.ipV4Extended(),
     fc.stringMatching(/^[0-9a-f:.]{0,20}$/),
-    fc.tuple(fc.ipV6(), fc.nat(40)).map(([text, cut]) => text.slice(0, cut) + text.slice(cut + 1)),
+    fc.tuple(fc.ipV6(), fc.nat(40)).map(([text, position]) => text.slice(0, position) + text.slice(position + 1)),
   );
   fc.assert(
     fc.property(addressLike, (text) => assert.equal(parseIpAddress(text)?.family ?? 0, isIP(text), text)),
@@ -25,10 +25,10 @@ it("accepts the same addresses as node:net", () => {
 });
 
 it("rejects unspecified, multicast and broadcast addresses as host addresses", () => {
-  const own = (text: string) => {
+  const isValidHost = (text: string) => {
     const address = parseIpAddress(text);
     return address !== undefined && isHostAddress(address);
   };
-  for (const text of ["127.0.0.1", "198.18.0.1", "::1", "fe80::1"]) assert.ok(own(text), text);
-  for (const text of ["0.0.0.0", "224.0.0.1", "255.255.255.255", "::", "ff02::1"]) assert.ok(!own(text), text);
+  for (const text of ["127.0.0.1", "198.18.0.1", "::1", "fe80::1"]) assert.ok(isValidHost(text), text);
+  for (const text of ["0.0.0.0", "224.0.0.1", "255.255.255.255", "::", "ff02::1"]) assert.ok(!isValidHost(text), text);
 });

@@ -10,7 +10,7 @@ import type { Heartbeat } from "../../../../src/core/membership/heartbeat.js";
 import { clusterState, createNode, nextDeadline, stepNode } from "../../../../src/core/node/node.js";
 import type { NodeEffect, NodeInput, NodeSettings } from "../../../../src/core/protocol/host-io.js";
 
-const TOKEN = 1000;
+const TOKEN_MS = 1000;
 const MEMBERSHIP_CONFIG: MembershipConfig = {
   nodes: Object.fromEntries(
     ["lb1", "lb2", "lb3"].map((name, index) => [
@@ -22,7 +22,7 @@ const MEMBERSHIP_CONFIG: MembershipConfig = {
 };
 
 function settings(incarnation: number): NodeSettings {
-  return { cluster: "web", self: "lb2", version: "1", layout: MEMBERSHIP_CONFIG, incarnation, tokenMs: TOKEN };
+  return { cluster: "web", self: "lb2", version: "1", layout: MEMBERSHIP_CONFIG, incarnation, tokenMs: TOKEN_MS };
 }
 
 /** A heartbeat from view 7, which had all three nodes, including the previous incarnation of lb2. */
@@ -45,28 +45,28 @@ function recordedHeartbeat(incarnation: number, number: number): Heartbeat {
 
 /** Runs lb2 for ten token timeouts. Returns the views that it installed, with their times. */
 function runNode(replay: (heartbeatIndex: number) => readonly NodeInput[]): readonly string[] {
-  const installed: string[] = [];
+  const installedViews: string[] = [];
   let { state, effects } = createNode(settings(200), { epoch: 7, revisions: [] }, clocksAt(0));
   const inputs: NodeInput[] = [];
-  const collect = (now: number, emitted: readonly NodeEffect[]) => {
+  const handleEffects = (now: number, emitted: readonly NodeEffect[]) => {
     for (const effect of emitted) {
       if (effect.kind === "persist") inputs.push({ kind: "persisted", correlationId: effect.correlationId });
       const text = effect.kind === "trace" && effect.event.name.startsWith("membership.") ? effect.event.text : "";
-      if (text.startsWith("view ")) installed.push(`${now}: ${text}`);
+      if (text.startsWith("view ")) installedViews.push(`${now}: ${text}`);
     }
   };
-  collect(0, effects);
-  for (let now = 1, heartbeatIndex = 0; now < 10 * TOKEN; now++) {
-    if (now % (TOKEN / 5) === 0) inputs.push(...replay(heartbeatIndex++));
+  handleEffects(0, effects);
+  for (let now = 1, heartbeatIndex = 0; now < 10 * TOKEN_MS; now++) {
+    if (now % (TOKEN_MS / 5) === 0) inputs.push(...replay(heartbeatIndex++));
     if (nextDeadline(state) <= now) inputs.push({ kind: "time" });
     for (let input = inputs.shift(); input; input = inputs.shift()) {
       ({ state, effects } = stepNode(state, input, clocksAt(now)));
-      collect(now, effects);
+      handleEffects(now, effects);
     }
   }
   assert.deepEqual(clusterState(state).view?.members, [{ node: "lb2", incarnation: 200 }]);
   assert.equal(clusterState(state).quorate, false);
-  return installed;
+  return installedViews;
 }
 
 function clocksAt(mono: number) {
@@ -74,14 +74,14 @@ function clocksAt(mono: number) {
 }
 
 test("replayed heartbeats neither add members nor delay a daemon's first view", () => {
-  const alone = runNode(() => []);
+  const withoutReplay = runNode(() => []);
   const withReplay = runNode((heartbeatIndex) => [
     { kind: "heartbeat", from: "lb1", link: 0, heartbeat: recordedHeartbeat(101, heartbeatIndex) },
     { kind: "heartbeat", from: "lb3", link: 0, heartbeat: recordedHeartbeat(103, heartbeatIndex) },
   ]);
-  assert.equal(alone.length, 1);
+  assert.equal(withoutReplay.length, 1);
   assert.deepEqual(
     withReplay.map((line) => line.replace(/ \(without .*\)$/, "")),
-    alone,
+    withoutReplay,
   );
 });

@@ -8,7 +8,7 @@ import { runScenario } from "../../../../src/sim/scenario/run.js";
 
 test("watchers are notified when the DC becomes idle", () => {
   const activities: string[] = [];
-  const watched: NodeCore<NodeState> = {
+  const watchedCore: NodeCore<NodeState> = {
     ...productionCore,
     step(state, input, now) {
       const result = productionCore.step(state, input, now);
@@ -24,7 +24,7 @@ test("watchers are notified when the DC becomes idle", () => {
     "  primitive db ocf:test:Dummy",
     "run until=idle",
   ];
-  runScenario(scenario.join("\n"), watched, readConfiguration);
+  runScenario(scenario.join("\n"), watchedCore, readConfiguration);
   assert.ok(activities.some((activity) => activity.includes("start db")));
   assert.equal(activities.at(-1), "");
 });

@@ -5,26 +5,26 @@ import type { MembershipConfig, QuorumStanding } from "../../../../src/core/cib/
 import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
 import { membershipConfig } from "./membership-configs.js";
 
-const lms = (voters?: string) =>
+const lastManStanding = (voters?: string) =>
   membershipConfig(
     "a b c d e",
     { lastManStanding: true },
     voters === undefined ? undefined : { voters: voters.split(" ") },
   );
-const list = (tieBreaker?: string) =>
+const tieBreakerList = (tieBreaker?: string) =>
   membershipConfig(
     "a b c d",
     { autoTieBreaker: { kind: "nodes", nodes: ["c", "a"] } },
     tieBreaker === undefined ? undefined : { tieBreaker },
   );
-const joining = membershipConfig("a b c", {}, { voters: ["a", "b"] });
+const withNewNode = membershipConfig("a b c", {}, { voters: ["a", "b"] });
 
 for (const [title, config, members, windowElapsed, standing, reason] of [
-  ["all nodes are present", lms(), "a b c d e", true, "same", ""],
-  ["two nodes are absent for less than the window", lms(), "a b c", false, "same", ""],
+  ["all nodes are present", lastManStanding(), "a b c d e", true, "same", ""],
+  ["two nodes are absent for less than the window", lastManStanding(), "a b c", false, "same", ""],
   [
     "two nodes are absent for the whole window",
-    lms(),
+    lastManStanding(),
     "a b c",
     true,
     { voters: ["a", "b", "c"] },
@@ -32,7 +32,7 @@ for (const [title, config, members, windowElapsed, standing, reason] of [
   ],
   [
     "one node returns while another is still absent",
-    lms("a b c"),
+    lastManStanding("a b c"),
     "a b d",
     false,
     { voters: ["a", "b", "c", "d"] },
@@ -40,20 +40,27 @@ for (const [title, config, members, windowElapsed, standing, reason] of [
   ],
   [
     "one node returns while another is absent for the whole window",
-    lms("a b c"),
+    lastManStanding("a b c"),
     "a b d",
     true,
     { voters: ["a", "b", "d"] },
     "last_man_standing: removed c from the voters; last_man_standing: added d to the voters",
   ],
-  ["all nodes return", lms("a b"), "a b c d e", false, undefined, "last_man_standing: added c d e to the voters"],
+  [
+    "all nodes return",
+    lastManStanding("a b"),
+    "a b c d e",
+    false,
+    undefined,
+    "last_man_standing: added c d e to the voters",
+  ],
   ["without last_man_standing all votes are kept", membershipConfig("a b c"), "a b", true, "same", ""],
-  ["a new node joins", joining, "a c", false, undefined, "added c to the voters"],
-  ["a new node has not joined yet", joining, "a b", true, "same", ""],
-  ["the first tie-breaker is present", list(), "a b c", false, "same", ""],
+  ["a new node joins", withNewNode, "a c", false, undefined, "added c to the voters"],
+  ["a new node has not joined yet", withNewNode, "a b", true, "same", ""],
+  ["the first tie-breaker is present", tieBreakerList(), "a b c", false, "same", ""],
   [
     "the first tie-breaker is absent",
-    list(),
+    tieBreakerList(),
     "a b d",
     false,
     { tieBreaker: "a" },
@@ -61,13 +68,13 @@ for (const [title, config, members, windowElapsed, standing, reason] of [
   ],
   [
     "the first tie-breaker returns",
-    list("a"),
+    tieBreakerList("a"),
     "a b c d",
     false,
     undefined,
     "auto_tie_breaker: c is now the tie-breaker",
   ],
-  ["all listed tie-breakers are absent", list("a"), "b d", false, "same", ""],
+  ["all listed tie-breakers are absent", tieBreakerList("a"), "b d", false, "same", ""],
   [
     "a fixed tie-breaker stays",
     membershipConfig("a b c d", { autoTieBreaker: { kind: "lowest" } }),

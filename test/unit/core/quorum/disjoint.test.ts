@@ -13,7 +13,7 @@ import { evaluateQuorum, haveSameQuorums, maxWitnessVotes } from "../../../../sr
 
 const NAMES = ["a", "b", "c", "d", "e", "f", "g"];
 
-const tieBreaker = (names: readonly string[]): fc.Arbitrary<TieBreaker> =>
+const anyTieBreaker = (names: readonly string[]): fc.Arbitrary<TieBreaker> =>
   fc.oneof(
     fc.constant<TieBreaker>({ kind: "lowest" }),
     fc.constant<TieBreaker>({ kind: "highest" }),
@@ -32,37 +32,37 @@ const anyMembership: fc.Arbitrary<MembershipConfig> = fc
       }),
       more: fc.option(fc.nat(3), { nil: undefined }),
       waitForAll: fc.boolean(),
-      autoTieBreaker: fc.option(tieBreaker(names), { nil: undefined }),
+      autoTieBreaker: fc.option(anyTieBreaker(names), { nil: undefined }),
       lastManStanding: fc.boolean(),
       witness: fc.option(
-        fc.record({ algorithm: fc.constantFrom("ffsplit" as const, "lms" as const), tieBreaker: tieBreaker(names) }),
+        fc.record({ algorithm: fc.constantFrom("ffsplit" as const, "lms" as const), tieBreaker: anyTieBreaker(names) }),
         { nil: undefined, freq: 3 },
       ),
       voters: fc.option(fc.subarray(names, { minLength: 1 }), { nil: undefined }),
       decider: fc.option(fc.constantFrom(...names), { nil: undefined }),
     });
   })
-  .map((drawn): MembershipConfig => {
+  .map((generated): MembershipConfig => {
     const nodes = Object.fromEntries(
-      drawn.votes.map((votes, index) => [
+      generated.votes.map((votes, index) => [
         NAMES[index] as string,
         { id: index + 1, addresses: [`198.18.0.${index + 1}`], votes },
       ]),
     );
-    const sum = drawn.votes.reduce((total, votes) => total + votes, 0);
+    const sum = generated.votes.reduce((total, votes) => total + votes, 0);
     const standing = {
-      ...(drawn.voters && drawn.lastManStanding ? { voters: drawn.voters } : {}),
-      ...(drawn.decider === undefined ? {} : { tieBreaker: drawn.decider }),
+      ...(generated.voters && generated.lastManStanding ? { voters: generated.voters } : {}),
+      ...(generated.decider === undefined ? {} : { tieBreaker: generated.decider }),
     };
     return {
       nodes,
       quorum: {
         ...DEFAULT_QUORUM,
-        ...(drawn.more === undefined ? {} : { expectedVotes: Math.max(1, sum + drawn.more) }),
-        waitForAll: drawn.waitForAll,
-        ...(drawn.autoTieBreaker ? { autoTieBreaker: drawn.autoTieBreaker } : {}),
-        lastManStanding: drawn.lastManStanding,
-        ...(drawn.witness ? { witness: { address: "198.18.0.99", port: 5403, ...drawn.witness } } : {}),
+        ...(generated.more === undefined ? {} : { expectedVotes: Math.max(1, sum + generated.more) }),
+        waitForAll: generated.waitForAll,
+        ...(generated.autoTieBreaker ? { autoTieBreaker: generated.autoTieBreaker } : {}),
+        lastManStanding: generated.lastManStanding,
+        ...(generated.witness ? { witness: { address: "198.18.0.99", port: 5403, ...generated.witness } } : {}),
       },
       standing,
     };
@@ -70,20 +70,21 @@ const anyMembership: fc.Arbitrary<MembershipConfig> = fc
   .filter((config) => validateMembership(config).length === 0);
 
 test("with a fixed configuration, at most one of two disjoint partitions is quorate, even with a witness", () => {
-  let tried = 0;
-  const parts = fc.array(fc.constantFrom("one", "other", "down"), { minLength: 7, maxLength: 7 });
+  let quorateCases = 0;
+  const anySides = fc.array(fc.constantFrom("one", "other", "down"), { minLength: 7, maxLength: 7 });
   fc.assert(
-    fc.property(anyMembership, parts, fc.boolean(), (config, side, witnessOnOne) => {
+    fc.property(anyMembership, anySides, fc.boolean(), (config, side, witnessOnOne) => {
       const partition = (name: string) => Object.keys(config.nodes).filter((_, index) => side[index] === name);
-      const quorate = (members: readonly string[], holds: boolean) =>
-        evaluateQuorum({ members, config, allSeen: true, witnessVotes: holds ? maxWitnessVotes(config) : 0 }).quorate;
+      const quorate = (members: readonly string[], hasWitnessVotes: boolean) =>
+        evaluateQuorum({ members, config, allSeen: true, witnessVotes: hasWitnessVotes ? maxWitnessVotes(config) : 0 })
+          .quorate;
       const verdicts = [quorate(partition("one"), witnessOnOne), quorate(partition("other"), !witnessOnOne)];
-      if (verdicts.includes(true)) tried += 1;
+      if (verdicts.includes(true)) quorateCases += 1;
       assert.notDeepEqual(verdicts, [true, true]);
     }),
     { numRuns: 3000 },
   );
-  assert.ok(tried > 500, `only ${tried} cases had quorum`);
+  assert.ok(quorateCases > 500, `only ${quorateCases} cases had quorum`);
 });
 
 // --- sequences ------------------------------------------------------------------------------------------------------
@@ -113,15 +114,15 @@ type TestStep =
       readonly reached: readonly boolean[];
     };
 
-const reached = fc.oneof(
+const anyReachedDisks = fc.oneof(
   { weight: 3, arbitrary: fc.constant(NAMES.map(() => true)) },
   fc.array(fc.boolean(), { minLength: NAMES.length, maxLength: NAMES.length }),
 );
-const nodeName = fc.constantFrom(...NAMES);
-const edit: fc.Arbitrary<MembershipEdit> = fc.oneof(
-  fc.record({ kind: fc.constant("node-votes" as const), node: nodeName, votes: fc.nat(3) }),
-  fc.record({ kind: fc.constant("remove-node" as const), node: nodeName }),
-  nodeName.map(
+const anyNodeName = fc.constantFrom(...NAMES);
+const anyEdit: fc.Arbitrary<MembershipEdit> = fc.oneof(
+  fc.record({ kind: fc.constant("node-votes" as const), node: anyNodeName, votes: fc.nat(3) }),
+  fc.record({ kind: fc.constant("remove-node" as const), node: anyNodeName }),
+  anyNodeName.map(
     (node): MembershipEdit => ({ kind: "add-node", node, addresses: [`198.18.1.${NAMES.indexOf(node) + 1}`] }),
   ),
   fc
@@ -135,22 +136,27 @@ const edit: fc.Arbitrary<MembershipEdit> = fc.oneof(
     )
     .map((set): MembershipEdit => ({ kind: "quorum", set, remove: [] })),
 );
-const step: fc.Arbitrary<TestStep> = fc.oneof(
+const anyStep: fc.Arbitrary<TestStep> = fc.oneof(
   fc.record({
     kind: fc.constant("split" as const),
     sides: fc.array(fc.nat(2), { minLength: NAMES.length, maxLength: NAMES.length }),
   }),
-  fc.record({ kind: fc.constant("change" as const), node: fc.nat(NAMES.length - 1), edit, reached }),
+  fc.record({
+    kind: fc.constant("change" as const),
+    node: fc.nat(NAMES.length - 1),
+    edit: anyEdit,
+    reached: anyReachedDisks,
+  }),
   fc.record({
     kind: fc.constant("maintain" as const),
     node: fc.nat(NAMES.length - 1),
     windowElapsed: fc.boolean(),
-    reached,
+    reached: anyReachedDisks,
   }),
 );
 
 /** A model of `core/node/config/reconfiguration.ts` without messages: only disks and partitions. */
-class Cluster {
+class ClusterModel {
   readonly disks = new Map<string, Disk>();
   sides = new Map<string, number>();
   /** Each partition is a view whose epoch is higher than any that its members have seen. */
@@ -180,11 +186,11 @@ class Cluster {
   /** The views: on each side, the nodes listed in its newest revision form one, and every other node is alone. */
   partitions(): readonly (readonly string[])[] {
     return [0, 1, 2].flatMap((side) => {
-      const there = NAMES.filter((name) => this.sides.get(name) === side);
-      const newest = this.newest(there);
-      const known = there.filter((node) => newest?.config.nodes[node]);
-      const outsiders = there.filter((node) => !known.includes(node)).map((node) => [node]);
-      return [known, ...outsiders].filter((partition) => partition.length > 0);
+      const nodesOnSide = NAMES.filter((name) => this.sides.get(name) === side);
+      const newest = this.newest(nodesOnSide);
+      const configuredNodes = nodesOnSide.filter((node) => newest?.config.nodes[node]);
+      const outsiders = nodesOnSide.filter((node) => !configuredNodes.includes(node)).map((node) => [node]);
+      return [configuredNodes, ...outsiders].filter((partition) => partition.length > 0);
     });
   }
 
@@ -214,13 +220,13 @@ class Cluster {
     const newest = this.newest(partition) as Disk;
     const epoch = this.#epochs.get(partition[0] as string) ?? 0;
     const number = Math.max(...partition.map((node) => this.disks.get(node)?.number ?? 0)) + 1;
-    let all = true;
+    let reachedAll = true;
     for (const node of partition) {
       if (reached[NAMES.indexOf(node)]) this.disks.set(node, { epoch: Math.max(epoch, newest.epoch), number, ...disk });
-      else all = false;
+      else reachedAll = false;
     }
     this.changes += 1;
-    return all;
+    return reachedAll;
   }
 
   #begin(
@@ -273,13 +279,13 @@ test("two partitions are never quorate at once through splits, merges and interr
   fc.assert(
     fc.property(
       anyMembership.filter((config) => Object.keys(config.nodes).length >= 3 && !config.quorum.witness),
-      fc.array(step, { minLength: 5, maxLength: 40 }),
+      fc.array(anyStep, { minLength: 5, maxLength: 40 }),
       ({ standing: _standing, ...config }, steps) => {
-        const cluster = new Cluster(Object.keys(config.nodes), config);
-        for (const each of steps) {
-          if (each.kind === "split") cluster.split(each.sides);
-          if (each.kind === "change") cluster.change(each.node, each.edit, each.reached);
-          if (each.kind === "maintain") cluster.maintain(each.node, each.windowElapsed, each.reached);
+        const cluster = new ClusterModel(Object.keys(config.nodes), config);
+        for (const testStep of steps) {
+          if (testStep.kind === "split") cluster.split(testStep.sides);
+          if (testStep.kind === "change") cluster.change(testStep.node, testStep.edit, testStep.reached);
+          if (testStep.kind === "maintain") cluster.maintain(testStep.node, testStep.windowElapsed, testStep.reached);
           quorate += cluster.check();
         }
         changes += cluster.changes;

@@ -8,7 +8,7 @@ import { membershipConfig } from "./membership-configs.js";
 
 const WITNESS = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
 
-function edit(
+function applyEdits(
   before: MembershipConfig,
   ...edits: readonly MembershipEdit[]
 ): { readonly config: MembershipConfig; readonly notes: string } {
@@ -17,149 +17,183 @@ function edit(
   return { config: edited.config, notes: edited.notes.join("; ") };
 }
 
-const add = (node: string, more: Partial<Extract<MembershipEdit, { kind: "add-node" }>> = {}): MembershipEdit => ({
+const addNode = (
+  node: string,
+  overrides: Partial<Extract<MembershipEdit, { kind: "add-node" }>> = {},
+): MembershipEdit => ({
   kind: "add-node",
   node,
   addresses: ["198.18.0.99"],
-  ...more,
+  ...overrides,
 });
-const remove = (node: string): MembershipEdit => ({ kind: "remove-node", node });
-const set = (values: Record<string, string>): MembershipEdit => ({ kind: "quorum", set: values, remove: [] });
+const removeNode = (node: string): MembershipEdit => ({ kind: "remove-node", node });
+const setOptions = (values: Record<string, string>): MembershipEdit => ({ kind: "quorum", set: values, remove: [] });
 
 describe("adding a node", () => {
   it("assigns the next id and one vote, which counts once the node joins", () => {
-    const { config } = edit(membershipConfig("a b"), add("z"));
+    const { config } = applyEdits(membershipConfig("a b"), addNode("z"));
     assert.deepEqual(config.nodes.z, { id: 3, addresses: ["198.18.0.99"], votes: 1 });
     assert.deepEqual(config.standing, { voters: ["a", "b"] });
   });
 
   it("works while other new nodes have not joined yet", () => {
-    const { config } = edit(membershipConfig("a b"), add("y"), add("z", { addresses: ["198.18.0.98"], votes: 2 }));
+    const { config } = applyEdits(
+      membershipConfig("a b"),
+      addNode("y"),
+      addNode("z", { addresses: ["198.18.0.98"], votes: 2 }),
+    );
     assert.deepEqual(config.standing, { voters: ["a", "b"] });
   });
 
   it("turns two_node off and reports that wait_for_all stays on", () => {
-    const { config, notes } = edit(membershipConfig("a b", { twoNode: true, waitForAll: true }), add("z"));
+    const { config, notes } = applyEdits(membershipConfig("a b", { twoNode: true, waitForAll: true }), addNode("z"));
     assert.deepEqual([config.quorum.twoNode, config.quorum.waitForAll], [false, true]);
     assert.equal(notes, "two_node was turned off because it requires exactly two nodes (wait_for_all stays on)");
   });
 
   it("unsets expected_votes unless it exceeds the nodes' votes", () => {
-    assert.equal(edit(membershipConfig("a b", { expectedVotes: 2 }), add("z")).config.quorum.expectedVotes, undefined);
-    assert.equal(edit(membershipConfig("a b", { expectedVotes: 9 }), add("z")).config.quorum.expectedVotes, 9);
+    assert.equal(
+      applyEdits(membershipConfig("a b", { expectedVotes: 2 }), addNode("z")).config.quorum.expectedVotes,
+      undefined,
+    );
+    assert.equal(
+      applyEdits(membershipConfig("a b", { expectedVotes: 9 }), addNode("z")).config.quorum.expectedVotes,
+      9,
+    );
   });
 });
 
 describe("removing a node", () => {
   it("subtracts its votes from expected_votes", () => {
-    const { config } = edit(membershipConfig("a b c:2", { expectedVotes: 6 }), remove("c"));
+    const { config } = applyEdits(membershipConfig("a b c:2", { expectedVotes: 6 }), removeNode("c"));
     assert.deepEqual(Object.keys(config.nodes), ["a", "b"]);
     assert.equal(config.quorum.expectedVotes, 4);
   });
 
   it("removes it from the tie-breakers", () => {
-    const list = { kind: "nodes", nodes: ["c", "a"] } as const;
-    const { config, notes } = edit(
-      membershipConfig("a b c", { autoTieBreaker: list }, { tieBreaker: "c" }),
-      remove("c"),
+    const tieBreakers = { kind: "nodes", nodes: ["c", "a"] } as const;
+    const { config, notes } = applyEdits(
+      membershipConfig("a b c", { autoTieBreaker: tieBreakers }, { tieBreaker: "c" }),
+      removeNode("c"),
     );
     assert.deepEqual(config.quorum.autoTieBreaker, { kind: "nodes", nodes: ["a"] });
     assert.equal(config.standing, undefined);
     assert.equal(notes, "c is no longer a tie-breaker");
-    const alone = { autoTieBreaker: { kind: "nodes", nodes: ["c"] } } as const;
-    assert.deepEqual(edit(membershipConfig("a b c", alone), remove("c")).config.quorum.autoTieBreaker, {
-      kind: "lowest",
-    });
+    const singleTieBreaker = { autoTieBreaker: { kind: "nodes", nodes: ["c"] } } as const;
+    assert.deepEqual(
+      applyEdits(membershipConfig("a b c", singleTieBreaker), removeNode("c")).config.quorum.autoTieBreaker,
+      {
+        kind: "lowest",
+      },
+    );
   });
 
   it("removes it from the voters", () => {
-    const counted = membershipConfig("a b c d", { lastManStanding: true }, { voters: ["a", "b"] });
-    assert.deepEqual(edit(counted, remove("b")).config.standing, { voters: ["a"] });
-    assert.equal(edit(counted, remove("c"), remove("d")).config.standing, undefined);
+    const withReducedVoters = membershipConfig("a b c d", { lastManStanding: true }, { voters: ["a", "b"] });
+    assert.deepEqual(applyEdits(withReducedVoters, removeNode("b")).config.standing, { voters: ["a"] });
+    assert.equal(applyEdits(withReducedVoters, removeNode("c"), removeNode("d")).config.standing, undefined);
   });
 
   it("turns two_node off", () => {
-    assert.equal(edit(membershipConfig("a b", { twoNode: true }), remove("b")).config.quorum.twoNode, false);
+    assert.equal(applyEdits(membershipConfig("a b", { twoNode: true }), removeNode("b")).config.quorum.twoNode, false);
   });
 });
 
 describe("changing options", () => {
   it("restores all voters when last_man_standing is turned off", () => {
-    const counted = membershipConfig("a b c", { lastManStanding: true }, { voters: ["a", "b"] });
-    assert.equal(edit(counted, set({ last_man_standing: "0" })).config.standing, undefined);
+    const withReducedVoters = membershipConfig("a b c", { lastManStanding: true }, { voters: ["a", "b"] });
+    assert.equal(applyEdits(withReducedVoters, setOptions({ last_man_standing: "0" })).config.standing, undefined);
   });
 
   it("reports that wait_for_all stays on when two_node is turned off", () => {
-    const two = membershipConfig("a b", { twoNode: true, waitForAll: true });
-    assert.equal(edit(two, set({ two_node: "0" })).notes, "wait_for_all stays on");
-    assert.equal(edit(two, set({ two_node: "0", wait_for_all: "0" })).notes, "");
+    const twoNodeConfig = membershipConfig("a b", { twoNode: true, waitForAll: true });
+    assert.equal(applyEdits(twoNodeConfig, setOptions({ two_node: "0" })).notes, "wait_for_all stays on");
+    assert.equal(applyEdits(twoNodeConfig, setOptions({ two_node: "0", wait_for_all: "0" })).notes, "");
   });
 });
 
 describe("validation", () => {
   for (const [title, before, change, code, message] of [
-    ["rejects a duplicate node", membershipConfig("a b"), add("a"), "already-exists", "a is already a cluster node"],
-    ["rejects a duplicate id", membershipConfig("a b"), add("z", { id: 2 }), "invalid", "z and b have the same id: 2"],
+    [
+      "rejects a duplicate node",
+      membershipConfig("a b"),
+      addNode("a"),
+      "already-exists",
+      "a is already a cluster node",
+    ],
+    [
+      "rejects a duplicate id",
+      membershipConfig("a b"),
+      addNode("z", { id: 2 }),
+      "invalid",
+      "z and b have the same id: 2",
+    ],
     [
       "rejects a duplicate address",
       membershipConfig("a"),
-      add("z", { addresses: ["198.18.0.1"] }),
+      addNode("z", { addresses: ["198.18.0.1"] }),
       "invalid",
       /have the same address: 198.18.0.1/,
     ],
     [
       "rejects a node without an address",
       membershipConfig("a"),
-      add("z", { addresses: [] }),
+      addNode("z", { addresses: [] }),
       "invalid",
       "z has 0 addresses, but must have 1 to 8",
     ],
     [
       "rejects a malformed address",
       membershipConfig("a"),
-      add("z", { addresses: ["here"] }),
+      addNode("z", { addresses: ["here"] }),
       "invalid",
       '"here" is not a valid host address for z',
     ],
     [
       "rejects a different number of links",
       membershipConfig("a"),
-      add("z", { addresses: ["198.18.0.7", "198.18.1.7"] }),
+      addNode("z", { addresses: ["198.18.0.7", "198.18.1.7"] }),
       "invalid",
       /z has 2 addresses/,
     ],
     [
       "rejects mixed address families on a link",
       membershipConfig("a"),
-      add("z", { addresses: ["fd00::1"] }),
+      addNode("z", { addresses: ["fd00::1"] }),
       "invalid",
       "link 0 is IPv4, but fd00::1 of z is not",
     ],
-    ["rejects an all-digit name", membershipConfig("a"), add("7"), "invalid", /"7" is not a valid node name/],
+    ["rejects an all-digit name", membershipConfig("a"), addNode("7"), "invalid", /"7" is not a valid node name/],
     [
       "rejects a reserved name",
       membershipConfig("a"),
-      add("constructor"),
+      addNode("constructor"),
       "invalid",
       /"constructor" is not a valid node name/,
     ],
-    ["rejects an id of 0", membershipConfig("a"), add("z", { id: 0 }), "invalid", /the id of z is 0/],
-    ["rejects fractional votes", membershipConfig("a"), add("z", { votes: 0.5 }), "invalid", /the votes of z are 0.5/],
+    ["rejects an id of 0", membershipConfig("a"), addNode("z", { id: 0 }), "invalid", /the id of z is 0/],
+    [
+      "rejects fractional votes",
+      membershipConfig("a"),
+      addNode("z", { votes: 0.5 }),
+      "invalid",
+      /the votes of z are 0.5/,
+    ],
     [
       "rejects removing an unknown node",
       membershipConfig("a b"),
-      remove("x"),
+      removeNode("x"),
       "no-such-object",
       'Node "x" is not a cluster node',
     ],
     [
       "rejects removing the last node",
       membershipConfig("a"),
-      remove("a"),
+      removeNode("a"),
       "invalid",
       "a cluster must have at least one node",
     ],
-    ["rejects removing the last vote", membershipConfig("a b:0"), remove("a"), "invalid", "no node has a vote"],
+    ["rejects removing the last vote", membershipConfig("a b:0"), removeNode("a"), "invalid", "no node has a vote"],
     [
       "rejects __proto__ as an unknown node",
       membershipConfig("a b"),
@@ -170,77 +204,77 @@ describe("validation", () => {
     [
       "rejects too few expected votes",
       membershipConfig("a b c"),
-      set({ expected_votes: "2" }),
+      setOptions({ expected_votes: "2" }),
       "invalid",
       /but the 3 nodes have a vote each/,
     ],
     [
       "rejects two_node with three nodes",
       membershipConfig("a b c"),
-      set({ two_node: "1" }),
+      setOptions({ two_node: "1" }),
       "invalid",
       /two_node is for clusters of exactly two nodes/,
     ],
     [
       "rejects two_node with weighted votes",
       membershipConfig("a b:2"),
-      set({ two_node: "1" }),
+      setOptions({ two_node: "1" }),
       "invalid",
       /two_node needs both nodes to have one vote/,
     ],
     [
       "rejects two_node with auto_tie_breaker",
       membershipConfig("a b"),
-      set({ two_node: "1", auto_tie_breaker: "1" }),
+      setOptions({ two_node: "1", auto_tie_breaker: "1" }),
       "invalid",
       /auto_tie_breaker cannot be combined with two_node/,
     ],
     [
       "rejects two_node with last_man_standing",
       membershipConfig("a b"),
-      set({ two_node: "1", last_man_standing: "1" }),
+      setOptions({ two_node: "1", last_man_standing: "1" }),
       "invalid",
       /last_man_standing cannot be combined/,
     ],
     [
       "rejects last_man_standing with weighted votes",
       membershipConfig("a b:2"),
-      set({ last_man_standing: "1" }),
+      setOptions({ last_man_standing: "1" }),
       "invalid",
       /last_man_standing needs every node to have one vote/,
     ],
     [
       "rejects a witness with two_node",
       membershipConfig("a b", { twoNode: true }),
-      set({ witness: "198.18.0.9" }),
+      setOptions({ witness: "198.18.0.9" }),
       "invalid",
       /turn two_node off/,
     ],
     [
       "rejects a witness with auto_tie_breaker",
       membershipConfig("a b", { witness: WITNESS }),
-      set({ auto_tie_breaker: "1" }),
+      setOptions({ auto_tie_breaker: "1" }),
       "invalid",
       /auto_tie_breaker cannot be combined with a witness/,
     ],
     [
       "rejects a witness with last_man_standing",
       membershipConfig("a b", { witness: WITNESS }),
-      set({ last_man_standing: "1" }),
+      setOptions({ last_man_standing: "1" }),
       "invalid",
       /use witness_algorithm: lms/,
     ],
     [
       "rejects ffsplit with weighted votes",
       membershipConfig("a b:2"),
-      set({ witness: "198.18.0.9" }),
+      setOptions({ witness: "198.18.0.9" }),
       "invalid",
       /ffsplit needs every node to have one vote/,
     ],
     [
       "rejects a misspelt option",
       membershipConfig("a b"),
-      set({ twonode: "1" }),
+      setOptions({ twonode: "1" }),
       "invalid",
       'twonode is not a quorum option (did you mean "two_node"?)',
     ],

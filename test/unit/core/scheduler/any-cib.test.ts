@@ -12,7 +12,7 @@ import { anyCib } from "./any-cib.js";
 import { assertConverges } from "./convergence.js";
 
 // A fixed seed keeps the test suite reproducible. Set SCHEDULER_SEED to explore other cases.
-const RUNS = {
+const RUN_OPTIONS = {
   numRuns: Number(process.env.SCHEDULER_RUNS ?? 100),
   seed: Number(process.env.SCHEDULER_SEED ?? 1),
   includeErrorInReport: true,
@@ -31,20 +31,20 @@ type Fault = typeof anyFault extends fc.Arbitrary<infer T> ? T : never;
 
 test("a new cluster converges", () => {
   fc.assert(
-    fc.property(anyCib, (xml) => void assertConverges(inputOf(xml))),
-    RUNS,
+    fc.property(anyCib, (xml) => void assertConverges(parseInput(xml))),
+    RUN_OPTIONS,
   );
 });
 
 test("after any faults, transitions are valid and deterministic, and the cluster converges", () => {
   const anyFaults = fc.array(anyFault, { minLength: 1, maxLength: 3 });
   fc.assert(
-    fc.property(anyCib, anyFaults, (xml, faults) => void assertConverges(faults.reduce(runWithFault, inputOf(xml)))),
-    RUNS,
+    fc.property(anyCib, anyFaults, (xml, faults) => void assertConverges(faults.reduce(runWithFault, parseInput(xml)))),
+    RUN_OPTIONS,
   );
 });
 
-function inputOf(xml: string): ScheduleInput {
+function parseInput(xml: string): ScheduleInput {
   const document = readCib(xml, "any.xml");
   assert.deepEqual(document.problems, []);
   return toSchedulerInput(document, NOW);
@@ -52,10 +52,10 @@ function inputOf(xml: string): ScheduleInput {
 
 function runWithFault(input: ScheduleInput, { failingAction, rc, node, membership }: Fault): ScheduleInput {
   const run = runScheduler(input);
-  const again = runScheduler(structuredClone(input));
+  const secondRun = runScheduler(structuredClone(input));
   assert.deepEqual(run.violations, []);
-  assert.deepEqual(again.graph, run.graph);
-  assert.deepEqual(transitionSummary(again, { why: true }), transitionSummary(run, { why: true }));
+  assert.deepEqual(secondRun.graph, run.graph);
+  assert.deepEqual(transitionSummary(secondRun, { why: true }), transitionSummary(run, { why: true }));
   const failing = run.graph.actions[failingAction % run.graph.actions.length];
   const applied = applyGraph(input, run.graph, { execute: (action) => (action === failing ? rc : undefined) });
   const status = new StatusEditor(applied.input);

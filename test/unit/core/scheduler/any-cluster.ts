@@ -89,7 +89,7 @@ function anyConstraint(ids: readonly string[]): fc.Arbitrary<Constraint> {
   const score = fc.constantFrom(...SCORES);
   return fc.oneof(
     fc.tuple(id, fc.constantFrom(...NODES), score).map(([resource, node, value]) => location(resource, node, value)),
-    fc.tuple(id, id, score).map(([one, other, value]) => colocation(one, other, value)),
+    fc.tuple(id, id, score).map(([dependent, primary, value]) => colocation(dependent, primary, value)),
     fc
       .tuple(id, id, fc.constantFrom("Mandatory" as const, "Optional" as const, "Serialize" as const), fc.boolean())
       .map(([first, then, orderKind, symmetrical]) => order(first, then, { orderKind, symmetrical })),
@@ -134,12 +134,12 @@ export const anyNewCluster: fc.Arbitrary<Cluster> = fc
   });
 
 /** An event in a running cluster. */
-export interface Event {
+export interface ClusterEvent {
   readonly description: string;
   readonly apply: (before: Cluster) => Cluster;
 }
 
-function event(description: string, apply: Event["apply"]): Event {
+function event(description: string, apply: ClusterEvent["apply"]): ClusterEvent {
   return { description, apply };
 }
 
@@ -148,12 +148,12 @@ const HISTORY_IDS = ["a", "b", "c", "g1", "g2", "x", "y", "orphan"];
 const anyNode = fc.constantFrom(...NODES);
 const anyId = fc.constantFrom(...HISTORY_IDS);
 
-const stateChange = (...states: readonly NodeState[]): fc.Arbitrary<Event> =>
+const stateChange = (...states: readonly NodeState[]): fc.Arbitrary<ClusterEvent> =>
   fc
     .tuple(anyNode, fc.constantFrom(...states))
     .map(([node, state]) => event(`${node} is ${state}`, (before) => withState(before, node, state)));
 
-const failCountChange: fc.Arbitrary<Event> = fc
+const failCountChange: fc.Arbitrary<ClusterEvent> = fc
   .tuple(anyNode, anyId, fc.constantFrom("1", "3", "INFINITY"))
   .map(([node, id, count]) =>
     event(`${id} failed ${count} on ${node}`, (before) =>
@@ -161,7 +161,7 @@ const failCountChange: fc.Arbitrary<Event> = fc
     ),
   );
 
-const quorum: fc.Arbitrary<Event> = fc
+const quorumChange: fc.Arbitrary<ClusterEvent> = fc
   .boolean()
   .map((quorate) => event(quorate ? "quorum" : "no quorum", (before) => ({ ...withQuorumHistory(before), quorate })));
 
@@ -169,7 +169,7 @@ function withQuorumHistory(before: Cluster): Cluster {
   return NODES.reduce((current, node) => withNode(current, node, { wasQuorate: true }), before);
 }
 
-const monitorResult: fc.Arbitrary<Event> = fc
+const monitorResult: fc.Arbitrary<ClusterEvent> = fc
   .tuple(anyNode, anyId, fc.constantFrom(1, 5, 6, 7, 0))
   .map(([node, id, rc]) =>
     event(`monitor of ${id} on ${node}: ${rc}`, (before) =>
@@ -177,7 +177,7 @@ const monitorResult: fc.Arbitrary<Event> = fc
     ),
   );
 
-const operationResult: fc.Arbitrary<Event> = fc
+const operationResult: fc.Arbitrary<ClusterEvent> = fc
   .tuple(
     anyNode,
     anyId,
@@ -190,38 +190,38 @@ const operationResult: fc.Arbitrary<Event> = fc
     ),
   );
 
-const awaited: fc.Arbitrary<Event> = anyNode.map((node) =>
+const daemonExit: fc.Arbitrary<ClusterEvent> = anyNode.map((node) =>
   event(`${node} may come back`, (before) => withAwaited(before, node)),
 );
 
-export const anyEvent: fc.Arbitrary<Event> = fc.oneof(
-  awaited,
+export const anyEvent: fc.Arbitrary<ClusterEvent> = fc.oneof(
+  daemonExit,
   stateChange("lost", "left", "unseen", "fenced", "member"),
   monitorResult,
   operationResult,
   failCountChange,
-  quorum,
+  quorumChange,
 );
 
 /** A lost node rejoins. Its new daemon has no operation history, so the node must be probed. */
-const rejoin: fc.Arbitrary<Event> = anyNode.map((node) =>
+const rejoin: fc.Arbitrary<ClusterEvent> = anyNode.map((node) =>
   event(`${node} is back`, (before) =>
     before.status.nodes[node]?.state === "lost" ? withNode(before, node, { state: "member", operations: {} }) : before,
   ),
 );
 
-const standby: fc.Arbitrary<Event> = fc
+const standbyChange: fc.Arbitrary<ClusterEvent> = fc
   .tuple(anyNode, fc.constantFrom("on", "off"))
   .map(([node, value]) =>
     event(`standby ${value} for ${node}`, (before) => withNodeAttribute(before, node, { standby: value })),
   );
 
 /** Events that invent no operation records, so that the histories still match what really runs. */
-export const anyConsistentEvent: fc.Arbitrary<Event> = fc.oneof(
+export const anyConsistentEvent: fc.Arbitrary<ClusterEvent> = fc.oneof(
   stateChange("lost"),
-  awaited,
+  daemonExit,
   rejoin,
   failCountChange,
-  standby,
-  quorum,
+  standbyChange,
+  quorumChange,
 );

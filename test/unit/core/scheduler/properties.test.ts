@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { currentView, instanceViews } from "../../../../src/core/scheduler/current.js";
 import type { Schedule } from "../../../../src/core/scheduler/schedule.js";
-import { anyConsistentEvent, anyEvent, anyNewCluster, type Event } from "./any-cluster.js";
+import { anyConsistentEvent, anyEvent, anyNewCluster, type ClusterEvent } from "./any-cluster.js";
 import { converged, type RunningResources, runTransition } from "./run-transitions.js";
 import {
   actionName,
@@ -21,7 +21,7 @@ import {
   withOperation,
 } from "./small-cluster.js";
 
-const RUNS = {
+const RUN_OPTIONS = {
   numRuns: Number(process.env.SCHEDULER_RUNS ?? 150),
   seed: Number(process.env.SCHEDULER_SEED ?? 1),
   includeErrorInReport: true,
@@ -31,7 +31,7 @@ const anyCluster = fc
   .tuple(anyNewCluster, fc.array(anyEvent, { maxLength: 8 }))
   .map(([fresh, events]) => applyEvents(fresh, events));
 
-function applyEvents(fresh: Cluster, events: readonly Event[]): Cluster {
+function applyEvents(fresh: Cluster, events: readonly ClusterEvent[]): Cluster {
   return events.reduce((current, { apply }) => apply(current), fresh);
 }
 
@@ -42,17 +42,17 @@ test("the graph is always acyclic and deterministic", () => {
       assertNoCycle(result);
       assert.deepEqual(scheduleFor(structuredClone(state)), result);
     }),
-    RUNS,
+    RUN_OPTIONS,
   );
 });
 
 function assertNoCycle({ graph }: Schedule): void {
   const done = new Set<number>();
-  for (let left = [...graph.actions]; left.length > 0; ) {
-    const ready = left.filter((action) => action.after.every((id) => done.has(id)));
-    assert.notEqual(ready.length, 0, `cycle among ${left.map(actionName).join(", ")}`);
+  for (let remaining = [...graph.actions]; remaining.length > 0; ) {
+    const ready = remaining.filter((action) => action.after.every((id) => done.has(id)));
+    assert.notEqual(ready.length, 0, `cycle among ${remaining.map(actionName).join(", ")}`);
     for (const action of ready) done.add(action.id);
-    left = left.filter((action) => !done.has(action.id));
+    remaining = remaining.filter((action) => !done.has(action.id));
   }
 }
 
@@ -61,7 +61,7 @@ test("a new cluster converges", () => {
     fc.property(anyNewCluster, (fresh) => {
       converged(fresh);
     }),
-    RUNS,
+    RUN_OPTIONS,
   );
 });
 
@@ -70,7 +70,7 @@ test("a cluster converges after any sequence of events", () => {
     fc.property(anyCluster, (state) => {
       converged(state, recordedRunning(state));
     }),
-    { ...RUNS, examples: [[monitorOfNumberedInstance()]] },
+    { ...RUN_OPTIONS, examples: [[monitorOfNumberedInstance()]] },
   );
 });
 
@@ -101,21 +101,26 @@ test("a primitive never runs twice, in whatever order the graph is executed", ()
             (count) => (picks.next().value ?? 0) % count,
             (action) => {
               if (action.kind === "resource" && action.operation === "start" && action.agent.class !== "stonith")
-                assertOnlyOne(state, running, before, action.resource);
+                assertActiveAtMostOnce(state, running, before, action.resource);
             },
           );
         }
       },
     ),
-    RUNS,
+    RUN_OPTIONS,
   );
 });
 
-function assertOnlyOne(state: Cluster, running: RunningResources, before: RunningResources, resource: string): void {
+function assertActiveAtMostOnce(
+  state: Cluster,
+  running: RunningResources,
+  before: RunningResources,
+  resource: string,
+): void {
   const clones = state.configuration.resources.filter((other) => other.kind === "clone");
   if (clones.some((other) => other.child.id === resource)) return;
-  const holders = [...running].filter((entry) => entry.startsWith(`${resource}@`));
-  assert.ok(holders.length <= 1, `${holders.join(" and ")}; before: ${[...before].join(" ")}`);
+  const activeLocations = [...running].filter((entry) => entry.startsWith(`${resource}@`));
+  assert.ok(activeLocations.length <= 1, `${activeLocations.join(" and ")}; before: ${[...before].join(" ")}`);
 }
 
 test("a resource that could be active on an unclean node is not started elsewhere before that node is fenced", () => {
@@ -141,7 +146,7 @@ test("a resource that could be active on an unclean node is not started elsewher
         }
       }
     }),
-    { ...RUNS, examples: [[failedStopWithAwaitedNode()]] },
+    { ...RUN_OPTIONS, examples: [[failedStopWithAwaitedNode()]] },
   );
 });
 

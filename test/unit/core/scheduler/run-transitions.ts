@@ -18,7 +18,7 @@ export function runTransition(
   watch?: (action: Action) => void,
 ): Cluster {
   const execute = (action: Action) => {
-    const rc = executeIn(running, action);
+    const rc = simulateAction(running, action);
     watch?.(action);
     return rc;
   };
@@ -42,7 +42,7 @@ export function converged(before: Cluster, running: RunningResources = new Set()
   throw new Error(`not converged after ${rounds} transitions: ${actionNames(scheduleFor(current)).join(", ")}`);
 }
 
-function executeIn(running: RunningResources, action: Action): number | undefined {
+function simulateAction(running: RunningResources, action: Action): number | undefined {
   if (action.kind === "fence" && action.action !== "on") {
     for (const entry of running) if (entry.endsWith(`@${action.node}`)) running.delete(entry);
   }
@@ -59,8 +59,8 @@ function toNodeStatus({ expected, attributes, histories }: NodeStateInput, befor
   const operations: Record<string, OperationRecord> = {};
   for (const { resource, agent, operations: records } of histories) {
     for (const { id, key: _key, status: _status, expectedRc = 0, digest = "", lastRcChange = 0, ...rest } of records) {
-      const old = before?.operations[id];
-      const outcome = old?.callId === rest.callId ? old.outcome : "complete";
+      const previous = before?.operations[id];
+      const outcome = previous?.callId === rest.callId ? previous.outcome : "complete";
       const times = { lastRcChange: lastRcChange * 1000, execMs: 0, queueMs: 0 };
       operations[id] = { ...rest, ...times, resource, agent, outcome, expectedRc, digest };
     }

@@ -204,8 +204,8 @@ export function summary(result: Schedule): string[] {
 
 function summaryLine({ change, subject, from, to }: SummaryLine): string {
   if (change === "fence") return `fence ${subject}`;
-  const where = from !== undefined && to !== undefined && from !== to ? `${from} -> ${to}` : (to ?? from);
-  return `${change} ${subject} ${where}`;
+  const nodes = from !== undefined && to !== undefined && from !== to ? `${from} -> ${to}` : (to ?? from);
+  return `${change} ${subject} ${nodes}`;
 }
 
 /** `start vip on lb2`, `monitor_10000 vip on lb2`, `fence lb1`, or the label of a pseudo-action. */
@@ -236,14 +236,14 @@ export function waitsFor(result: Schedule, then: string, first: string): boolean
     if (!action) throw new Error(`no action "${name}" among: ${actionNames(result).join(", ")}`);
     return action;
   };
-  const goal = find(first).id;
+  const firstId = find(first).id;
   const seen = new Set<number>();
-  const open = [...find(then).after];
-  for (let id = open.pop(); id !== undefined; id = open.pop()) {
-    if (id === goal) return true;
+  const unvisited = [...find(then).after];
+  for (let id = unvisited.pop(); id !== undefined; id = unvisited.pop()) {
+    if (id === firstId) return true;
     if (seen.has(id)) continue;
     seen.add(id);
-    open.push(...(byId.get(id)?.after ?? []));
+    unvisited.push(...(byId.get(id)?.after ?? []));
   }
   return false;
 }

@@ -30,7 +30,7 @@ const STARTED: OperationRecord = {
   digest: "",
 };
 
-function inputFor(statuses: Readonly<Record<string, Partial<NodeStatus>>>): ScheduleInput {
+function buildInput(statuses: Readonly<Record<string, Partial<NodeStatus>>>): ScheduleInput {
   const nodes = Object.fromEntries(
     Object.entries(statuses).map(([name, nodeStatus]) => [name, { ...NEW_NODE_STATUS, ...nodeStatus }]),
   );
@@ -39,37 +39,38 @@ function inputFor(statuses: Readonly<Record<string, Partial<NodeStatus>>>): Sche
   return snapshotToInput({ configuration: EMPTY_CONFIGURATION, status, nodeIds, quorate: true, now: NOW });
 }
 
-function stateOf(nodeStatus: Partial<NodeStatus>): NodeStateInput | undefined {
-  return inputFor({ n1: nodeStatus }).states[0];
+function convertNodeStatus(nodeStatus: Partial<NodeStatus>): NodeStateInput | undefined {
+  return buildInput({ n1: nodeStatus }).states[0];
 }
 
 const operations = { vip_start_0: STARTED };
 
 test("each membership state maps to a presence and a reason for being unclean", () => {
-  const seen = (nodeStatus: Partial<NodeStatus>) => {
-    const [node] = inputView(inputFor({ n1: nodeStatus })).observation.nodes;
+  const observeNode = (nodeStatus: Partial<NodeStatus>) => {
+    const [node] = inputView(buildInput({ n1: nodeStatus })).observation.nodes;
     return [node?.presence, node?.unclean?.kind];
   };
-  assert.deepEqual(seen({ state: "unseen" }), ["offline", "unseen"]);
-  assert.deepEqual(seen({ state: "member" }), ["online", undefined]);
-  assert.deepEqual(seen({ state: "lost" }), ["offline", "lost"]);
-  assert.deepEqual(seen({ state: "lost", attributes: { shutdown: "1" } }), ["offline", "lost"]);
-  assert.deepEqual(seen({ state: "lost", awaited: { since: 0, until: NOW } }), ["awaited", undefined]);
-  assert.deepEqual(seen({ state: "fenced" }), ["offline", undefined]);
-  assert.deepEqual(seen({ state: "left" }), ["offline", undefined]);
+  assert.deepEqual(observeNode({ state: "unseen" }), ["offline", "unseen"]);
+  assert.deepEqual(observeNode({ state: "member" }), ["online", undefined]);
+  assert.deepEqual(observeNode({ state: "lost" }), ["offline", "lost"]);
+  assert.deepEqual(observeNode({ state: "lost", attributes: { shutdown: "1" } }), ["offline", "lost"]);
+  assert.deepEqual(observeNode({ state: "lost", awaited: { since: 0, until: NOW } }), ["awaited", undefined]);
+  assert.deepEqual(observeNode({ state: "fenced" }), ["offline", undefined]);
+  assert.deepEqual(observeNode({ state: "left" }), ["offline", undefined]);
 });
 
 test("the history of a node that was fenced or has left is dropped", () => {
-  assert.equal(stateOf({ state: "member", operations })?.histories.length, 1);
-  assert.equal(stateOf({ state: "lost", operations })?.histories.length, 1);
-  assert.equal(stateOf({ state: "fenced", operations })?.histories.length, 0);
-  assert.equal(stateOf({ state: "left", operations })?.histories.length, 0);
+  assert.equal(convertNodeStatus({ state: "member", operations })?.histories.length, 1);
+  assert.equal(convertNodeStatus({ state: "lost", operations })?.histories.length, 1);
+  assert.equal(convertNodeStatus({ state: "fenced", operations })?.histories.length, 0);
+  assert.equal(convertNodeStatus({ state: "left", operations })?.histories.length, 0);
 });
 
 test("a record keeps its key, call id and execution status; times are whole seconds", () => {
-  const kept = { ...STARTED, outcome: "timed-out", rc: 1 } as const;
+  const lastFailure = { ...STARTED, outcome: "timed-out", rc: 1 } as const;
   const [history] =
-    stateOf({ state: "member", operations: { vip_last_failure_0: kept, ...operations } })?.histories ?? [];
+    convertNodeStatus({ state: "member", operations: { vip_last_failure_0: lastFailure, ...operations } })?.histories ??
+    [];
   const converted = history?.operations.map(({ id, key, callId, status, lastRcChange }) => [
     id,
     key,
@@ -86,6 +87,6 @@ test("a record keeps its key, call id and execution status; times are whole seco
 test("the records of a replaced agent are dropped", () => {
   const failed = { ...STARTED, callId: 2, rc: 5, agent: { ...STARTED.agent, type: "IPadr2" } };
   const [history] =
-    stateOf({ state: "member", operations: { vip_last_failure_0: failed, ...operations } })?.histories ?? [];
+    convertNodeStatus({ state: "member", operations: { vip_last_failure_0: failed, ...operations } })?.histories ?? [];
   assert.deepEqual([history?.agent.type, history?.operations.map(({ id }) => id)], ["IPaddr2", ["vip_start_0"]]);
 });

@@ -7,9 +7,9 @@ import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../../../src/core/witness/arbiter.js";
 import { leaseWithDrift, type WitnessRequest, type WitnessResponse } from "../../../../src/core/witness/messages.js";
 
-const LONGEST_LEASE = 10_000;
-const LEASE = 3000;
-const TOKEN = 1000;
+const LONGEST_LEASE_MS = 10_000;
+const LEASE_MS = 3000;
+const TOKEN_MS = 1000;
 
 function view(epoch: number, ...members: readonly NodeName[]): View {
   return {
@@ -29,7 +29,7 @@ class ArbiterHarness {
     readonly tieBreaker: TieBreaker = { kind: "lowest" },
     uptimeMs = 60_000,
   ) {
-    this.state = createArbiter(LONGEST_LEASE, {}, this.now - uptimeMs);
+    this.state = createArbiter(LONGEST_LEASE_MS, {}, this.now - uptimeMs);
   }
 
   /** Sends the request from the view's DC. `view()` lists the DC first, so the members are sorted here. */
@@ -48,8 +48,8 @@ class ArbiterHarness {
     const request = {
       number: ++this.number,
       incarnation: 1,
-      tokenMs: TOKEN,
-      leaseMs: LEASE,
+      tokenMs: TOKEN_MS,
+      leaseMs: LEASE_MS,
       algorithm,
       tieBreaker,
       nodeIds,
@@ -86,12 +86,12 @@ test("the view of all nodes gets the votes at once and keeps them while it renew
   const arbiter = new ArbiterHarness(["a", "b"]);
   arbiter.ping("b");
   const answer = arbiter.requestVotes(view(1, "a", "b"));
-  assert.deepEqual(answer, { number: 2, verdict: "granted", leaseMs: LEASE, retryMs: 0, reason: "" });
-  for (let turn = 0; turn < 100; turn++) {
+  assert.deepEqual(answer, { number: 2, verdict: "granted", leaseMs: LEASE_MS, retryMs: 0, reason: "" });
+  for (let renewal = 0; renewal < 100; renewal++) {
     arbiter.now += 200;
     assert.equal(arbiter.requestVotes(view(1, "a", "b")).verdict, "granted");
   }
-  arbiter.now += leaseWithDrift(LEASE);
+  arbiter.now += leaseWithDrift(LEASE_MS);
   assert.equal(arbiter.holder(), "nobody");
 });
 
@@ -120,7 +120,7 @@ test("in a split, the node that would lose the tie waits, and the other gets the
   arbiter.requestVotes(view(1, "a", "b"));
   const first = arbiter.requestVotes(view(2, "b"));
   assert.equal(first.verdict, "wait");
-  assert.ok(first.retryMs > 0 && first.retryMs <= TOKEN / 2, String(first.retryMs));
+  assert.ok(first.retryMs > 0 && first.retryMs <= TOKEN_MS / 2, String(first.retryMs));
   arbiter.now += 200;
   assert.equal(arbiter.requestVotes(view(2, "a")).verdict, "granted");
   const second = arbiter.requestVotes(view(2, "b"));
@@ -149,7 +149,7 @@ test("the holder keeps the votes against an equal partition that the tie-breaker
 test("a disjoint partition gets the votes only after the lease and the drift margin have expired", () => {
   const arbiter = new ArbiterHarness(["a", "b"]);
   arbiter.requestVotes(view(1, "a"));
-  arbiter.now += LEASE;
+  arbiter.now += LEASE_MS;
   const early = arbiter.requestVotes(view(9, "b"));
   assert.deepEqual([early.verdict, early.reason], ["wait", "view 1@a (a) has the votes"]);
   arbiter.now += early.retryMs;
@@ -177,8 +177,8 @@ test("a superseded view is refused even if it is larger", () => {
   const arbiter = new ArbiterHarness(["a", "b"]);
   arbiter.requestVotes(view(1, "a", "b"));
   arbiter.requestVotes(view(2, "b"));
-  const old = arbiter.requestVotes(view(1, "a", "b"));
-  assert.deepEqual([old.verdict, old.reason], ["refused", "b has moved to the newer view 2@b"]);
+  const superseded = arbiter.requestVotes(view(1, "a", "b"));
+  assert.deepEqual([superseded.verdict, superseded.reason], ["refused", "b has moved to the newer view 2@b"]);
 });
 
 test("ffsplit: fewer than half of the nodes never get the vote", () => {
@@ -213,7 +213,7 @@ test("lms: a larger partition takes over when the lease of a smaller one expires
   arbiter.requestVotes(view(1, "a"));
   assert.equal(arbiter.requestVotes(view(4, "c", "d")).verdict, "refused");
   assert.equal(arbiter.requestVotes(view(1, "a")).reason, "view 4@c (c d) is preferred");
-  arbiter.now += leaseWithDrift(LEASE);
+  arbiter.now += leaseWithDrift(LEASE_MS);
   assert.equal(arbiter.requestVotes(view(4, "c", "d")).verdict, "granted");
 });
 
@@ -240,13 +240,13 @@ test("after a restart, only a view that reports a valid lease gets the votes unt
   assert.equal(withoutLease.verdict, "refused");
   assert.equal(arbiter.requestVotes(view(3, "a"), { holdsLease: true }).verdict, "granted");
   assert.equal(arbiter.requestVotes(view(3, "a"), { holdsLease: true }).verdict, "granted");
-  arbiter.now += leaseWithDrift(LONGEST_LEASE);
+  arbiter.now += leaseWithDrift(LONGEST_LEASE_MS);
   assert.equal(arbiter.requestVotes(view(9, "b")).verdict, "granted");
 });
 
 const invalidRequests: readonly [string, NodeName, Partial<WitnessRequest>, RegExp][] = [
   ["an unlisted node", "x", {}, /x is not in its own node list/],
-  ["a lease that is too long", "a", { leaseMs: LONGEST_LEASE + 1 }, /longer than longest_lease/],
+  ["a lease that is too long", "a", { leaseMs: LONGEST_LEASE_MS + 1 }, /longer than longest_lease/],
   ["no lease", "a", { leaseMs: 0 }, /must be positive/],
   ["a token of NaN", "a", { tokenMs: Number.NaN }, /must be positive/],
   ["a view of another DC", "a", { view: view(2, "b", "a") }, /a is not the DC of view 2@b/],
@@ -292,21 +292,25 @@ test("an authenticated client cannot make the witness's state grow without bound
 
 test("a node without the persisted revision gets no votes, even after a witness restart", () => {
   const arbiter = new ArbiterHarness(["a", "b"], "lms");
-  const change = { epoch: 4, number: 7 };
+  const newRevision = { epoch: 4, number: 7 };
   arbiter.requestVotes(view(4, "a"));
   assert.deepEqual(arbiter.state.oldest, {});
-  assert.equal(arbiter.requestVotes(view(4, "a"), { revision: change, reconfiguring: true }).verdict, "granted");
-  assert.deepEqual(arbiter.state.oldest, { web: change });
+  assert.equal(arbiter.requestVotes(view(4, "a"), { revision: newRevision, reconfiguring: true }).verdict, "granted");
+  assert.deepEqual(arbiter.state.oldest, { web: newRevision });
   assert.equal(arbiter.requestVotes(view(4, "a"), { revision: { epoch: 4, number: 8 } }).verdict, "granted");
-  assert.deepEqual(arbiter.state.oldest, { web: change }, "only a reconfiguring request raises the minimum revision");
+  assert.deepEqual(
+    arbiter.state.oldest,
+    { web: newRevision },
+    "only a reconfiguring request raises the minimum revision",
+  );
 
-  arbiter.state = createArbiter(LONGEST_LEASE, arbiter.state.oldest, arbiter.now - 60_000);
+  arbiter.state = createArbiter(LONGEST_LEASE_MS, arbiter.state.oldest, arbiter.now - 60_000);
   const stale = arbiter.requestVotes(view(9, "b"), { revision: { epoch: 4, number: 6 }, holdsLease: true });
   assert.deepEqual(
     [stale.verdict, stale.reason],
     ["refused", "b lacks revision 4.7, which other nodes have committed"],
   );
-  assert.equal(arbiter.requestVotes(view(9, "b"), { revision: change }).verdict, "granted");
+  assert.equal(arbiter.requestVotes(view(9, "b"), { revision: newRevision }).verdict, "granted");
 });
 
 test("the revision of a refused request is not persisted", () => {

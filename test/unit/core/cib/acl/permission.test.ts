@@ -27,7 +27,7 @@ test("short forms convert to an XPath and back", () => {
 });
 
 test("malformed permissions and unsupported XPaths are refused", () => {
-  const refused = ["write", "look cib", "read vip", "read meta:", "read xpath:", "read cib more"];
+  const malformed = ["write", "look cib", "read vip", "read meta:", "read xpath:", "read cib more"];
   const unsupported = [
     "cib",
     "/cib/",
@@ -39,13 +39,17 @@ test("malformed permissions and unsupported XPaths are refused", () => {
     "/a[b]",
     "//a['b']",
   ];
-  for (const text of [...refused, ...unsupported.map((xpath) => `deny xpath:${xpath}`)]) {
+  for (const text of [...malformed, ...unsupported.map((xpath) => `deny xpath:${xpath}`)]) {
     assert.ok("problem" in parsePermission(text), text);
   }
 });
 
 test("an XPath selects elements by its steps and predicates", () => {
-  const chain = ["cib", "a", "b", "a", "c"].map((tag, at) => ({ tag, attributes: { id: String(at) }, children: [] }));
+  const chain = ["cib", "a", "b", "a", "c"].map((tag, index) => ({
+    tag,
+    attributes: { id: String(index) },
+    children: [],
+  }));
   const cases: readonly (readonly [xpath: string, selected: boolean])[] = [
     ["//c", true],
     ["/c", false],

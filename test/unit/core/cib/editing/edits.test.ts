@@ -28,11 +28,11 @@ function withEdit(edit: Edit, base = BASE): Configuration {
   return result.configuration;
 }
 
-function message(edit: Edit, base = BASE): string {
+function editMessage(edit: Edit, base = BASE): string {
   return applyEdit(base, edit, NODES).message;
 }
 
-const pinned = (node: string, score = INF): Edit => ({ kind: "add-location", resource: "web", node, score });
+const addLocation = (node: string, score = INF): Edit => ({ kind: "add-location", resource: "web", node, score });
 
 describe("edits", () => {
   it("set and remove options", () => {
@@ -41,8 +41,8 @@ describe("edits", () => {
   });
 
   it("replace an option that was set under an alias", () => {
-    const set = withEdit({ kind: "property", set: { "fencing-enabled": "false" }, remove: [] });
-    assert.deepEqual(set.properties, { "fencing-enabled": "false" });
+    const withAlias = withEdit({ kind: "property", set: { "fencing-enabled": "false" }, remove: [] });
+    assert.deepEqual(withAlias.properties, { "fencing-enabled": "false" });
     assert.deepEqual(withEdit({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, {});
   });
 
@@ -62,14 +62,17 @@ describe("edits", () => {
   });
 
   it("set and remove the utilization of nodes and primitives", () => {
-    const given = withEdit({ kind: "node-utilization", node: "lb2", set: { cpu: "8" }, remove: [] });
-    assert.deepEqual(given.nodes.lb2, { attributes: {}, utilization: { cpu: "8" } });
-    const taken = withEdit({ kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] }, given);
-    assert.deepEqual(taken.nodes, BASE.nodes);
-    const needed = withEdit({ kind: "resource-utilization", resource: "vip", set: { cpu: "2" }, remove: [] });
-    assert.deepEqual(diffConfigurations(BASE, needed), ["+ vip: utilization cpu: 2"]);
-    const free = withEdit({ kind: "resource-utilization", resource: "vip", set: {}, remove: ["cpu"] }, needed);
-    assert.deepEqual(free.resources, BASE.resources);
+    const withCapacity = withEdit({ kind: "node-utilization", node: "lb2", set: { cpu: "8" }, remove: [] });
+    assert.deepEqual(withCapacity.nodes.lb2, { attributes: {}, utilization: { cpu: "8" } });
+    const withoutCapacity = withEdit({ kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] }, withCapacity);
+    assert.deepEqual(withoutCapacity.nodes, BASE.nodes);
+    const withDemand = withEdit({ kind: "resource-utilization", resource: "vip", set: { cpu: "2" }, remove: [] });
+    assert.deepEqual(diffConfigurations(BASE, withDemand), ["+ vip: utilization cpu: 2"]);
+    const withoutDemand = withEdit(
+      { kind: "resource-utilization", resource: "vip", set: {}, remove: ["cpu"] },
+      withDemand,
+    );
+    assert.deepEqual(withoutDemand.resources, BASE.resources);
     const message = "web is a group: only a primitive has utilization";
     const refused = applyEdit(
       BASE,
@@ -93,12 +96,12 @@ describe("edits", () => {
   });
 
   it("create one cli-prefer constraint for each resource", () => {
-    const first = withEdit(pinned("lb1"));
-    assert.deepEqual(first.constraints, [
+    const preferred = withEdit(addLocation("lb1"));
+    assert.deepEqual(preferred.constraints, [
       { kind: "location", id: "cli-prefer-web", resource: "web", node: "lb1", score: INF },
     ]);
-    assert.equal(message(pinned("lb1")), "Move constraint created for web to lb1");
-    const moved = withEdit(pinned("lb2"), first).constraints;
+    assert.equal(editMessage(addLocation("lb1")), "Move constraint created for web to lb1");
+    const moved = withEdit(addLocation("lb2"), preferred).constraints;
     assert.deepEqual(
       moved.map(({ id }) => id),
       ["cli-prefer-web"],
@@ -106,48 +109,51 @@ describe("edits", () => {
   });
 
   it("let a ban and a preference of the same node replace each other", () => {
-    const banned = withEdit(pinned("lb1", -INF), withEdit(pinned("lb1")));
+    const banned = withEdit(addLocation("lb1", -INF), withEdit(addLocation("lb1")));
     assert.deepEqual(
       banned.constraints.map(({ id }) => id),
       ["cli-ban-web-on-lb1"],
     );
     assert.deepEqual(
-      withEdit(pinned("lb1"), banned).constraints.map(({ id }) => id),
+      withEdit(addLocation("lb1"), banned).constraints.map(({ id }) => id),
       ["cli-prefer-web"],
     );
-    const more = withEdit(pinned("lb2", -INF), banned);
+    const bannedTwice = withEdit(addLocation("lb2", -INF), banned);
     assert.deepEqual(
-      more.constraints.map(({ id }) => id),
+      bannedTwice.constraints.map(({ id }) => id),
       ["cli-ban-web-on-lb1", "cli-ban-web-on-lb2"],
     );
   });
 
   it("refuse a duplicate cli-prefer constraint, but accept a new lifetime", () => {
-    const result = applyEdit(withEdit(pinned("lb1")), pinned("lb1"), NODES);
+    const result = applyEdit(withEdit(addLocation("lb1")), addLocation("lb1"), NODES);
     assert.deepEqual(result, {
       kind: "refused",
       code: "already-exists",
       message: "web is already pinned to lb1 by constraint cli-prefer-web",
     });
-    const ending: Edit = {
+    const withLifetime: Edit = {
       kind: "add-location",
       resource: "web",
       node: "lb1",
       score: INF,
       until: "2030-01-01T00:00:00Z",
     };
-    assert.equal(applyEdit(withEdit(pinned("lb1")), ending, NODES).kind, "changed");
+    assert.equal(applyEdit(withEdit(addLocation("lb1")), withLifetime, NODES).kind, "changed");
   });
 
   it("clear and count only the constraints made by move and ban", () => {
-    const own = { kind: "location", id: "l-web", resource: "web", node: "lb1", score: 5 } as const;
-    const base = withEdit(pinned("lb2", -INF), withEdit(pinned("lb1"), { ...BASE, constraints: [own] }));
-    assert.deepEqual(withEdit({ kind: "clear-locations", resource: "web" }, base).constraints, [own]);
+    const userConstraint = { kind: "location", id: "l-web", resource: "web", node: "lb1", score: 5 } as const;
+    const base = withEdit(
+      addLocation("lb2", -INF),
+      withEdit(addLocation("lb1"), { ...BASE, constraints: [userConstraint] }),
+    );
+    assert.deepEqual(withEdit({ kind: "clear-locations", resource: "web" }, base).constraints, [userConstraint]);
     assert.equal(
-      message({ kind: "clear-locations", resource: "web" }, base),
+      editMessage({ kind: "clear-locations", resource: "web" }, base),
       "Removed migration constraints for web (2: cli-ban-web-on-lb2, cli-prefer-web)",
     );
-    assert.match(message({ kind: "clear-locations", resource: "web" }), /no migration constraints/);
+    assert.match(editMessage({ kind: "clear-locations", resource: "web" }), /no migration constraints/);
   });
 
   for (const [edit, expected] of [

@@ -36,10 +36,10 @@ test("a node's attributes, constraints and fencing levels are listed and removed
     "location l-a",
     "fencing_topology of a",
   ]);
-  const without = withoutNode(CONFIGURATION, "a");
-  assert.deepEqual(nodeReferences(without, "a"), []);
-  assert.deepEqual(nodeReferences(without, "b"), ["location l-b", "fence device f1"]);
-  assert.equal(withoutNode(without, "a"), without);
+  const afterRemoval = withoutNode(CONFIGURATION, "a");
+  assert.deepEqual(nodeReferences(afterRemoval, "a"), []);
+  assert.deepEqual(nodeReferences(afterRemoval, "b"), ["location l-b", "fence device f1"]);
+  assert.equal(withoutNode(afterRemoval, "a"), afterRemoval);
 });
 
 test("shared fence devices that refer to a node are listed", () => {
@@ -47,7 +47,7 @@ test("shared fence devices that refer to a node are listed", () => {
   assert.deepEqual(sharedDevicesForNode(CONFIGURATION, "b"), ["f1 (pcmk_host_list)", "f2 (pcmk_host_map)"]);
 });
 
-const FENCED: Configuration = {
+const WITH_FENCE_DEVICES: Configuration = {
   ...EMPTY_CONFIGURATION,
   nodes: { a: { attributes: {}, utilization: { cpu: "2" } } },
   resources: [
@@ -58,16 +58,19 @@ const FENCED: Configuration = {
 };
 
 test("removing a node leaves a valid configuration", () => {
-  const without = withoutNode(FENCED, "a");
-  assert.deepEqual(without.resources, [device("all", { pcmk_host_list: "b", pcmk_delay_base: "b:2s" })]);
-  assert.deepEqual(validateConfiguration(without, { nodes: ["b"] }), []);
+  const afterRemoval = withoutNode(WITH_FENCE_DEVICES, "a");
+  assert.deepEqual(afterRemoval.resources, [device("all", { pcmk_host_list: "b", pcmk_delay_base: "b:2s" })]);
+  assert.deepEqual(validateConfiguration(afterRemoval, { nodes: ["b"] }), []);
 });
 
 test("existing errors do not block a change, but the same error in a new object does", () => {
-  const errorsOf = (change: Partial<Configuration>) =>
-    validateChange(FENCED, { ...FENCED, ...change }, { nodes: ["b"] })
+  const idsWithErrors = (change: Partial<Configuration>) =>
+    validateChange(WITH_FENCE_DEVICES, { ...WITH_FENCE_DEVICES, ...change }, { nodes: ["b"] })
       .filter(isError)
       .map(({ path }) => path[1]);
-  assert.deepEqual(errorsOf({ properties: { "batch-limit": "3" } }), []);
-  assert.deepEqual(errorsOf({ resources: [...FENCED.resources, device("new", { pcmk_host_list: "a" })] }), ["new"]);
+  assert.deepEqual(idsWithErrors({ properties: { "batch-limit": "3" } }), []);
+  assert.deepEqual(
+    idsWithErrors({ resources: [...WITH_FENCE_DEVICES.resources, device("new", { pcmk_host_list: "a" })] }),
+    ["new"],
+  );
 });

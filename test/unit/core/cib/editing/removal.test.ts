@@ -27,10 +27,10 @@ test("removing a group keeps its members, and groups and clones that become empt
   const { resources, constraints } = removeObjects(BASE, ["g-web"]).configuration;
   assert.deepEqual(resources, [FENCE, VIP, HAPROXY, CONFIGURATION.resources[2]]);
   assert.deepEqual(constraints, [ORDER]);
-  const both = removeObjects(BASE, ["vip", "haproxy", "api"]);
-  assert.deepEqual(both.configuration.resources, [FENCE]);
-  assert.deepEqual(both.emptied, ["g-web", "cl-api"]);
-  assert.deepEqual(both.configuration.constraints, []);
+  const afterRemoval = removeObjects(BASE, ["vip", "haproxy", "api"]);
+  assert.deepEqual(afterRemoval.configuration.resources, [FENCE]);
+  assert.deepEqual(afterRemoval.emptied, ["g-web", "cl-api"]);
+  assert.deepEqual(afterRemoval.configuration.constraints, []);
 });
 
 test("referring objects are reported: sets shrink, and tags and fencing levels are removed", () => {
@@ -39,8 +39,11 @@ test("referring objects are reported: sets shrink, and tags and fencing levels a
   assert.deepEqual(configuration.resources[0], { ...WEB, members: [HAPROXY] });
   assert.equal(configuration.tags, undefined);
   assert.deepEqual(configuration.fencingTopology, []);
-  const one = removeObjects(BASE, ["vip"]).configuration.constraints[0];
-  assert.deepEqual(one?.kind === "order-set" && one.sets.map(({ members }) => members), [["fence-lb1"], ["api"]]);
+  const remainingOrder = removeObjects(BASE, ["vip"]).configuration.constraints[0];
+  assert.deepEqual(remainingOrder?.kind === "order-set" && remainingOrder.sets.map(({ members }) => members), [
+    ["fence-lb1"],
+    ["api"],
+  ]);
 });
 
 test("property sets and the fencing topology can be removed by their displayed ids", () => {
@@ -48,13 +51,13 @@ test("property sets and the fencing topology can be removed by their displayed i
   const { configuration } = removeObjects(BASE, sectionIds(BASE));
   assert.deepEqual([configuration.properties, configuration.fencingTopology], [{}, []]);
   const sets = [{ id: "a", score: 0, values: { "batch-limit": "1" } }];
-  const left = removeObjects({ ...EMPTY_CONFIGURATION, propertySets: sets }, ["a"]).configuration;
-  assert.deepEqual(left, EMPTY_CONFIGURATION);
+  const remaining = removeObjects({ ...EMPTY_CONFIGURATION, propertySets: sets }, ["a"]).configuration;
+  assert.deepEqual(remaining, EMPTY_CONFIGURATION);
 });
 
 test("renaming updates every reference", () => {
-  const after = renameObject(renameObject(BASE, "vip", "address"), "fence-lb1", "fence");
-  assert.doesNotMatch(JSON.stringify(after), /"vip"|"fence-lb1"/);
-  assert.deepEqual(renameObject(renameObject(after, "address", "vip"), "fence", "fence-lb1"), BASE);
+  const renamed = renameObject(renameObject(BASE, "vip", "address"), "fence-lb1", "fence");
+  assert.doesNotMatch(JSON.stringify(renamed), /"vip"|"fence-lb1"/);
+  assert.deepEqual(renameObject(renameObject(renamed, "address", "vip"), "fence", "fence-lb1"), BASE);
   assert.deepEqual(renameObject(BASE, "api", API.id), BASE);
 });

@@ -18,19 +18,19 @@ function mergeWithBase(ours: Configuration, theirs: Configuration): unknown {
 test("changes to different objects are both kept", () => {
   const added = primitive("d", "ocf:quorate:Dummy");
   const ours = { ...BASE, resources: [...BASE.resources, added], properties: { "stonith-enabled": "false" } };
-  const address = { ...VIP, params: { ip: "198.18.0.9" } };
+  const changedVip = { ...VIP, params: { ip: "198.18.0.9" } };
   const theirs = {
     ...BASE,
     properties: { ...BASE.properties, "batch-limit": "5" },
-    resources: [FENCE, { ...WEB, members: [address, HAPROXY] }, CLONE],
+    resources: [FENCE, { ...WEB, members: [changedVip, HAPROXY] }, CLONE],
     constraints: [...BASE.constraints, location("l2")],
   };
-  const both = {
+  const merged = {
     ...theirs,
     properties: { "stonith-enabled": "false", "batch-limit": "5" },
     resources: [...theirs.resources, added],
   };
-  assert.deepEqual(mergeWithBase(ours, theirs), both);
+  assert.deepEqual(mergeWithBase(ours, theirs), merged);
   assert.deepEqual(mergeWithBase(BASE, theirs), theirs);
   assert.deepEqual(mergeWithBase(ours, BASE), ours);
   assert.deepEqual(mergeWithBase(ours, ours), ours);
@@ -39,9 +39,9 @@ test("changes to different objects are both kept", () => {
 test("removals and reorderings by one side are kept", () => {
   const ours = { ...BASE, constraints: [] };
   const theirs = { ...BASE, resources: [CLONE, FENCE, WEB], constraints: [...BASE.constraints, location("l2")] };
-  const both = { ...theirs, constraints: [location("l2")] };
-  assert.deepEqual(mergeWithBase(ours, theirs), both);
-  assert.deepEqual(mergeWithBase(theirs, ours), both);
+  const merged = { ...theirs, constraints: [location("l2")] };
+  assert.deepEqual(mergeWithBase(ours, theirs), merged);
+  assert.deepEqual(mergeWithBase(theirs, ours), merged);
 });
 
 test("different changes to the same value are a conflict", () => {

@@ -19,44 +19,50 @@ function withEdits(
   }, configuration);
 }
 
-const promoted = (node: string) => ({ set: { db_REPL: node }, remove: [], propertySet: "redis_replication" });
+const replicationEdit = (node: string) => ({ set: { db_REPL: node }, remove: [], propertySet: "redis_replication" });
 
-function errors(configuration: Configuration): readonly string[] {
+function validationErrors(configuration: Configuration): readonly string[] {
   const issues = validateConfiguration(configuration, { nodes: ["lb1"] });
   return issues.filter(({ severity }) => severity === "error").map(({ message }) => message);
 }
 
 test("an agent's value is stored in its own set, apart from the cluster properties", () => {
-  const kept = withEdits(BASE, promoted("lb1"));
+  const withAgentValue = withEdits(BASE, replicationEdit("lb1"));
   assert.deepEqual(
-    kept.propertySets?.map(({ id, values }) => [id, values]),
+    withAgentValue.propertySets?.map(({ id, values }) => [id, values]),
     [
       ["cib-bootstrap-options", { "stonith-enabled": "false" }],
       ["redis_replication", { db_REPL: "lb1" }],
     ],
   );
-  assert.deepEqual(errors(kept), []);
-  assert.deepEqual(plainProperties(withEdits(kept, promoted("lb2"))), { "stonith-enabled": "false", db_REPL: "lb2" });
+  assert.deepEqual(validationErrors(withAgentValue), []);
+  assert.deepEqual(plainProperties(withEdits(withAgentValue, replicationEdit("lb2"))), {
+    "stonith-enabled": "false",
+    db_REPL: "lb2",
+  });
 });
 
 test("setting the same value changes nothing, and removing the last value removes the set", () => {
-  const kept = withEdits(BASE, promoted("lb1"));
-  assert.equal(withEdits(kept, promoted("lb1")), kept);
-  assert.deepEqual(withEdits(kept, { set: {}, remove: ["db_REPL"], propertySet: "redis_replication" }), BASE);
+  const withAgentValue = withEdits(BASE, replicationEdit("lb1"));
+  assert.equal(withEdits(withAgentValue, replicationEdit("lb1")), withAgentValue);
+  assert.deepEqual(withEdits(withAgentValue, { set: {}, remove: ["db_REPL"], propertySet: "redis_replication" }), BASE);
 });
 
 test("a cluster property is never stored in an agent's set", () => {
-  const option = { set: { "batch-limit": "3" }, remove: [] };
-  for (const edit of [option, { ...option, propertySet: "redis_replication" }]) {
-    const [first, second] = withEdits(BASE, promoted("lb1"), edit).propertySets ?? [];
+  const propertyEdit = { set: { "batch-limit": "3" }, remove: [] };
+  for (const edit of [propertyEdit, { ...propertyEdit, propertySet: "redis_replication" }]) {
+    const [first, second] = withEdits(BASE, replicationEdit("lb1"), edit).propertySets ?? [];
     assert.deepEqual(first?.values, { "stonith-enabled": "false", "batch-limit": "3" });
     assert.deepEqual(second?.values, { db_REPL: "lb1" });
   }
 });
 
 test("unknown property names are refused outside an agent's set", () => {
-  assert.match(errors(withEdits(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
-  const mixed = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
-  assert.match(errors({ ...BASE, properties: {}, propertySets: [mixed] }).join(), /unknown property/);
-  assert.match(errors(withEdits(BASE, { ...promoted("lb1"), propertySet: "no name" })).join(), /is not a valid id/);
+  assert.match(validationErrors(withEdits(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
+  const mixedSet = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
+  assert.match(validationErrors({ ...BASE, properties: {}, propertySets: [mixedSet] }).join(), /unknown property/);
+  assert.match(
+    validationErrors(withEdits(BASE, { ...replicationEdit("lb1"), propertySet: "no name" })).join(),
+    /is not a valid id/,
+  );
 });

@@ -12,35 +12,36 @@ import {
 import { membershipConfig } from "../../quorum/membership-configs.js";
 
 const { nodes } = membershipConfig("a b c d");
-const read = (values: Record<string, string>) => readQuorumOptions(values, nodes);
-const options = (values: Record<string, string>) => {
-  const { options, problems } = read(values);
+const parse = (values: Record<string, string>) => readQuorumOptions(values, nodes);
+const parseValid = (values: Record<string, string>) => {
+  const { options, problems } = parse(values);
   assert.deepEqual(problems, []);
   return options;
 };
 
 describe("quorum options", () => {
-  it("all options are disabled by default", () => assert.deepEqual(options({}), DEFAULT_QUORUM));
+  it("all options are disabled by default", () => assert.deepEqual(parseValid({}), DEFAULT_QUORUM));
 
   it("two_node implies wait_for_all unless that is set to false", () => {
-    assert.equal(options({ two_node: "1" }).waitForAll, true);
-    assert.equal(options({ two_node: "1", wait_for_all: "0" }).waitForAll, false);
-    assert.equal(options({ wait_for_all: "yes" }).waitForAll, true);
+    assert.equal(parseValid({ two_node: "1" }).waitForAll, true);
+    assert.equal(parseValid({ two_node: "1", wait_for_all: "0" }).waitForAll, false);
+    assert.equal(parseValid({ wait_for_all: "yes" }).waitForAll, true);
   });
 
   it("auto_tie_breaker_node accepts lowest, highest, or a list of node names or ids", () => {
-    const rule = (text?: string) =>
-      options({ auto_tie_breaker: "1", ...(text === undefined ? {} : { auto_tie_breaker_node: text }) }).autoTieBreaker;
-    assert.deepEqual(rule(), { kind: "lowest" });
-    assert.deepEqual(rule("highest"), { kind: "highest" });
-    assert.deepEqual(rule("3"), { kind: "nodes", nodes: ["c"] });
-    assert.deepEqual(rule(" d, 1  b"), { kind: "nodes", nodes: ["d", "a", "b"] });
-    assert.equal(options({ auto_tie_breaker: "0" }).autoTieBreaker, undefined);
+    const parseTieBreaker = (text?: string) =>
+      parseValid({ auto_tie_breaker: "1", ...(text === undefined ? {} : { auto_tie_breaker_node: text }) })
+        .autoTieBreaker;
+    assert.deepEqual(parseTieBreaker(), { kind: "lowest" });
+    assert.deepEqual(parseTieBreaker("highest"), { kind: "highest" });
+    assert.deepEqual(parseTieBreaker("3"), { kind: "nodes", nodes: ["c"] });
+    assert.deepEqual(parseTieBreaker(" d, 1  b"), { kind: "nodes", nodes: ["d", "a", "b"] });
+    assert.equal(parseValid({ auto_tie_breaker: "0" }).autoTieBreaker, undefined);
   });
 
   it("last_man_standing_window is in milliseconds unless it has a unit", () => {
-    const window = (text: string) => options({ last_man_standing_window: text }).lastManStandingWindowMs;
-    assert.deepEqual([window("20000"), window("20s"), window("500ms")], [20_000, 20_000, 500]);
+    const parseWindowMs = (text: string) => parseValid({ last_man_standing_window: text }).lastManStandingWindowMs;
+    assert.deepEqual([parseWindowMs("20000"), parseWindowMs("20s"), parseWindowMs("500ms")], [20_000, 20_000, 500]);
   });
 
   for (const [values, expected] of [
@@ -67,15 +68,15 @@ describe("quorum options", () => {
     [{ twonode: "1" }, "twonode is not a quorum option"],
   ] as const) {
     it(`refuses ${JSON.stringify(values)}`, () => {
-      const [first, ...more] = read(values).problems;
-      assert.deepEqual(more, []);
+      const [first, ...otherProblems] = parse(values).problems;
+      assert.deepEqual(otherProblems, []);
       if (typeof expected === "string") assert.equal(first?.message, expected);
       else assert.match(first?.message ?? "", expected);
     });
   }
 
   it("options survive a round trip through quorumValues", () => {
-    const some = fc.record(
+    const anyValues = fc.record(
       {
         expected_votes: fc.integer({ min: 1, max: 99 }).map(String),
         two_node: fc.boolean().map(String),
@@ -88,42 +89,42 @@ describe("quorum options", () => {
       { requiredKeys: [] },
     );
     fc.assert(
-      fc.property(some, (values) => {
-        const once = options(values);
-        assert.deepEqual(options(quorumValues(once)), once);
+      fc.property(anyValues, (values) => {
+        const parsed = parseValid(values);
+        assert.deepEqual(parseValid(quorumValues(parsed)), parsed);
       }),
     );
   });
 
   it("parsing never throws, and every error message starts with the option's name", () => {
-    const name = fc.oneof(fc.constantFrom(...QUORUM_OPTION_NAMES), fc.string({ unit: "binary" }));
+    const anyName = fc.oneof(fc.constantFrom(...QUORUM_OPTION_NAMES), fc.string({ unit: "binary" }));
     fc.assert(
-      fc.property(fc.dictionary(name, fc.string({ unit: "binary" })), (values) => {
-        for (const { option, message } of read(values).problems) assert.ok(message.startsWith(option));
+      fc.property(fc.dictionary(anyName, fc.string({ unit: "binary" })), (values) => {
+        for (const { option, message } of parse(values).problems) assert.ok(message.startsWith(option));
       }),
     );
   });
 });
 
 describe("edited quorum options", () => {
-  const edited = (before: Record<string, string>, set: Record<string, string>, remove: readonly string[] = []) =>
-    options(editedQuorumValues(membershipConfig("a b c d", options(before)), set, remove));
+  const applyEdit = (before: Record<string, string>, set: Record<string, string>, remove: readonly string[] = []) =>
+    parseValid(editedQuorumValues(membershipConfig("a b c d", parseValid(before)), set, remove));
 
   it("an edit also updates the options that depend on the edited one", () => {
-    assert.equal(edited({}, { two_node: "1" }).waitForAll, true);
-    assert.equal(edited({}, { two_node: "1", wait_for_all: "0" }).waitForAll, false);
-    const tied = { auto_tie_breaker: "1", auto_tie_breaker_node: "c" };
-    assert.equal(edited(tied, { auto_tie_breaker: "0" }).autoTieBreaker, undefined);
-    assert.deepEqual(edited(tied, { wait_for_all: "1" }).autoTieBreaker, { kind: "nodes", nodes: ["c"] });
-    const witnessed = { witness: "198.18.0.9", witness_algorithm: "lms" };
-    assert.equal(edited(witnessed, {}, ["witness"]).witness, undefined);
-    assert.equal(edited(witnessed, { witness_port: "7" }).witness?.port, 7);
+    assert.equal(applyEdit({}, { two_node: "1" }).waitForAll, true);
+    assert.equal(applyEdit({}, { two_node: "1", wait_for_all: "0" }).waitForAll, false);
+    const withTieBreaker = { auto_tie_breaker: "1", auto_tie_breaker_node: "c" };
+    assert.equal(applyEdit(withTieBreaker, { auto_tie_breaker: "0" }).autoTieBreaker, undefined);
+    assert.deepEqual(applyEdit(withTieBreaker, { wait_for_all: "1" }).autoTieBreaker, { kind: "nodes", nodes: ["c"] });
+    const withWitness = { witness: "198.18.0.9", witness_algorithm: "lms" };
+    assert.equal(applyEdit(withWitness, {}, ["witness"]).witness, undefined);
+    assert.equal(applyEdit(withWitness, { witness_port: "7" }).witness?.port, 7);
   });
 
   it("a removed option returns to its default", () => {
-    assert.equal(edited({ expected_votes: "9" }, {}, ["expected_votes"]).expectedVotes, undefined);
+    assert.equal(applyEdit({ expected_votes: "9" }, {}, ["expected_votes"]).expectedVotes, undefined);
     assert.equal(
-      edited({ last_man_standing_window: "1s" }, {}, ["last_man_standing_window"]).lastManStandingWindowMs,
+      applyEdit({ last_man_standing_window: "1s" }, {}, ["last_man_standing_window"]).lastManStandingWindowMs,
       10_000,
     );
   });

@@ -16,8 +16,8 @@ import {
 import * as tables from "../../../../../src/core/cib/options/registry.js";
 import { validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
-const DAY = 86_400_000;
-const HUGE = "9".repeat(400);
+const DAY_MS = 86_400_000;
+const HUGE_NUMBER = "9".repeat(400);
 const DUMMY: Primitive = {
   kind: "primitive",
   id: "r",
@@ -45,37 +45,37 @@ const SCOPES: [string, readonly OptionSpec[], (values: Values) => Partial<Config
   ["node", tables.NODE_ATTRIBUTES, (attributes) => ({ nodes: { a: { attributes } } })],
 ];
 
-function issuesOf(change: Partial<Configuration>) {
+function validate(change: Partial<Configuration>) {
   return validateConfiguration({ ...EMPTY_CONFIGURATION, ...change }, { nodes: ["a"] });
 }
 
 /** Maps each input to its parsed value, or to undefined if it must be refused. */
-function boundaries(kind: ValueKind): Record<string, unknown> {
+function boundaryValues(kind: ValueKind): Record<string, unknown> {
   const refused = (...texts: string[]) => Object.fromEntries(["", ...texts].map((text) => [text, undefined]));
-  const only = (allowed: boolean | undefined, value: number) => (allowed ? value : undefined);
+  const valueIf = (allowed: boolean | undefined, value: number) => (allowed ? value : undefined);
   switch (kind.kind) {
     case "boolean":
       return { ...refused("-1", "2", "INFINITY"), 0: false, 1: true, OFF: false, Yes: true, n: false, true: true };
     case "integer":
       return {
-        ...refused("-2", "1.5", "1e3", "2147483648", HUGE, "INFINITY", `${kind.min - 1}`, `${kind.max + 1}`),
+        ...refused("-2", "1.5", "1e3", "2147483648", HUGE_NUMBER, "INFINITY", `${kind.min - 1}`, `${kind.max + 1}`),
         [kind.min]: kind.min,
         [kind.max]: kind.max,
-        "-1": only(kind.orUnlimited, -1),
+        "-1": valueIf(kind.orUnlimited, -1),
       };
     case "score":
       return {
         ...refused("1.5", "NaN"),
-        ...{ 1: 1, 2147483648: 1e6, [HUGE]: 1e6, INFINITY: 1e6, "+inf": 1e6 },
-        ...{ 0: only(kind.min <= 0, 0), "-1": only(kind.min < 0, -1), "-INFINITY": only(kind.min < 0, -1e6) },
+        ...{ 1: 1, 2147483648: 1e6, [HUGE_NUMBER]: 1e6, INFINITY: 1e6, "+inf": 1e6 },
+        ...{ 0: valueIf(kind.min <= 0, 0), "-1": valueIf(kind.min < 0, -1), "-INFINITY": valueIf(kind.min < 0, -1e6) },
       };
     case "duration":
       return {
-        ...refused("-5s", HUGE, "INFINITY", "P", "PT", "P1D5M", "P10001D", "1constructor"),
-        ...{ 1: 1000, PT1M: 60_000, P1M: 30 * DAY, P1Y: 365 * DAY, P10S: 10_000, "2147483648ms": 2 ** 31 },
-        0: only(kind.min === 0 || kind.orZero, 0),
-        "1ms": only(kind.min <= 1, 1),
-        "-1": only(kind.derivable, -1),
+        ...refused("-5s", HUGE_NUMBER, "INFINITY", "P", "PT", "P1D5M", "P10001D", "1constructor"),
+        ...{ 1: 1000, PT1M: 60_000, P1M: 30 * DAY_MS, P1Y: 365 * DAY_MS, P10S: 10_000, "2147483648ms": 2 ** 31 },
+        0: valueIf(kind.min === 0 || kind.orZero, 0),
+        "1ms": valueIf(kind.min <= 1, 1),
+        "-1": valueIf(kind.derivable, -1),
       };
     case "enum":
       return { ...refused("0", "constructor"), ...Object.fromEntries(kind.values.map((word) => [word, word])) };
@@ -91,9 +91,9 @@ for (const [scope, table, configure] of SCOPES) {
     for (const spec of table) {
       const defaultValue: unknown = readOption(table, {}, spec.name);
       for (const name of optionNames(spec)) {
-        for (const [text, expected] of Object.entries(boundaries(spec.value))) {
+        for (const [text, expected] of Object.entries(boundaryValues(spec.value))) {
           const label = `${name}=${text.slice(0, 20)}`;
-          const errors = issuesOf(configure({ [name]: text })).filter(({ severity }) => severity === "error");
+          const errors = validate(configure({ [name]: text })).filter(({ severity }) => severity === "error");
           if (expected === undefined)
             assert.ok(
               errors.some(({ message }) => message.includes(name)),
@@ -123,7 +123,7 @@ test("settings that would be ignored or would stall the cluster are reported by 
   ];
   for (const [change, expected] of cases)
     assert.match(
-      issuesOf(change)
+      validate(change)
         .map(({ severity, message }) => `${severity} ${message}`)
         .join(),
       expected,

@@ -11,22 +11,22 @@ function configurationWithMeta(meta: Values, agentClass: "ocf" | "stonith" | "sy
 }
 
 test("trace selectors match operations by name and interval", () => {
-  const runs = {
+  const operations = {
     start: ["start", 0],
     probe: ["monitor", 0],
     "monitor 10s": ["monitor", 10_000],
     "monitor 60s": ["monitor", 60_000],
   } as const;
-  const table: Readonly<Record<string, readonly string[]>> = {
-    all: Object.keys(runs),
+  const expectedByTrace: Readonly<Record<string, readonly string[]>> = {
+    all: Object.keys(operations),
     start: ["start"],
     probe: ["probe"],
     monitor: ["monitor 10s", "monitor 60s"],
     "start monitor:1min": ["start", "monitor 60s"],
   };
-  for (const [trace, expected] of Object.entries(table)) {
+  for (const [trace, expected] of Object.entries(expectedByTrace)) {
     const configuration = configurationWithMeta({ trace });
-    const traced = Object.entries(runs).filter(([, [operation, interval]]) =>
+    const traced = Object.entries(operations).filter(([, [operation, interval]]) =>
       traceForRun(configuration, "vip", { operation, interval }),
     );
     assert.deepEqual(

@@ -12,9 +12,9 @@ import { validateConfiguration } from "../../../../../src/core/cib/validation/va
 
 const CONTEXT = { nodes: ["lb1", "lb2"] };
 
-function primitive(id: string, parts: Partial<Primitive> = {}): Primitive {
+function primitive(id: string, overrides: Partial<Primitive> = {}): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
-  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...parts };
+  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...overrides };
 }
 
 test("invalid options, operations and resources are removed, along with their constraints", () => {
@@ -39,7 +39,7 @@ test("invalid options, operations and resources are removed, along with their co
       { kind: "colocation", id: "k2", score: 5, resource: "a", with: "h" },
     ],
   };
-  const { configuration, removed: leftOut } = pruneInvalid(original, CONTEXT);
+  const { configuration, removed } = pruneInvalid(original, CONTEXT);
   const errors = validateConfiguration(configuration, CONTEXT).filter(({ severity }) => severity === "error");
   assert.deepEqual(errors, []);
   assert.deepEqual(configuration, {
@@ -60,7 +60,7 @@ test("invalid options, operations and resources are removed, along with their co
     ],
     constraints: [{ kind: "colocation", id: "k2", score: 5, resource: "a", with: "h" }],
   });
-  assert.equal(leftOut.length, 11);
+  assert.equal(removed.length, 11);
 });
 
 test("a valid configuration is unchanged", () => {

@@ -29,15 +29,15 @@ import { validateConfiguration } from "../../../../../src/core/cib/validation/va
 const NODES = ["lb1", "lb2"];
 const INF = 1_000_000;
 
-function findings(parts: Partial<Configuration>, severity = "error"): string[] {
-  return validateConfiguration({ ...EMPTY_CONFIGURATION, ...parts }, { nodes: NODES })
+function validate(overrides: Partial<Configuration>, severity = "error"): string[] {
+  return validateConfiguration({ ...EMPTY_CONFIGURATION, ...overrides }, { nodes: NODES })
     .filter((issue) => issue.severity === severity)
     .map(({ path, message, hint }) => `${path.join(".")}: ${message}${hint === undefined ? "" : ` [${hint}]`}`);
 }
 
-function primitive(id: string, parts: Partial<Primitive> = {}): Primitive {
+function primitive(id: string, overrides: Partial<Primitive> = {}): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
-  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...parts };
+  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...overrides };
 }
 
 function device(id: string, params: Primitive["params"] = {}): Primitive {
@@ -52,9 +52,9 @@ function clone(id: string, child: Clone["child"]): Clone {
   return { kind: "clone", id, child, meta: {} };
 }
 
-function order(id: string, first: string, then: string, parts: Partial<Constraint> = {}): Constraint {
+function order(id: string, first: string, then: string, overrides: Partial<Constraint> = {}): Constraint {
   const actions = { firstAction: "start", thenAction: "start", symmetrical: true } as const;
-  return { kind: "order", id, orderKind: "Mandatory", first, then, ...actions, ...parts } as Constraint;
+  return { kind: "order", id, orderKind: "Mandatory", first, then, ...actions, ...overrides } as Constraint;
 }
 
 function orderSets(id: string, ...sets: readonly Omit<ResourceSet, "id">[]): Constraint {
@@ -73,17 +73,22 @@ function colocation(id: string, resource: string, primary: string, score = INF):
   return { kind: "colocation", id, score, resource, with: primary };
 }
 
-const ABC = [primitive("a"), primitive("b"), group("g", primitive("m1"), primitive("m2")), clone("c", primitive("k"))];
+const RESOURCES = [
+  primitive("a"),
+  primitive("b"),
+  group("g", primitive("m1"), primitive("m2")),
+  clone("c", primitive("k")),
+];
 
 describe("a valid configuration", () => {
   it("has no errors", () => {
     assert.deepEqual(
-      findings({
+      validate({
         properties: { "stonith-enabled": "on", "fencing-timeout": "90", "no-quorum-policy": "freeze" },
         rscDefaults: { "resource-stickiness": "-INFINITY" },
         opDefaults: { timeout: "1min" },
         nodes: { lb1: { attributes: { standby: "on", "#health-disk": "green", "master-db:0": "5" } } },
-        resources: [...ABC, device("f", { pcmk_host_map: "lb1:1;lb2:2", pcmk_delay_base: "lb1:5s;lb2:0s" })],
+        resources: [...RESOURCES, device("f", { pcmk_host_map: "lb1:1;lb2:2", pcmk_delay_base: "lb1:5s;lb2:0s" })],
         constraints: [
           order("o1", "a", "g"),
           order("o2", "g", "c"),
@@ -99,23 +104,23 @@ describe("a valid configuration", () => {
   it("has a warning if fencing is enabled without a fence device", () => {
     const warning =
       "resources: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off";
-    assert.deepEqual(findings({ resources: ABC }, "warning"), [warning]);
-    assert.deepEqual(findings({ resources: [...ABC, device("f")] }, "warning"), []);
+    assert.deepEqual(validate({ resources: RESOURCES }, "warning"), [warning]);
+    assert.deepEqual(validate({ resources: [...RESOURCES, device("f")] }, "warning"), []);
     for (const name of ["stonith-enabled", "fencing-enabled"])
-      assert.deepEqual(findings({ resources: ABC, properties: { [name]: "false" } }, "warning"), []);
-    assert.deepEqual(findings({}, "warning"), []);
+      assert.deepEqual(validate({ resources: RESOURCES, properties: { [name]: "false" } }, "warning"), []);
+    assert.deepEqual(validate({}, "warning"), []);
   });
 });
 
 describe("options", () => {
   it("no-quorum-policy accepts all its values, including fence as an alias of suicide", () => {
     for (const policy of ["stop", "freeze", "ignore", "demote", "suicide", "fence"])
-      assert.deepEqual(findings({ properties: { "no-quorum-policy": policy } }), [], policy);
+      assert.deepEqual(validate({ properties: { "no-quorum-policy": policy } }), [], policy);
   });
 
   it("unknown options and invalid values are refused", () => {
     assert.deepEqual(
-      findings({
+      validate({
         properties: {
           "no-quorum-polcy": "stop",
           "no-quorum-policy": "stpo",
@@ -139,11 +144,11 @@ describe("options", () => {
   });
 
   it("an option can be set under an alias, but not under both names", () => {
-    assert.deepEqual(findings({ properties: { "fencing-action": "off" } }), []);
-    assert.deepEqual(findings({ properties: { "fencing-actoin": "off" } }), [
+    assert.deepEqual(validate({ properties: { "fencing-action": "off" } }), []);
+    assert.deepEqual(validate({ properties: { "fencing-actoin": "off" } }), [
       'properties.fencing-actoin: unknown property "fencing-actoin" [fencing-action]',
     ]);
-    assert.deepEqual(findings({ properties: { "stonith-action": "off", "fencing-action": "reboot" } }), [
+    assert.deepEqual(validate({ properties: { "stonith-action": "off", "fencing-action": "reboot" } }), [
       "properties.fencing-action: fencing-action is an alias of stonith-action, which is also set: remove one of them",
     ]);
   });
@@ -153,11 +158,11 @@ describe("options", () => {
       ["shutdown-lock", "true"],
       ["shutdown-lock-limit", "5min"],
     ] as const)
-      assert.deepEqual(findings({ properties: { [name]: value } }), [
+      assert.deepEqual(validate({ properties: { [name]: value } }), [
         `properties.${name}: ${name} is not supported yet`,
       ]);
-    assert.deepEqual(findings({ properties: { "shutdown-lock": "off", "placement-strategy": "default" } }), []);
-    assert.deepEqual(findings({ resources: [primitive("a", { meta: { "remote-node": "far" } })] }), [
+    assert.deepEqual(validate({ properties: { "shutdown-lock": "off", "placement-strategy": "default" } }), []);
+    assert.deepEqual(validate({ resources: [primitive("a", { meta: { "remote-node": "far" } })] }), [
       "resources.a.meta.remote-node: remote-node is not supported yet",
     ]);
   });
@@ -184,7 +189,7 @@ describe("options", () => {
 describe("names and values", () => {
   it("names and values that could inject input or shadow an object property are refused", () => {
     assert.deepEqual(
-      findings({
+      validate({
         resources: [
           primitive("a", { params: { "x y": "1", ok: "two\nlines", __proto: "1", constructor: "1" } }),
           primitive("1b"),
@@ -205,7 +210,7 @@ describe("names and values", () => {
   });
 
   it("a node name must be in the node list", () => {
-    assert.deepEqual(findings({ nodes: { lb3: { attributes: { standby: "maybe" } } } }), [
+    assert.deepEqual(validate({ nodes: { lb3: { attributes: { standby: "maybe" } } } }), [
       'nodes.lb3: unknown node "lb3" [lb1]',
       'nodes.lb3.attributes.standby: standby is "maybe", but must be true or false',
     ]);
@@ -213,7 +218,7 @@ describe("names and values", () => {
 
   it("object ids must be unique", () => {
     assert.deepEqual(
-      findings({ resources: [primitive("a"), group("g", primitive("a"))], constraints: [order("g", "a", "g")] }).slice(
+      validate({ resources: [primitive("a"), group("g", primitive("a"))], constraints: [order("g", "a", "g")] }).slice(
         0,
         2,
       ),
@@ -224,7 +229,7 @@ describe("names and values", () => {
 
 describe("resources", () => {
   it("a group must not be empty, and a fence device must not be in a group or clone", () => {
-    assert.deepEqual(findings({ resources: [group("g"), clone("c", device("f")), group("h", device("f2"))] }), [
+    assert.deepEqual(validate({ resources: [group("g"), clone("c", device("f")), group("h", device("f2"))] }), [
       "resources.g: group g has no members",
       "resources.c.f: fence device f cannot be in c: every node can already use it, so define it at the top level",
       "resources.h.f2: fence device f2 cannot be in h: every node can already use it, so define it at the top level",
@@ -240,7 +245,7 @@ describe("resources", () => {
       op("stpo", 0),
       op("monitor", 0, { "start-delay": "5", role: "Promoted" }),
     ];
-    assert.deepEqual(findings({ resources: [primitive("a", { operations })] }), [
+    assert.deepEqual(validate({ resources: [primitive("a", { operations })] }), [
       "resources.a.op.monitor.1: operation monitor is defined twice with the same interval",
       'resources.a.op.monitor.1.timeot: unknown operation option "timeot" [timeout]',
       "resources.a.op.start.interval: only a monitor can have an interval, not start",
@@ -262,7 +267,7 @@ describe("resources", () => {
       pcmk_of_action: "off",
       pcmk_off_timeout: "never",
     };
-    assert.deepEqual(findings({ resources: [device("f", params)] }), [
+    assert.deepEqual(validate({ resources: [device("f", params)] }), [
       'resources.f.params.pcmk_host_list: unknown node "lb9" [lb1]',
       'resources.f.params.pcmk_host_map: pcmk_host_map has "lb1=1", but must be NODE:NAME;NODE:NAME...',
       'resources.f.params.pcmk_host_check: pcmk_host_check is "satic-list", but must be one of static-list, dynamic-list, status, none [static-list]',
@@ -280,8 +285,8 @@ describe("constraints", () => {
   it("must refer to existing resources and nodes", () => {
     const location = { kind: "location", id: "l", resource: "aa", node: "lb3", score: 1, until: "tomorrow" } as const;
     assert.deepEqual(
-      findings({
-        resources: ABC,
+      validate({
+        resources: RESOURCES,
         constraints: [location, colocation("self", "a", "a"), colocation("p", "a", "gg"), order("o", "m1", "m3")],
       }),
       [
@@ -298,9 +303,9 @@ describe("constraints", () => {
   it("produce a warning if they colocate a resource with itself or with one of its members", () => {
     const sets = [["a"], ["b", "g", "a"], ["m1"]].map((members, index) => ({ id: `set-${index}`, members }));
     assert.deepEqual(
-      findings(
+      validate(
         {
-          resources: [...ABC, device("fence"), { ...primitive("user"), template: "tpl" }],
+          resources: [...RESOURCES, device("fence"), { ...primitive("user"), template: "tpl" }],
           templates: [{ ...primitive("tpl"), kind: "template" }],
           tags: [{ id: "both", members: ["a", "b"] }],
           constraints: [
@@ -324,12 +329,13 @@ describe("constraints", () => {
   });
 
   it("cannot be symmetrical if their kind is Serialize", () => {
-    assert.deepEqual(findings({ resources: ABC, constraints: [order("s", "a", "b", { orderKind: "Serialize" })] }), [
-      "constraints.s.symmetrical: an ordering constraint of kind Serialize cannot be symmetrical",
-    ]);
+    assert.deepEqual(
+      validate({ resources: RESOURCES, constraints: [order("s", "a", "b", { orderKind: "Serialize" })] }),
+      ["constraints.s.symmetrical: an ordering constraint of kind Serialize cannot be symmetrical"],
+    );
   });
 
-  for (const [what, constraints, expected] of [
+  for (const [title, constraints, expected] of [
     [
       "two orders",
       [order("o1", "a", "b"), order("o2", "b", "a")],
@@ -378,15 +384,15 @@ describe("constraints", () => {
       "constraints.k2: colocation constraints form a cycle: c -> b -> a -> c",
     ],
   ] as const) {
-    it(`must not form a cycle: ${what}`, () => {
-      const found = findings({ resources: ABC, constraints }).join("\n");
-      if (typeof expected === "string") assert.equal(found, expected);
-      else assert.match(found, expected);
+    it(`must not form a cycle: ${title}`, () => {
+      const errors = validate({ resources: RESOURCES, constraints }).join("\n");
+      if (typeof expected === "string") assert.equal(errors, expected);
+      else assert.match(errors, expected);
     });
   }
 
   it("are accepted if an apparent cycle can be satisfied", () => {
-    const harmless = [
+    const satisfiable = [
       [order("o1", "a", "b"), order("o2", "b", "a", { orderKind: "Optional" })],
       [order("o1", "a", "b"), order("o2", "b", "a", { firstAction: "stop", thenAction: "stop" })],
       [colocation("k1", "a", "b"), colocation("k2", "b", "a", 100)],
@@ -397,14 +403,14 @@ describe("constraints", () => {
       [colocation("k1", "a", "b"), colocationSets("k2", { members: ["a", "b"], sequential: false })],
       [colocationSets("k1", { members: ["m1"] }, { members: ["m2"] })],
     ];
-    for (const constraints of harmless) assert.deepEqual(findings({ resources: ABC, constraints }), []);
+    for (const constraints of satisfiable) assert.deepEqual(validate({ resources: RESOURCES, constraints }), []);
   });
 
   it("are checked without a stack overflow on a long chain", () => {
     const resources = Array.from({ length: 5000 }, (_, index) => primitive(`r${index}`));
     const chain = resources.slice(1).map((each, index) => order(`o${index}`, `r${index}`, each.id));
-    assert.deepEqual(findings({ resources, constraints: chain }), []);
-    assert.equal(findings({ resources, constraints: [...chain, order("back", "r4999", "r0")] }).length, 1);
+    assert.deepEqual(validate({ resources, constraints: chain }), []);
+    assert.equal(validate({ resources, constraints: [...chain, order("back", "r4999", "r0")] }).length, 1);
   });
 });
 
@@ -412,8 +418,8 @@ describe("the fencing topology", () => {
   it("must have consecutive levels with known nodes and devices", () => {
     const level = (target: string, index: number, ...devices: string[]) => ({ target, index, devices });
     assert.deepEqual(
-      findings({
-        resources: [...ABC, device("f1")],
+      validate({
+        resources: [...RESOURCES, device("f1")],
         fencingTopology: [level("lb1", 1, "f1"), level("lb1", 3, "a"), level("lb9", 1), level("lb2", 1, "f2")],
       }),
       [
@@ -428,15 +434,15 @@ describe("the fencing topology", () => {
 });
 
 describe("sets, rules, templates and tags", () => {
-  const date = (parts: object) => ({ kind: "date", id: "", operation: "lt", ...parts }) as DateCondition;
+  const date = (overrides: object) => ({ kind: "date", id: "", operation: "lt", ...overrides }) as DateCondition;
   const rule = (...conditions: Condition[]): Rule => ({ kind: "rule", id: "r", boolean: "and", conditions });
-  const set = (values: Record<string, string>, parts: Partial<AttributeSet> = {}): AttributeSet => {
-    return { id: "s", score: 0, values, ...parts };
+  const set = (values: Record<string, string>, overrides: Partial<AttributeSet> = {}): AttributeSet => {
+    return { id: "s", score: 0, values, ...overrides };
   };
 
   it("are validated wherever options can appear", () => {
     assert.deepEqual(
-      findings({
+      validate({
         propertySets: [
           set({ "no-quorum-policy": "stop", "dc-version": "3.0" }),
           set({ nonsense: "1", "symmetric-cluster": "true" }),
@@ -464,9 +470,9 @@ describe("sets, rules, templates and tags", () => {
   });
 
   it("must have complete conditions", () => {
-    const compare: Condition = { kind: "attribute", id: "", attribute: "pingd", operation: "lt" };
+    const withoutValue: Condition = { kind: "attribute", id: "", attribute: "pingd", operation: "lt" };
     const conditions = [
-      compare,
+      withoutValue,
       date({}),
       date({ operation: "gt", start: "soon" }),
       date({ operation: "date_spec" }),
@@ -474,7 +480,7 @@ describe("sets, rules, templates and tags", () => {
       date({ operation: "in_range", end: "2030-W01-1", duration: { hours: "1" } }),
       date({ operation: "lt", end: "2030-001T12:00:00+02:00" }),
     ];
-    assert.deepEqual(findings({ rscDefaultSets: [set({}, { rule: rule(...conditions) })] }), [
+    assert.deepEqual(validate({ rscDefaultSets: [set({}, { rule: rule(...conditions) })] }), [
       'rsc_defaults.0.rule: "pingd" lt needs a value to compare with',
       "rsc_defaults.0.rule: date lt needs end",
       'rsc_defaults.0.rule: start is "soon", but must be a time, such as 2026-11-21T09:20:30Z',
@@ -487,16 +493,16 @@ describe("sets, rules, templates and tags", () => {
   it("must refer to existing objects", () => {
     const template: Template = { ...primitive("t"), kind: "template" };
     const sets = [{ id: "s", members: ["a", "t", "web", "zz"] }];
-    const symmetrical = { orderKind: "Mandatory", symmetrical: true } as const;
+    const orderOptions = { orderKind: "Mandatory", symmetrical: true } as const;
     assert.deepEqual(
-      findings({
+      validate({
         templates: [template],
         tags: [
           { id: "web", members: ["a", "g", "lb1"] },
           { id: "a", members: ["nobody"] },
           { id: "none", members: [] },
         ],
-        resources: [...ABC, primitive("d", { template: "t" }), primitive("e", { template: "tt" })],
+        resources: [...RESOURCES, primitive("d", { template: "t" }), primitive("e", { template: "tt" })],
         constraints: [
           {
             kind: "location-rule",
@@ -506,7 +512,7 @@ describe("sets, rules, templates and tags", () => {
           },
           { kind: "location-rule", id: "l2", of: { kind: "pattern", pattern: "^a" }, node: "lb9", rules: [] },
           { kind: "colocation-set", id: "c1", score: 1, sets },
-          { kind: "order-set", id: "o1", sets: [{ id: "e", members: [] }], ...symmetrical },
+          { kind: "order-set", id: "o1", sets: [{ id: "e", members: [] }], ...orderOptions },
           { kind: "ticket", id: "t1", ticket: "T", resource: "nobody" },
           { kind: "ticket", id: "t2", ticket: "T" },
         ],
@@ -532,7 +538,7 @@ describe("sets, rules, templates and tags", () => {
 describe("an unsupported feature", () => {
   it("is refused with a message that names it", () => {
     assert.deepEqual(
-      findings({
+      validate({
         nodes: { far: { attributes: {}, type: "remote" } },
       }),
       ["nodes.far: far: remote nodes are not supported yet"],

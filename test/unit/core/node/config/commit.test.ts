@@ -18,13 +18,13 @@ function failWrite(error: string) {
   return world;
 }
 
-function answerAfter(error: string): string {
+function responseToFailedWrite(error: string): string {
   return failWrite(error).trace.find(({ text }) => text.startsWith("change: "))?.text ?? "";
 }
 
 test("a failed write is reported as not applied only if it certainly did not reach the member's disk", () => {
-  assert.match(answerAfter("I/O error"), /not changed/);
-  assert.match(answerAfter(`I/O error; ${WRITE_IN_DOUBT}`), /reverted, but not on every disk/);
+  assert.match(responseToFailedWrite("I/O error"), /not changed/);
+  assert.match(responseToFailedWrite(`I/O error; ${WRITE_IN_DOUBT}`), /reverted, but not on every disk/);
 });
 
 test("other nodes report a member that cannot store the configuration", () => {

@@ -10,17 +10,17 @@ import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.
 import { commandRequest } from "../../../../../src/sim/scenario/commands.js";
 import { World } from "../../../../../src/sim/world/world.js";
 
-const OLD = "a".repeat(64);
-const [ID, SECRET] = ["1".repeat(12), "5ec2e7".repeat(6).slice(0, 32)];
-const FOUNDERS = ["a", "b", "c"];
+const OLD_KEY = "a".repeat(64);
+const [TOKEN_ID, TOKEN_SECRET] = ["1".repeat(12), "5ec2e7".repeat(6).slice(0, 32)];
+const INITIAL_NODES = ["a", "b", "c"];
 const ROTATE = commandRequest(["cluster", "rotate-key"]);
 
 /** `rings` has each node's last keyring, also while the node is down. The key files are never updated. */
-function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () => undefined) {
+function startCluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () => undefined) {
   const rings = new Map<string, Keyring>();
   const core: NodeCore<NodeState> = {
     ...productionCore,
-    create: (settings, disk, now) => productionCore.create({ ...settings, clusterKey: OLD }, disk, now),
+    create: (settings, disk, now) => productionCore.create({ ...settings, clusterKey: OLD_KEY }, disk, now),
     step: (state, input, now) => {
       const step = productionCore.step(state, input, now);
       const { keys, settings } = step.state;
@@ -28,11 +28,11 @@ function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () =
       return step;
     },
   };
-  const nodes = [...FOUNDERS, "d", "e"];
+  const nodes = [...INITIAL_NODES, "d", "e"];
   const world = new World(core, {
     seed: 1,
     nodes,
-    initialNodes: FOUNDERS,
+    initialNodes: INITIAL_NODES,
     tokenMs: 1000,
     quorum: DEFAULT_QUORUM,
     bootMs: 5000,
@@ -49,20 +49,21 @@ function cluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void = () =
   const change = (credentialChange: CredentialChange) =>
     send({ kind: "change-credentials", change: credentialChange, comment: "" });
   const createToken = (maxUses: number, ttlMs = 600_000) =>
-    change({ kind: "create-token", id: ID, secret: SECRET, maxUses, ttlMs });
-  const join = (node: string) => change({ kind: "redeem-token", id: ID, node, addresses: world.addressesOf(node) });
+    change({ kind: "create-token", id: TOKEN_ID, secret: TOKEN_SECRET, maxUses, ttlMs });
+  const join = (node: string) =>
+    change({ kind: "redeem-token", id: TOKEN_ID, node, addresses: world.addressesOf(node) });
   const assertRotated = (...names: string[]) => {
     const current = rings.get("b")?.current;
-    assert.notEqual(current, OLD);
+    assert.notEqual(current, OLD_KEY);
     for (const name of names) assert.deepEqual(rings.get(name), { current }, name);
     assert.equal(world.stateOf("b")?.keyRotation, undefined);
   };
-  run(() => FOUNDERS.map((node) => world.boot(node)));
+  run(() => INITIAL_NODES.map((node) => world.boot(node)));
   return { world, rings, run, ask: send, change, createToken, join, assertRotated };
 }
 
 test("a join token admits a limited number of nodes, and a node can reuse it only until it has joined", () => {
-  const { world, run, createToken, join } = cluster();
+  const { world, run, createToken, join } = startCluster();
   assert.equal(createToken(1), "done");
   assert.match(join("c"), /already a running member/);
   assert.match(join("d"), /^done/);
@@ -75,44 +76,45 @@ test("a join token admits a limited number of nodes, and a node can reuse it onl
 });
 
 test("expiry, revocation or rotation invalidates a token, even if an old configuration is restored", () => {
-  const { ask: send, change, createToken, join } = cluster();
+  const { ask: send, change, createToken, join } = startCluster();
   createToken(1, 1000);
   assert.match(join("d"), /expired or was revoked/);
-  for (const end of [() => change({ kind: "revoke-token", id: ID }), () => send(ROTATE)]) {
-    assert.deepEqual([createToken(1), end()], ["done", "done"]);
+  for (const invalidate of [() => change({ kind: "revoke-token", id: TOKEN_ID }), () => send(ROTATE)]) {
+    assert.deepEqual([createToken(1), invalidate()], ["done", "done"]);
     assert.equal(send({ kind: "replace-configuration", configuration: EMPTY_CONFIGURATION, comment: "" }), "done");
     assert.match(join("d"), /expired or was revoked/);
   }
 });
 
 test("a rotation keeps the view, and no response or log contains a key or a token's secret", () => {
-  const { world, ask: send, createToken, assertRotated } = cluster();
+  const { world, ask: send, createToken, assertRotated } = startCluster();
   const view = world.stateOf("a")?.view;
   assert.deepEqual([send(ROTATE), createToken(1)], ["done", "done"]);
-  assertRotated(...FOUNDERS);
+  assertRotated(...INITIAL_NODES);
   assert.deepEqual(world.stateOf("a")?.view, view);
   const machine = world.machine("a");
   const state = machine.daemon?.state as NodeState;
   const replies = (["get-state", "get-history", "get-journal", "get-join-tokens"] as const).map(
     (kind) => stepNode(state, { kind: "request", id: 1, author: "root", request: { kind } }, machine.clocks()).effects,
   );
-  const shown = JSON.stringify([replies, world.trace]);
-  assert.ok(shown.includes(ID));
-  for (const secret of [SECRET, OLD, state.keys.ring.current]) assert.ok(!shown.includes(secret), secret);
+  const visibleText = JSON.stringify([replies, world.trace]);
+  assert.ok(visibleText.includes(TOKEN_ID));
+  for (const secret of [TOKEN_SECRET, OLD_KEY, state.keys.ring.current])
+    assert.ok(!visibleText.includes(secret), secret);
 });
 
-for (const [fault, victims] of [
+for (const [fault, faultyNodes] of [
   ["crash", ["a"]],
   ["crash", ["c"]],
-  ["crash", FOUNDERS],
+  ["crash", INITIAL_NODES],
   ["full disk", ["c"]],
 ] as const) {
-  test(`all nodes accept each other's key through a ${fault} of ${victims.join(" ")} at any step of a rotation`, () => {
+  test(`all nodes accept each other's key through a ${fault} of ${faultyNodes.join(" ")} at any step of a rotation`, () => {
     // Each of three nodes changes its keyring three times.
     for (let step = 1; step <= 9; step++) {
       let countdown = Number.POSITIVE_INFINITY;
       const setFault = (active: boolean) => {
-        for (const node of victims) {
+        for (const node of faultyNodes) {
           if (fault === "full disk") world.machine(node).disk.full = active;
           else if (active) world.crash(node);
           else world.boot(node);
@@ -122,7 +124,7 @@ for (const [fault, victims] of [
         world,
         ask: send,
         assertRotated,
-      } = cluster((rings) => {
+      } = startCluster((rings) => {
         for (const sender of rings.values()) {
           for (const { current, alternate } of rings.values()) assert.ok([current, alternate].includes(sender.current));
         }
@@ -132,13 +134,13 @@ for (const [fault, victims] of [
       send(ROTATE);
       setFault(false);
       world.runFor(15_000);
-      assertRotated(...FOUNDERS);
+      assertRotated(...INITIAL_NODES);
     }
   });
 }
 
 test("a rotation skips an offline node only on request", () => {
-  const { world, run, ask: send, change, assertRotated } = cluster();
+  const { world, run, ask: send, change, assertRotated } = startCluster();
   run(() => world.shutdown("c"));
   assert.match(send(ROTATE), /^refused \(unsafe\).* c \(offline\)/);
   assert.equal(change({ kind: "rotate-key", excludeOffline: true }), "done");
@@ -146,15 +148,15 @@ test("a rotation skips an offline node only on request", () => {
 });
 
 test("removing a node revokes the join tokens at once, and rotates the key when all remaining nodes are online", () => {
-  const { world, rings, run, ask: send, createToken, join, assertRotated } = cluster();
+  const { world, rings, run, ask: send, createToken, join, assertRotated } = startCluster();
   createToken(2);
   join("d");
   run(() => world.shutdown("c"));
   assert.match(send(commandRequest(["node", "delete", "d"])), /^done/);
   assert.match(join("d"), /expired or was revoked/);
-  assert.deepEqual([world.stateOf("b")?.keyRotation, rings.get("b")], [{ waitingFor: ["c"] }, { current: OLD }]);
+  assert.deepEqual([world.stateOf("b")?.keyRotation, rings.get("b")], [{ waitingFor: ["c"] }, { current: OLD_KEY }]);
   run(() => world.startDaemon("c"));
-  assertRotated(...FOUNDERS);
+  assertRotated(...INITIAL_NODES);
 });
 
 test("the stored keys override an outdated key file, but not a newer one", () => {

@@ -4,18 +4,18 @@ import type { Values } from "../../../../../src/core/cib/configuration.js";
 import { NO_MONITOR_FAILURES, withTolerance } from "../../../../../src/core/node/executor/monitor-tolerance.js";
 import type { OperationResult } from "../../../../../src/core/protocol/host-io.js";
 
-const TIMES = { exitReason: "", execMs: 1, queueMs: 0 };
-const OK: OperationResult = { kind: "exited", rc: 0, ...TIMES };
-const ERROR: OperationResult = { kind: "exited", rc: 1, ...TIMES };
-const TIMEOUT: OperationResult = { ...TIMES, kind: "timed-out", rc: 1, exitReason: "killed after 5000 ms" };
-const NOT_RUNNING: OperationResult = { kind: "exited", rc: 7, ...TIMES };
+const RESULT_DEFAULTS = { exitReason: "", execMs: 1, queueMs: 0 };
+const OK: OperationResult = { kind: "exited", rc: 0, ...RESULT_DEFAULTS };
+const ERROR: OperationResult = { kind: "exited", rc: 1, ...RESULT_DEFAULTS };
+const TIMEOUT: OperationResult = { ...RESULT_DEFAULTS, kind: "timed-out", rc: 1, exitReason: "killed after 5000 ms" };
+const NOT_RUNNING: OperationResult = { kind: "exited", rc: 7, ...RESULT_DEFAULTS };
 
 /** Returns the reported result for each of a sequence of monitor results. */
 function reportedResults(params: Values, results: readonly OperationResult[], expectedRc = 0): readonly string[] {
   let failures = NO_MONITOR_FAILURES;
   return results.map((input) => {
-    const { result, failures: after } = withTolerance(input, failures, params, expectedRc);
-    failures = after;
+    const { result, failures: updatedFailures } = withTolerance(input, failures, params, expectedRc);
+    failures = updatedFailures;
     return `${result.kind} ${result.rc}${result.exitReason && `: ${result.exitReason}`}`;
   });
 }

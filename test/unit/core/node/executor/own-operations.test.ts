@@ -22,7 +22,7 @@ const SETTINGS = {
   tokenMs: 1000,
 };
 const AGENT = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
-const START = operationKey("db", "start", 0);
+const START_KEY = operationKey("db", "start", 0);
 
 function record(callId: number, outcome: OperationRecord["outcome"]): OperationRecord {
   const result = { rc: 0, expectedRc: 0, exitReason: "", lastRcChange: 0, execMs: 0, queueMs: 0, digest: "" };
@@ -30,21 +30,21 @@ function record(callId: number, outcome: OperationRecord["outcome"]): OperationR
 }
 
 function contextWith(
-  known: OperationRecord,
-  running: readonly number[],
+  recorded: OperationRecord,
+  runningCallIds: readonly number[],
   superseded: Record<string, OperationRecord> = {},
 ) {
   const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const spec = { resource: "db", agent: AGENT, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
   const calls = Object.fromEntries(
-    running.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", isRepeat: false }]),
+    runningCallIds.map((callId) => [callId, { callId, spec, expectedRc: 0, digest: "", isRepeat: false }]),
   );
   const nodeStatus = {
     state: "member" as const,
     incarnation: 1,
     epoch: 1,
     attributes: {},
-    operations: { [START]: known },
+    operations: { [START_KEY]: recorded },
   };
   setReplicationState(context, {
     status: { ...context.state.status, nodes: { lb1: nodeStatus } },
@@ -55,7 +55,7 @@ function contextWith(
 }
 
 test("a running operation is reported as pending", () => {
-  assert.equal(ownOperations(contextWith(record(15, "pending"), [15]))[START]?.callId, 15);
+  assert.equal(ownOperations(contextWith(record(15, "pending"), [15]))[START_KEY]?.callId, 15);
 });
 
 test("an undispatched operation is omitted if there was no earlier call", () => {
@@ -63,26 +63,28 @@ test("an undispatched operation is omitted if there was no earlier call", () => 
 });
 
 test("an undispatched operation is replaced by the earlier call that is still running", () => {
-  const own = ownOperations(contextWith(record(17, "pending"), [15, 16]))[START];
-  assert.deepEqual([own?.callId, own?.outcome], [16, "pending"]);
+  const reported = ownOperations(contextWith(record(17, "pending"), [15, 16]))[START_KEY];
+  assert.deepEqual([reported?.callId, reported?.outcome], [16, "pending"]);
 });
 
 test("an undispatched operation is replaced by the earlier call that has finished since", () => {
-  const own = ownOperations(contextWith(record(17, "pending"), [], { [START]: record(15, "complete") }))[START];
-  assert.deepEqual([own?.callId, own?.outcome], [15, "complete"]);
+  const reported = ownOperations(contextWith(record(17, "pending"), [], { [START_KEY]: record(15, "complete") }))[
+    START_KEY
+  ];
+  assert.deepEqual([reported?.callId, reported?.outcome], [15, "complete"]);
 });
 
 test("an undispatched operation is replaced by the latest finished call, not an older one", () => {
-  const context = contextWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
-  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(18, "pending") }]);
-  assert.equal(context.state.status.nodes.lb1?.operations[START]?.callId, 18);
-  assert.equal(ownOperations(context)[START]?.callId, 15);
+  const context = contextWith(record(15, "complete"), [], { [START_KEY]: record(3, "complete") });
+  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START_KEY, record: record(17, "pending") }]);
+  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START_KEY, record: record(18, "pending") }]);
+  assert.equal(context.state.status.nodes.lb1?.operations[START_KEY]?.callId, 18);
+  assert.equal(ownOperations(context)[START_KEY]?.callId, 15);
 });
 
 test("a cleared record is not restored", () => {
-  const context = contextWith(record(15, "complete"), [], { [START]: record(3, "complete") });
-  applyStatusChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START] }]);
-  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START, record: record(17, "pending") }]);
+  const context = contextWith(record(15, "complete"), [], { [START_KEY]: record(3, "complete") });
+  applyStatusChanges(context, [{ kind: "clear-operations", node: "lb1", keys: [START_KEY] }]);
+  applyStatusChanges(context, [{ kind: "operation", node: "lb1", key: START_KEY, record: record(17, "pending") }]);
   assert.deepEqual(ownOperations(context), {});
 });

@@ -32,14 +32,14 @@ const MONITOR = {
 const OK: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
 
 /** A node with a manual clock that records when operations start. */
-class Node {
+class NodeHarness {
   private state: NodeState = createNode(SETTINGS, { epoch: 0, revisions: [] }, { mono: 0, wall: 0 }).state;
   private correlationId = 0;
   readonly startTimes: number[] = [];
 
-  at(ms: number, act: (context: StepContext) => void): void {
+  at(ms: number, action: (context: StepContext) => void): void {
     const context = beginStep(this.state, { mono: ms, wall: ms });
-    act(context);
+    action(context);
     this.state = context.state;
     for (const effect of context.effects) {
       if (effect.kind !== "run-operation") continue;
@@ -57,8 +57,8 @@ class Node {
   }
 }
 
-function nodeWithMonitor(): Node {
-  const node = new Node();
+function nodeWithMonitor(): NodeHarness {
+  const node = new NodeHarness();
   const view = { epoch: 1, node: "lb1", incarnation: 1 };
   node.at(500, (context) =>
     executeOperation(context, { kind: "execute", view, callId: 1, operation: MONITOR, expectedRc: 0, digest: "" }),
@@ -69,10 +69,10 @@ function nodeWithMonitor(): Node {
 test("late or slow runs do not shift the schedule", () => {
   const node = nodeWithMonitor();
   node.finishAt(700);
-  for (const late of [0, 300, 4000]) {
+  for (const lateMs of [0, 300, 4000]) {
     const { due } = node;
-    node.at(due + late, runDueMonitors);
-    node.finishAt(due + late + 2000);
+    node.at(due + lateMs, runDueMonitors);
+    node.finishAt(due + lateMs + 2000);
   }
   assert.deepEqual(node.startTimes, [500, 10_500, 20_800, 34_500]);
   assert.equal(node.due, 40_500);

@@ -20,7 +20,7 @@ const SETTINGS = {
   tokenMs: 1000,
 };
 
-function reaction(properties: Values, canReboot: boolean): readonly string[] {
+function effectsOfFencing(properties: Values, canReboot: boolean): readonly string[] {
   const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
   const context = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const configuration = { ...EMPTY_CONFIGURATION, properties };
@@ -30,7 +30,7 @@ function reaction(properties: Values, canReboot: boolean): readonly string[] {
 }
 
 test("a resource whose start failed is stopped, because it may be active", () => {
-  const stops = (rc: number) => {
+  const operationsAfterStart = (rc: number) => {
     const context = beginStep(createNode(SETTINGS, { epoch: 0, revisions: [] }, NOW).state, NOW);
     const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
     const spec = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
@@ -41,13 +41,13 @@ test("a resource whose start failed is stopped, because it may be active", () =>
     reactToOwnFencing(context, "lb2");
     return context.effects.flatMap((effect) => (effect.kind === "run-operation" ? effect.operation.operation : []));
   };
-  assert.deepEqual(stops(OcfRc.error), ["start", "stop"]);
-  assert.deepEqual(stops(OcfRc.notInstalled), ["start"]);
+  assert.deepEqual(operationsAfterStart(OcfRc.error), ["start", "stop"]);
+  assert.deepEqual(operationsAfterStart(OcfRc.notInstalled), ["start"]);
 });
 
 test("the daemon exits, and reboots first if fence-reaction is panic and a reboot command is configured", () => {
-  assert.deepEqual(reaction({}, true), ["exit"]);
-  assert.deepEqual(reaction({ "fence-reaction": "panic" }, true), ["reboot", "exit"]);
-  assert.deepEqual(reaction({ "fencing-reaction": "panic" }, true), ["reboot", "exit"]);
-  assert.deepEqual(reaction({ "fence-reaction": "panic" }, false), ["exit"]);
+  assert.deepEqual(effectsOfFencing({}, true), ["exit"]);
+  assert.deepEqual(effectsOfFencing({ "fence-reaction": "panic" }, true), ["reboot", "exit"]);
+  assert.deepEqual(effectsOfFencing({ "fencing-reaction": "panic" }, true), ["reboot", "exit"]);
+  assert.deepEqual(effectsOfFencing({ "fence-reaction": "panic" }, false), ["exit"]);
 });

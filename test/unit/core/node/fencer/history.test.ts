@@ -18,28 +18,28 @@ function statusWith(...fencing: FencingRecord[]) {
   return { nodes: {}, fencing, oneShotRequests: [] };
 }
 
-const states = (records: readonly FencingRecord[]) => records.map(({ id, state }) => `${id} ${state}`);
+const formatStates = (records: readonly FencingRecord[]) => records.map(({ id, state }) => `${id} ${state}`);
 
 test("a record missing from every status is recovered from the journal with its final state", () => {
   const entries = [entry(1, record("a", 1, "pending")), entry(2, record("a", 2, "succeeded"))];
-  assert.deepEqual(states(mergeFencingHistory([], entries, [])), ["a succeeded"]);
-  assert.deepEqual(states(mergeFencingHistory([statusWith(record("b", 3, "failed"))], entries, [])), [
+  assert.deepEqual(formatStates(mergeFencingHistory([], entries, [])), ["a succeeded"]);
+  assert.deepEqual(formatStates(mergeFencingHistory([statusWith(record("b", 3, "failed"))], entries, [])), [
     "a succeeded",
     "b failed",
   ]);
 });
 
 test("a finished record supersedes a pending one, and an orphaned pending record is marked as failed", () => {
-  const tables = [
+  const statuses = [
     statusWith(record("a", 1, "pending"), record("b", 2, "pending")),
     statusWith(record("a", 3, "succeeded")),
   ];
-  assert.deepEqual(states(mergeFencingHistory(tables, [], [])), ["b failed", "a succeeded"]);
-  assert.deepEqual(states(mergeFencingHistory(tables, [], ["b"])), ["b pending", "a succeeded"]);
+  assert.deepEqual(formatStates(mergeFencingHistory(statuses, [], [])), ["b failed", "a succeeded"]);
+  assert.deepEqual(formatStates(mergeFencingHistory(statuses, [], ["b"])), ["b pending", "a succeeded"]);
 });
 
 test("the newest 100 records are kept", () => {
-  const many = Array.from({ length: 150 }, (_, index) => record(`r${index}`, index, "succeeded"));
-  const kept = mergeFencingHistory([statusWith(...many)], [], []);
+  const allRecords = Array.from({ length: 150 }, (_, index) => record(`r${index}`, index, "succeeded"));
+  const kept = mergeFencingHistory([statusWith(...allRecords)], [], []);
   assert.deepEqual([kept.length, kept[0]?.id, kept.at(-1)?.id], [100, "r50", "r149"]);
 });

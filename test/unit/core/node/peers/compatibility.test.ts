@@ -13,21 +13,21 @@ const ZONES: Feature = { level: 2, name: "zones", path: ["configuration", "nodes
 /** Field 1000, varint 1. */
 const UNKNOWN_FIELD = Uint8Array.of(0xc0, 0x3e, 1);
 
-/** Every node except `old` has feature level 2. */
-function withLevels(old: string): NodeCore<NodeState> {
+/** Every node except `oldNode` has feature level 2. */
+function withLowerFeatureLevel(oldNode: string): NodeCore<NodeState> {
   return {
     ...productionCore,
     create: (settings, disk, now) =>
-      productionCore.create({ ...settings, features: settings.self === old ? [] : [ZONES] }, disk, now),
+      productionCore.create({ ...settings, features: settings.self === oldNode ? [] : [ZONES] }, disk, now),
   };
 }
 
-/** All nodes claim the same level, but `old` receives every zone as a field that its codec does not know. */
-function withOlderCodec(old: string): NodeCore<NodeState> {
+/** All nodes claim the same level, but `oldNode` receives every zone as a field that its codec does not know. */
+function withOlderCodec(oldNode: string): NodeCore<NodeState> {
   return {
     ...productionCore,
     step: (state, input, now) => {
-      const affected = input.kind === "message" && state.settings.self === old;
+      const affected = input.kind === "message" && state.settings.self === oldNode;
       return productionCore.step(state, affected ? { ...input, message: withUnknownZones(input.message) } : input, now);
     },
   };
@@ -35,27 +35,27 @@ function withOlderCodec(old: string): NodeCore<NodeState> {
 
 function withUnknownZones(message: PeerMessage): PeerMessage {
   const wire = quorate.PeerMessage.decode(peerMessageCodec.encode(message));
-  const mark = (part: unknown): void => {
-    if (typeof part !== "object" || part === null) return;
-    if ("name" in part && part.name === "zone") Object.assign(part, { $unknowns: [UNKNOWN_FIELD] });
-    else Object.values(part).forEach(mark);
+  const addUnknownField = (value: unknown): void => {
+    if (typeof value !== "object" || value === null) return;
+    if ("name" in value && value.name === "zone") Object.assign(value, { $unknowns: [UNKNOWN_FIELD] });
+    else Object.values(value).forEach(addUnknownField);
   };
-  mark(wire);
+  addUnknownField(wire);
   const decoded = peerMessageCodec.decode(quorate.PeerMessage.encode(wire).finish());
   assert.ok(decoded.ok);
   return decoded.value.kind === message.kind ? message : decoded.value;
 }
 
-function cluster(core: NodeCore<NodeState>) {
+function startCluster(core: NodeCore<NodeState>) {
   const nodes = ["a", "b", "c"];
   const world = new World(core, { seed: 1, nodes, tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 });
   /** Returns the trace of the action and of the following 30 s. */
   const run = (action: () => void) => {
-    const from = world.trace.length;
+    const traceStart = world.trace.length;
     action();
     world.runFor(30_000);
     return world.trace
-      .slice(from)
+      .slice(traceStart)
       .map(({ text }) => text)
       .join("\n");
   };
@@ -71,20 +71,20 @@ function cluster(core: NodeCore<NodeState>) {
   return { world, run, set, attributesOn };
 }
 
-for (const [title, mixed] of [
-  ["a node with a lower feature level", withLevels],
+for (const [title, mixedVersionCore] of [
+  ["a node with a lower feature level", withLowerFeatureLevel],
   ["a node whose codec lacks a field", withOlderCodec],
 ] as const) {
   describe(title, () => {
     it("blocks only the changes that it cannot store", () => {
-      const { set, attributesOn } = cluster(mixed("c"));
+      const { set, attributesOn } = startCluster(mixedVersionCore("c"));
       assert.match(set("zone"), /^zone: .*upgrade Quorate on c/m);
       set("rack");
       for (const node of ["a", "b", "c"]) assert.deepEqual(attributesOn(node), { rack: "1" });
     });
 
     it("exits without needing to be fenced if the feature came into use during its absence", () => {
-      const { world, run, set, attributesOn } = cluster(mixed("c"));
+      const { world, run, set, attributesOn } = startCluster(mixedVersionCore("c"));
       set("rack");
       run(() => world.shutdown("c"));
       set("zone");
@@ -100,7 +100,7 @@ for (const [title, mixed] of [
 }
 
 it("an older DC refuses a request that it cannot decode completely", () => {
-  const { world, set, attributesOn } = cluster(withOlderCodec("a"));
+  const { world, set, attributesOn } = startCluster(withOlderCodec("a"));
   assert.equal(world.stateOf("b")?.dc, "a");
   assert.match(set("zone"), /^zone: .*cannot decode this request.*upgrade Quorate on a/m);
   assert.equal(attributesOn("b"), undefined);

@@ -14,11 +14,11 @@ import type { NodeEffect, NodeInput } from "../../../../../src/core/protocol/hos
 import { productionCore } from "../../../../../src/sim/node-core.js";
 import { World } from "../../../../../src/sim/world/world.js";
 
-const TOKEN = 1000;
+const TOKEN_MS = 1000;
 
 /** Three nodes: a is the DC and is about to fence c, after a delay; b is a member. */
-function cluster(): World<NodeState> {
-  const options = { seed: 1, nodes: ["a", "b", "c"], tokenMs: TOKEN, quorum: DEFAULT_QUORUM };
+function startCluster(): World<NodeState> {
+  const options = { seed: 1, nodes: ["a", "b", "c"], tokenMs: TOKEN_MS, quorum: DEFAULT_QUORUM };
   const world = new World(productionCore, { ...options, bootMs: Number.POSITIVE_INFINITY });
   const agent = { class: "stonith", type: "fence_sim" } as const;
   const device = {
@@ -49,21 +49,21 @@ function cluster(): World<NodeState> {
   return world;
 }
 
-function stateOf(world: World<NodeState>, node: string): NodeState {
+function requireNodeState(world: World<NodeState>, node: string): NodeState {
   const state = world.machine(node).daemon?.state;
   assert.ok(state);
   return state;
 }
 
-function viewOf(state: NodeState): View {
+function requireActiveView(state: NodeState): View {
   const view = actingView(state.membership);
   assert.ok(view, "the node has an active view");
   return view;
 }
 
-const DC = stateOf(cluster(), "a");
-const MEMBER = stateOf(cluster(), "b");
-const VIEW = viewOf(DC);
+const DC = requireNodeState(startCluster(), "a");
+const MEMBER = requireNodeState(startCluster(), "b");
+const VIEW = requireActiveView(DC);
 
 function nowAfter(state: NodeState, ms: number): Now {
   return { mono: state.steppedAt + ms, wall: 1_800_000_000_000 };
@@ -110,7 +110,7 @@ const INPUTS: readonly NodeInput[] = [
 ];
 
 /** Whether the effect depends on the given view still being active. */
-function actsOn(view: View, effect: NodeEffect): boolean {
+function dependsOnView(view: View, effect: NodeEffect): boolean {
   switch (effect.kind) {
     case "send":
       return "view" in effect.message && sameViewId(effect.message.view, view.id);
@@ -132,13 +132,13 @@ for (const [role, before] of [
     const inputName = input.kind === "message" ? `the message ${input.message.kind}` : input.kind;
     test(`after a stall, ${role} leaves its view before handling ${inputName}`, () => {
       // The time since the last step matters, even if the step is less than one token timeout late.
-      for (const pause of [TOKEN + 1, 1.5 * TOKEN, 100 * TOKEN]) {
-        const { state, effects } = stepNode(before, input, nowAfter(before, pause));
-        assert.equal(actingView(state.membership), undefined, `${pause} ms`);
+      for (const stallMs of [TOKEN_MS + 1, 1.5 * TOKEN_MS, 100 * TOKEN_MS]) {
+        const { state, effects } = stepNode(before, input, nowAfter(before, stallMs));
+        assert.equal(actingView(state.membership), undefined, `${stallMs} ms`);
         assert.deepEqual(
-          effects.filter((effect) => actsOn(VIEW, effect)),
+          effects.filter((effect) => dependsOnView(VIEW, effect)),
           [],
-          `${pause} ms`,
+          `${stallMs} ms`,
         );
       }
     });
@@ -156,7 +156,7 @@ test("a stall shorter than the token timeout is reported and keeps the view", ()
   const { state } = stepNode(DC, { kind: "time" }, nowAfter(DC, nextDeadline(DC) - DC.steppedAt + 700));
   assert.ok(actingView(state.membership));
   assert.deepEqual(clusterState(state).stalls, [
-    { node: "a", lateMs: 700, time: 1_800_000_000_000, tokenMs: TOKEN, suggestedTokenMs: 3500 },
+    { node: "a", lateMs: 700, time: 1_800_000_000_000, tokenMs: TOKEN_MS, suggestedTokenMs: 3500 },
   ]);
 });
 
@@ -167,15 +167,15 @@ test("a delay of a quarter of the token timeout is not a stall", () => {
 
 test("the longest stall is reported for ten minutes, then the next longest", () => {
   let state = DC;
-  const late = (ms: number) => {
+  const stallFor = (ms: number) => {
     state = stepNode(state, { kind: "time" }, nowAfter(state, nextDeadline(state) - state.steppedAt + ms)).state;
     return clusterState(state).stalls.find(({ node }) => node === "a")?.lateMs;
   };
-  assert.deepEqual([300, 600, 400].map(late), [300, 600, 600]);
+  assert.deepEqual([300, 600, 400].map(stallFor), [300, 600, 600]);
   const windowEnds = state.steppedAt + 600_000;
-  assert.deepEqual([350, 260].map(late), [600, 600]);
-  while (state.steppedAt < windowEnds) late(0);
-  assert.equal(late(0), 350, "the earlier stalls are more than ten minutes old");
+  assert.deepEqual([350, 260].map(stallFor), [600, 600]);
+  while (state.steppedAt < windowEnds) stallFor(0);
+  assert.equal(stallFor(0), 350, "the earlier stalls are more than ten minutes old");
 });
 
 test("the suggested token timeout is five times the longest stall, rounded up", () => {
@@ -187,5 +187,6 @@ test("the suggested token timeout is five times the longest stall, rounded up", 
     [300, 5000, 5000],
     [4100, 1000, 25_000],
   ];
-  for (const [worst, token, suggested] of cases) assert.equal(suggestedToken(worst, token), suggested, `${worst} ms`);
+  for (const [longestStallMs, token, suggested] of cases)
+    assert.equal(suggestedToken(longestStallMs, token), suggested, `${longestStallMs} ms`);
 });

@@ -23,10 +23,10 @@ test("the DC accepts messages only from members, not from other nodes or earlier
     { kind: "notify-fenced", incarnation: dc.incarnation },
   ];
   for (const message of messages) {
-    const effects = (from: string, incarnation: number): readonly unknown[] =>
+    const effectsOfMessage = (from: string, incarnation: number): readonly unknown[] =>
       stepNode(dc.state, { kind: "message", from, incarnation, message }, world.machine("a").clocks()).effects;
-    assert.notDeepEqual(effects("b", member.incarnation), [], message.kind);
-    assert.deepEqual(effects("b", member.incarnation - 1), [], message.kind);
-    assert.deepEqual(effects("c", 1), [], message.kind);
+    assert.notDeepEqual(effectsOfMessage("b", member.incarnation), [], message.kind);
+    assert.deepEqual(effectsOfMessage("b", member.incarnation - 1), [], message.kind);
+    assert.deepEqual(effectsOfMessage("c", 1), [], message.kind);
   }
 });

@@ -22,7 +22,7 @@ const BASE = readConfiguration(
 const WEB = BASE.resources[1] as Primitive;
 
 /** Starts a two-node cluster. The given configuration is preloaded on all disks, which bypasses validation. */
-function cluster(stored = BASE) {
+function startCluster(stored = BASE) {
   const scheduler = { runs: 0, broken: false, violation: undefined as string | undefined };
   const intercept = (input: NodeInput): NodeInput => {
     if (input.kind !== "scheduler-finished") return input;
@@ -42,10 +42,10 @@ function cluster(stored = BASE) {
   scenario.preload(stored);
   /** Returns the messages logged during the run. */
   const run = (ms: number) => {
-    const from = scenario.world.trace.length;
+    const traceStart = scenario.world.trace.length;
     scenario.runFor(ms);
     return scenario.world.trace
-      .slice(from)
+      .slice(traceStart)
       .map(({ text }) => text)
       .join("\n");
   };
@@ -60,9 +60,9 @@ function cluster(stored = BASE) {
   return { scheduler, run, ask: submit, load, state };
 }
 
-const names = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
-const values = (count: number, length: number) =>
-  Object.fromEntries(names(count).map((name) => [name, "x".repeat(length)]));
+const generateNames = (count: number) => Array.from({ length: count }, (_, index) => `n${index}`);
+const generateValues = (count: number, length: number) =>
+  Object.fromEntries(generateNames(count).map((name) => [name, "x".repeat(length)]));
 const clone = (id: string, max: number, params: Values = {}) =>
   ({ kind: "clone", id, child: { ...WEB, id: `${id}-child`, params }, meta: { "clone-max": String(max) } }) as const;
 
@@ -78,28 +78,28 @@ function nestedRules(depth: number, spec: Values = { hours: "9-16" }): Partial<C
 }
 
 test("the DC refuses configurations beyond the limits", () => {
-  const { ask: submit, load, state } = cluster();
-  const pattern = (id: string, text: string) =>
+  const { ask: submit, load, state } = startCluster();
+  const patternLocation = (id: string, text: string) =>
     ({ kind: "location-rule", id, of: { kind: "pattern", pattern: text }, node: "a", score: 1, rules: [] }) as const;
   const cases: [Partial<Configuration>, RegExp][] = [
     [{ resources: [clone("c", 1_000_000)] }, /clone-max/],
-    [{ resources: names(11).map((id) => clone(id, 1000)) }, /resource instances: 11000/],
-    [{ resources: [clone("c", 1000, values(1, 60_000))] }, /all resource instances/],
-    [{ resources: [{ ...WEB, params: values(10, 60_000) }] }, /definition of web/],
+    [{ resources: generateNames(11).map((id) => clone(id, 1000)) }, /resource instances: 11000/],
+    [{ resources: [clone("c", 1000, generateValues(1, 60_000))] }, /all resource instances/],
+    [{ resources: [{ ...WEB, params: generateValues(10, 60_000) }] }, /definition of web/],
     [{ resources: [{ ...WEB, params: { text: "€".repeat(50_000) } }] }, /65536 bytes/],
     [{ resources: [{ ...WEB, operations: [{ name: "monitor", interval: 0.5, options: {} }] }] }, /interval must be/],
-    [{ nodes: { a: { attributes: values(100, 60_000) } } }, /4 MiB/],
+    [{ nodes: { a: { attributes: generateValues(100, 60_000) } } }, /4 MiB/],
     [nestedRules(25), /nested too deeply/],
     [nestedRules(1, { hours: `1${" ".repeat(50_000)}x` }), /a number or a range/],
     [
       {
-        tags: [{ id: "t", members: names(400) }],
+        tags: [{ id: "t", members: generateNames(400) }],
         constraints: [{ kind: "colocation", id: "c", score: 1, resource: "t", with: "t" }],
       },
       /pairs/,
     ],
-    [{ constraints: [pattern("l", "(")] }, /not a valid regular expression/],
-    [{ constraints: names(30).map((id) => pattern(id, "a{1000}")) }, /characters in patterns/],
+    [{ constraints: [patternLocation("l", "(")] }, /not a valid regular expression/],
+    [{ constraints: generateNames(30).map((id) => patternLocation(id, "a{1000}")) }, /characters in patterns/],
   ];
   for (const [change, message] of cases) assert.match(load(change), message);
   const secret = { kind: "change-secret", resource: "web", name: "key", change: "set", comment: "" } as const;
@@ -110,20 +110,20 @@ test("the DC refuses configurations beyond the limits", () => {
 });
 
 test("transient attributes are limited, including delayed ones", () => {
-  const { ask: submit, state } = cluster();
+  const { ask: submit, state } = startCluster();
   const set = (set: Values, delayMs = 0) =>
     submit({ kind: "set-status-attributes", node: "a", set, remove: [], delayMs });
   assert.match(set({ constructor: "1" }), /not a valid attribute name/);
-  assert.match(set(values(1, 70_000)), /65536 bytes/);
-  assert.match(set(values(10, 60_000)), /512 KiB/);
+  assert.match(set(generateValues(1, 70_000)), /65536 bytes/);
+  assert.match(set(generateValues(10, 60_000)), /512 KiB/);
   assert.match(set({ x: "1" }, 1e18), /the delay must be/);
-  set(values(5000, 1), 60_000);
+  set(generateValues(5000, 1), 60_000);
   assert.match(set({ x: "1" }), /at most 5000/);
   assert.deepEqual(state().status.nodes.a?.attributes, {});
 });
 
 test("a scheduler failure is reported on every node, changes nothing, and ends with a rollback", () => {
-  const { scheduler, run, ask: submit, load, state } = cluster();
+  const { scheduler, run, ask: submit, load, state } = startCluster();
   const { nodes } = state().status;
   scheduler.broken = true;
   assert.match(load({ properties: { "stop-all-resources": "true" } }), /the scheduler failed \(boom\)/);
@@ -138,7 +138,7 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
 });
 
 test("a failed verification is critical until a run passes, and the verified actions are executed", () => {
-  const { scheduler, load, state } = cluster();
+  const { scheduler, load, state } = startCluster();
   scheduler.violation = "unsafe start";
   assert.match(load({ properties: { "stop-all-resources": "true" } }), /dispatching stop web/);
   assert.match(checkHealth(buildStatusModel(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
@@ -147,13 +147,13 @@ test("a failed verification is critical until a run passes, and the verified act
 });
 
 test("status does not expand a stored configuration that exceeds a limit", () => {
-  const state = cluster().state();
+  const state = startCluster().state();
   const revision = { ...state.revision, configuration: { ...BASE, resources: [clone("c", 1_000_000)] } };
   assert.match(checkHealth(buildStatusModel({ ...state, revision }, 0)).text, /CRIT: scheduler failed: .*clone-max/);
 });
 
 test("an error in the stored configuration does not block other changes", () => {
-  const { ask: submit, state } = cluster({ ...BASE, ...nestedRules(1, { hours: "noon" }) });
+  const { ask: submit, state } = startCluster({ ...BASE, ...nestedRules(1, { hours: "noon" }) });
   submit({ kind: "edit", edit: { kind: "property", set: { "batch-limit": "5" }, remove: [] }, comment: "" });
   assert.equal(state().revision.configuration.properties["batch-limit"], "5");
 });
@@ -164,7 +164,7 @@ test("an exception while a request is handled undoes its changes and effects", (
     cluster: "c",
     self: "a",
     version: "",
-    layout: cluster().state().layout,
+    layout: startCluster().state().layout,
     incarnation: 1,
     tokenMs: 1000,
   };
@@ -189,7 +189,7 @@ for (const [interval, runs] of [
   ["5min", 3],
 ] as const) {
   test(`a stored cluster-recheck-interval of ${interval} polls ${runs} times in 16 minutes`, () => {
-    const { scheduler, run } = cluster({ ...BASE, properties: { "cluster-recheck-interval": interval } });
+    const { scheduler, run } = startCluster({ ...BASE, properties: { "cluster-recheck-interval": interval } });
     scheduler.runs = 0;
     run(16 * 60_000);
     assert.equal(scheduler.runs, runs);

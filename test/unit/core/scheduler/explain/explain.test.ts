@@ -35,7 +35,7 @@ import {
   withStatusAttributes,
 } from "../small-cluster.js";
 
-const LBS = ["lb1", "lb2", "lb3"];
+const NODES = ["lb1", "lb2", "lb3"];
 const power = fenceDevice("power");
 const vip = primitive("vip", { meta: { "resource-stickiness": "100" } });
 const db = primitive("db");
@@ -45,17 +45,17 @@ const web = group("g-web", [
 ]);
 
 /** `vip` runs on lb2. */
-const stable = converged(cluster(LBS, { resources: [power, vip] }));
-const unfenced = converged(cluster(LBS, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
+const stable = converged(cluster(NODES, { resources: [power, vip] }));
+const withoutFencing = converged(cluster(NODES, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
 /** `db` runs on lb3, and `vip` is colocated with it. */
-const together = converged(
-  cluster(LBS, { resources: [power, db, vip], constraints: [colocation("vip", "db"), location("db", "lb3", 50)] }),
+const colocated = converged(
+  cluster(NODES, { resources: [power, db, vip], constraints: [colocation("vip", "db"), location("db", "lb3", 50)] }),
 );
 /** Both group members run on lb1. */
-const grouped = converged(cluster(LBS, { resources: [power, web], constraints: [location("g-web", "lb1", 20)] }));
-const ordered = converged(cluster(LBS, { resources: [power, db, vip], constraints: [order("db", "vip")] }));
+const grouped = converged(cluster(NODES, { resources: [power, web], constraints: [location("g-web", "lb1", 20)] }));
+const ordered = converged(cluster(NODES, { resources: [power, db, vip], constraints: [order("db", "vip")] }));
 
-function runOf(before: Cluster): SchedulerRun {
+function runSchedulerOn(before: Cluster): SchedulerRun {
   return runScheduler(snapshotToInput(toSnapshot(before)));
 }
 
@@ -67,7 +67,7 @@ function withFailure(before: Cluster, node: string, resource: string, name: stri
   });
 }
 
-function lines(paragraphs: readonly Paragraph[]): string[] {
+function formatParagraphs(paragraphs: readonly Paragraph[]): string[] {
   return paragraphs.flatMap(({ heading, points }) => [
     heading,
     ...points.map(({ text, command }) => `  ${text}${command === undefined ? "" : ` -> ${command}`}`),
@@ -83,17 +83,17 @@ interface Case {
   readonly says: readonly string[];
 }
 
-function check(cases: readonly Case[]): void {
+function testExplanations(cases: readonly Case[]): void {
   for (const { name, before, resource = "vip", node, says } of cases) {
     test(name, () => {
-      const run = runOf(before);
-      assert.deepEqual(lines(node ? explainNode(run, resource, node) : explainState(run, resource)), says);
+      const run = runSchedulerOn(before);
+      assert.deepEqual(formatParagraphs(node ? explainNode(run, resource, node) : explainState(run, resource)), says);
     });
   }
 }
 
 describe("why a resource is on its node", () => {
-  check([
+  testExplanations([
     {
       name: "it is there already",
       before: stable,
@@ -101,7 +101,7 @@ describe("why a resource is on its node", () => {
     },
     {
       name: "a constraint prefers the node",
-      before: together,
+      before: colocated,
       resource: "db",
       says: [
         "db is running on lb3 and stays there.",
@@ -123,7 +123,7 @@ describe("why a resource is on its node", () => {
     },
     {
       name: "it is colocated with another resource",
-      before: together,
+      before: colocated,
       says: [
         "vip is running on lb3 and stays there.",
         "  constraint c-vip-db keeps vip with db, which runs on lb3",
@@ -152,7 +152,7 @@ describe("why a resource is on its node", () => {
 });
 
 describe("why a resource moves, stops or restarts", () => {
-  check([
+  testExplanations([
     {
       name: "standby",
       before: withNodeAttribute(stable, "lb2", { standby: "on" }),
@@ -205,7 +205,7 @@ describe("why a resource moves, stops or restarts", () => {
       name: "an operation with on-fail=standby failed",
       before: withFailure(
         converged(
-          cluster(LBS, {
+          cluster(NODES, {
             resources: [power, primitive("vip", { operations: [monitor(10_000, { "on-fail": "standby" })] })],
           }),
         ),
@@ -248,7 +248,7 @@ describe("why a resource moves, stops or restarts", () => {
 });
 
 describe("why a resource is not running", () => {
-  check([
+  testExplanations([
     {
       name: "it is disabled",
       before: converged(withMeta(stable, "vip", { "target-role": "Stopped" })),
@@ -273,7 +273,7 @@ describe("why a resource is not running", () => {
     },
     {
       name: "its colocation primary is stopped",
-      before: converged(withMeta(together, "db", { "target-role": "Stopped" })),
+      before: converged(withMeta(colocated, "db", { "target-role": "Stopped" })),
       says: [
         "vip is not running and stays stopped.",
         "  constraint c-vip-db keeps vip with db, which is stopped",
@@ -291,7 +291,7 @@ describe("why a resource is not running", () => {
     },
     {
       name: "there is no fence device",
-      before: cluster(LBS, { resources: [vip] }),
+      before: cluster(NODES, { resources: [vip] }),
       says: ["vip is not running and is left alone.", "  stonith-enabled is true, but no fence device is configured"],
     },
     {
@@ -306,7 +306,7 @@ describe("why a resource is not running", () => {
 });
 
 describe("why nothing is done", () => {
-  check([
+  testExplanations([
     {
       name: "it is unmanaged",
       before: withMeta(stable, "vip", { "is-managed": "false" }),
@@ -336,7 +336,7 @@ describe("why nothing is done", () => {
     },
     {
       name: "it could not be stopped, and fencing is not possible",
-      before: withOperation(unfenced, "lb1", "vip", "stop", { rc: 1 }),
+      before: withOperation(withoutFencing, "lb1", "vip", "stop", { rc: 1 }),
       says: [
         "vip has failed on lb1 and is left alone.",
         "  the stop of vip failed on lb1 (error) and stonith-enabled is false, which blocks the resource until it is cleaned up -> crm resource cleanup vip lb1",
@@ -360,7 +360,7 @@ describe("why nothing is done", () => {
 });
 
 describe("why a resource is not on a given node", () => {
-  check([
+  testExplanations([
     {
       name: "another node scores higher",
       before: stable,
@@ -374,7 +374,7 @@ describe("why a resource is not on a given node", () => {
     {
       name: "it is anti-colocated with a resource on that node",
       before: converged(
-        cluster(LBS, {
+        cluster(NODES, {
           resources: [power, db, vip],
           constraints: [colocation("vip", "db", -INFINITY), location("db", "lb3", 50)],
         }),
@@ -389,7 +389,7 @@ describe("why a resource is not on a given node", () => {
     {
       name: "a colocation prefers another node",
       before: converged(
-        cluster(LBS, {
+        cluster(NODES, {
           resources: [power, db, vip],
           constraints: [colocation("vip", "db", 30), location("db", "lb3", 50)],
         }),
@@ -419,7 +419,9 @@ describe("why a resource is not on a given node", () => {
     },
     {
       name: "all clone instances are elsewhere",
-      before: converged(cluster(LBS, { resources: [power, clone("cl-api", primitive("api"), { "clone-max": "2" })] })),
+      before: converged(
+        cluster(NODES, { resources: [power, clone("cl-api", primitive("api"), { "clone-max": "2" })] }),
+      ),
       resource: "cl-api",
       node: "lb1",
       says: [
@@ -431,7 +433,7 @@ describe("why a resource is not on a given node", () => {
     {
       name: "a clone is banned",
       before: converged(
-        cluster(LBS, {
+        cluster(NODES, {
           resources: [power, clone("cl-api", primitive("api"))],
           constraints: [location("cl-api", "lb3", -INFINITY)],
         }),
@@ -447,16 +449,16 @@ describe("why a resource is not on a given node", () => {
 });
 
 /** An idle cluster without fencing. */
-function idle(nodes: readonly string[], configuration: Parameters<typeof cluster>[1]): Cluster {
+function idleCluster(nodes: readonly string[], configuration: Parameters<typeof cluster>[1]): Cluster {
   return converged(withProperty(cluster(nodes, configuration), { "stonith-enabled": "false" }));
 }
 
 describe("conflicts and trade-offs", () => {
   const chain = Array.from({ length: 8 }, (_, index) => primitive(`m${index}`));
-  check([
+  testExplanations([
     {
       name: "a resource with a higher priority uses the capacity",
-      before: idle(["lb1"], {
+      before: idleCluster(["lb1"], {
         properties: { "placement-strategy": "utilization" },
         nodes: { lb1: { attributes: {}, utilization: { cpu: "3" } } },
         resources: [vip, { ...db, meta: { priority: "10" } }].map((each) => ({ ...each, utilization: { cpu: "2" } })),
@@ -469,7 +471,7 @@ describe("conflicts and trade-offs", () => {
     },
     {
       name: "contradictory colocations",
-      before: idle(LBS, {
+      before: idleCluster(NODES, {
         resources: [db, primitive("app"), vip],
         constraints: [colocation("app", "db"), colocation("vip", "app"), colocation("vip", "db", -INFINITY)],
       }),
@@ -485,7 +487,7 @@ describe("conflicts and trade-offs", () => {
     },
     {
       name: "an ordering cycle",
-      before: idle(LBS, { resources: [db, vip], constraints: [order("db", "vip"), order("vip", "db")] }),
+      before: idleCluster(NODES, { resources: [db, vip], constraints: [order("db", "vip"), order("vip", "db")] }),
       says: [
         "vip is not running and should start on lb2, but is blocked.",
         "  there is an ordering cycle in constraint o-db-vip and constraint o-vip-db -> crm configure delete o-vip-db",
@@ -494,7 +496,7 @@ describe("conflicts and trade-offs", () => {
     {
       name: "it leaves its preferred node to a resource that can run nowhere else",
       resource: "db",
-      before: idle(["lb1", "lb2"], {
+      before: idleCluster(["lb1", "lb2"], {
         resources: [db, vip],
         constraints: [location("db", "lb1", 50), location("vip", "lb2", -INFINITY), colocation("vip", "db", -INFINITY)],
       }),
@@ -515,7 +517,7 @@ describe("conflicts and trade-offs", () => {
     },
     {
       name: "a noncritical dependent does not move its primary",
-      before: withFailure(withMeta(together, "vip", { critical: "false" }), "lb3", "vip", "start", "INFINITY", 1),
+      before: withFailure(withMeta(colocated, "vip", { critical: "false" }), "lb3", "vip", "start", "INFINITY", 1),
       says: [
         "vip has failed on lb3 and will stop.",
         "  the start of vip failed on lb3 (error) -> crm resource cleanup vip lb3",
@@ -527,7 +529,9 @@ describe("conflicts and trade-offs", () => {
     {
       name: "a long dependency chain is reduced to its root cause",
       resource: "m7",
-      before: idle(LBS, { resources: [group("g", [{ ...db, meta: { "target-role": "Stopped" } }, ...chain])] }),
+      before: idleCluster(NODES, {
+        resources: [group("g", [{ ...db, meta: { "target-role": "Stopped" } }, ...chain])],
+      }),
       says: [
         "m7 is not running and stays stopped.",
         "  m7 is in group g after db, which is stopped",
@@ -538,15 +542,15 @@ describe("conflicts and trade-offs", () => {
 });
 
 describe("promotion", () => {
-  const unscored = idle(LBS, { resources: [clone("cl-db", db, { promotable: "true" })] });
+  const withoutScores = idleCluster(NODES, { resources: [clone("cl-db", db, { promotable: "true" })] });
   const withPromotionScore = (before: Cluster, node: string, score: number) =>
     withStatusAttributes(before, node, { "master-db": String(score) });
-  const scored = converged(withPromotionScore(withPromotionScore(unscored, "lb1", 10), "lb2", 5));
-  check([
+  const withScores = converged(withPromotionScore(withPromotionScore(withoutScores, "lb1", 10), "lb2", 5));
+  testExplanations([
     {
       name: "the highest promotion score wins",
       resource: "cl-db",
-      before: scored,
+      before: withScores,
       says: [
         "db is promoted on lb1 and stays there.",
         "  the agent of db set a promotion score of 10 on lb1",
@@ -563,7 +567,7 @@ describe("promotion", () => {
       name: "a higher score takes over",
       resource: "db",
       node: "lb1",
-      before: withPromotionScore(scored, "lb2", 20),
+      before: withPromotionScore(withScores, "lb2", 20),
       says: [
         "db is promoted on lb1 and will be demoted.",
         "  clone cl-db allows only 1 promoted instance (promoted-max)",
@@ -575,7 +579,7 @@ describe("promotion", () => {
 });
 
 test("crm explain covers every other node", () => {
-  const headings = explainPlacement(runOf(stable), "vip").map(({ heading }) => heading);
+  const headings = explainPlacement(runSchedulerOn(stable), "vip").map(({ heading }) => heading);
   assert.deepEqual(headings, [
     "vip is running on lb2 and stays there.",
     "vip is not placed on lb1:",

@@ -31,9 +31,9 @@ import {
 
 const NODES = ["lb1", "lb2"];
 const properties = { "stonith-enabled": "false" };
-const runOf = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
-const standby = (before: Cluster) => withNodeAttribute(before, "lb1", { standby: "on" });
-const web = converged(
+const runSchedulerOn = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
+const withLb1InStandby = (before: Cluster) => withNodeAttribute(before, "lb1", { standby: "on" });
+const webCluster = converged(
   cluster(NODES, {
     resources: [fenceDevice(), group("web", [primitive("vip"), primitive("proxy")]), clone("cl-api", primitive("api"))],
     constraints: [location("web", "lb1", 50)],
@@ -41,7 +41,7 @@ const web = converged(
 );
 
 test("a group member's move is explained by the member before it", () => {
-  const run = runOf(withConfiguration(web, { constraints: [location("web", "lb2", 50)] }));
+  const run = runSchedulerOn(withConfiguration(webCluster, { constraints: [location("web", "lb2", 50)] }));
   assert.deepEqual(transitionSummary(run, { why: true }), [
     "  * Move       vip       ( lb1 -> lb2 )",
     "      because: constraint l-web-lb2 gives vip a score of 50 on lb2",
@@ -54,11 +54,13 @@ test("an anonymous clone instance that stops on one node and starts on another i
   const before = converged(
     cluster(NODES, { properties, resources: [clone("cl", primitive("api"), { "clone-max": "1" })] }),
   );
-  assert.deepEqual(transitionSummary(runOf(standby(before))), ["  * Move       api:0     ( lb1 -> lb2 )"]);
+  assert.deepEqual(transitionSummary(runSchedulerOn(withLb1InStandby(before))), [
+    "  * Move       api:0     ( lb1 -> lb2 )",
+  ]);
 });
 
 test("blocked changes are reported, but not written to the journal", () => {
-  const run = runOf({ ...withState(web, "lb1", "lost"), quorate: false, dc: "lb2" });
+  const run = runSchedulerOn({ ...withState(webCluster, "lb1", "lost"), quorate: false, dc: "lb2" });
   assert.match(transitionSummary(run).join("\n"), /Stop +vip +\( lb1 \) {2}blocked/);
   assert.ok(summarize(run).every(({ subject }) => subject !== "vip"));
 });
@@ -73,7 +75,7 @@ test("a resource without a node is reported with the constraints that conflict",
   const before = converged(
     cluster(NODES, { properties, resources: [..."abcd"].map((id) => primitive(id)), constraints }),
   );
-  const lines = transitionSummary(runOf(before), { why: true });
+  const lines = transitionSummary(runSchedulerOn(before), { why: true });
   assert.equal(lines[0], "  * Leave      c     ( Stopped )");
   assert.deepEqual(
     lines
@@ -84,23 +86,23 @@ test("a resource without a node is reported with the constraints that conflict",
   );
 });
 
-const reportOf = (before: Cluster) => transitionSummary(runOf(before), { why: true });
-const reasonsOf = (before: Cluster) => summarize(runOf(before)).map(({ because }) => because[0]);
+const summaryWithReasons = (before: Cluster) => transitionSummary(runSchedulerOn(before), { why: true });
+const firstReasons = (before: Cluster) => summarize(runSchedulerOn(before)).map(({ because }) => because[0]);
 
 test("a failed migration is blamed on the operation that failed and the node that ran it", () => {
   const resources = [primitive("vm", { meta: { "allow-migrate": "true" } })];
   const before = converged(cluster(NODES, { properties, resources }));
   const route = { migrateSource: "lb1", migrateTarget: "lb2" };
 
-  const notSent = withOperation(before, "lb1", "vm", "migrate_to", { ...route, rc: 1 });
-  for (const state of [notSent, withOperation(notSent, "lb1", "vm", "stop")]) {
-    assert.deepEqual(new Set(reasonsOf(state)), new Set(["the migrate_to of vm failed on lb1 (error)"]));
+  const migrateToFailed = withOperation(before, "lb1", "vm", "migrate_to", { ...route, rc: 1 });
+  for (const state of [migrateToFailed, withOperation(migrateToFailed, "lb1", "vm", "stop")]) {
+    assert.deepEqual(new Set(firstReasons(state)), new Set(["the migrate_to of vm failed on lb1 (error)"]));
   }
 
-  const sent = withOperation(before, "lb1", "vm", "migrate_to", route);
-  const notReceived = withOperation(sent, "lb2", "vm", "migrate_from", { ...route, rc: 1, callId: 100 });
-  for (const state of [notReceived, withOperation(notReceived, "lb2", "vm", "stop")]) {
-    assert.deepEqual(new Set(reasonsOf(state)), new Set(["the migrate_from of vm failed on lb2 (error)"]));
+  const migrateToDone = withOperation(before, "lb1", "vm", "migrate_to", route);
+  const migrateFromFailed = withOperation(migrateToDone, "lb2", "vm", "migrate_from", { ...route, rc: 1, callId: 100 });
+  for (const state of [migrateFromFailed, withOperation(migrateFromFailed, "lb2", "vm", "stop")]) {
+    assert.deepEqual(new Set(firstReasons(state)), new Set(["the migrate_from of vm failed on lb2 (error)"]));
   }
 });
 
@@ -108,11 +110,14 @@ test("the stop on the source of a successful migration is explained as a cleanup
   const resources = [primitive("vm", { meta: { "allow-migrate": "true", "resource-stickiness": "100" } })];
   const before = converged(cluster(NODES, { properties, resources }));
   const route = { migrateSource: "lb1", migrateTarget: "lb2" };
-  const sent = withOperation(before, "lb1", "vm", "migrate_to", route);
-  const received = withOperation(sent, "lb2", "vm", "migrate_from", { ...route, callId: 100 });
+  const migrateToDone = withOperation(before, "lb1", "vm", "migrate_to", route);
+  const migrateFromDone = withOperation(migrateToDone, "lb2", "vm", "migrate_from", { ...route, callId: 100 });
 
-  for (const state of [received, withOperation(received, "lb1", "vm", "stop", { outcome: "pending", callId: 101 })]) {
-    assert.deepEqual(reasonsOf(state), ["vm has migrated away from lb1, and only the cleanup stop there remains"]);
+  for (const state of [
+    migrateFromDone,
+    withOperation(migrateFromDone, "lb1", "vm", "stop", { outcome: "pending", callId: 101 }),
+  ]) {
+    assert.deepEqual(firstReasons(state), ["vm has migrated away from lb1, and only the cleanup stop there remains"]);
   }
 });
 
@@ -136,7 +141,7 @@ test("a report says what rules out the other nodes", () => {
     lb2: { attributes: { size: "5" } },
     lb3: { attributes: { size: "7" } },
   };
-  assert.deepEqual(reportOf(cluster([...NODES, "lb3"], { properties, nodes, resources, constraints })), [
+  assert.deepEqual(summaryWithReasons(cluster([...NODES, "lb3"], { properties, nodes, resources, constraints })), [
     "  * Start      a     ( lb3 )",
     "      because: no other node can run a",
     "      because: constraint l-a-lb1 bans a from lb1",
@@ -146,29 +151,29 @@ test("a report says what rules out the other nodes", () => {
 
 test("a report lists stuck resources, but not healthy ones that are left alone", () => {
   const before = converged(cluster(NODES, { properties, resources: [primitive("a"), primitive("b")] }));
-  assert.deepEqual(reportOf(withOperation(before, "lb1", "a", "stop", { rc: 1 })), [
+  assert.deepEqual(summaryWithReasons(withOperation(before, "lb1", "a", "stop", { rc: 1 })), [
     "  * Leave      a     ( FAILED lb1 )",
     "      because: the stop of a failed on lb1 (error) and stonith-enabled is false, which blocks the resource until it is cleaned up",
   ]);
 
   const noDevice = withConfiguration(before, { properties: { "no-quorum-policy": "ignore" } });
   assert.match(
-    reportOf({ ...withState(noDevice, "lb1", "lost"), dc: "lb2" }).join("\n"),
+    summaryWithReasons({ ...withState(noDevice, "lb1", "lost"), dc: "lb2" }).join("\n"),
     /^ +\* Leave +a +\( UNCLEAN lb1 \)\n.*lb1 is unclean.*\n.*no fence device is configured$/,
   );
-  assert.match(reportOf(standby(noDevice)).join("\n"), /Leave +a +\( Started lb1 \)/);
+  assert.match(summaryWithReasons(withLb1InStandby(noDevice)).join("\n"), /Leave +a +\( Started lb1 \)/);
 
   const unmanaged = withMeta(before, "a", { "is-managed": "false" });
-  assert.deepEqual(reportOf(unmanaged), []);
-  assert.deepEqual(reportOf(withOperation(unmanaged, "lb1", "a", "monitor", { interval: 10_000, rc: 1 })).slice(1), [
-    "      because: the monitor of a failed on lb1 (error)",
-    "      because: a has is-managed=false",
-  ]);
+  assert.deepEqual(summaryWithReasons(unmanaged), []);
+  assert.deepEqual(
+    summaryWithReasons(withOperation(unmanaged, "lb1", "a", "monitor", { interval: 10_000, rc: 1 })).slice(1),
+    ["      because: the monitor of a failed on lb1 (error)", "      because: a has is-managed=false"],
+  );
 });
 
 test("reasons are computed only for the first MAX_EXPLAINED_LINES lines", () => {
   const resources = Array.from({ length: MAX_EXPLAINED_LINES + 5 }, (_, index) => primitive(`r${index}`));
-  const lines = summarize(runOf(cluster(NODES, { properties, resources })));
+  const lines = summarize(runSchedulerOn(cluster(NODES, { properties, resources })));
   assert.equal(
     lines.findIndex(({ because }) => because.length === 0),
     MAX_EXPLAINED_LINES,
@@ -177,13 +182,13 @@ test("reasons are computed only for the first MAX_EXPLAINED_LINES lines", () => 
 
 test("scores are listed with their terms", () => {
   assert.deepEqual(
-    scoreLines(runOf(standby(web))).filter((line) => line.startsWith("vip")),
+    scoreLines(runSchedulerOn(withLb1InStandby(webCluster))).filter((line) => line.startsWith("vip")),
     ["vip score on lb1: -INFINITY (standby: -INFINITY, constraint l-web-lb1: 50)", "vip score on lb2: 0"],
   );
 });
 
 /** The outages if every recorded operation took `execMs`. */
-function outagesOf(before: Cluster, execMs: number | undefined) {
+function estimateOutages(before: Cluster, execMs: number | undefined) {
   const base = snapshotToInput(toSnapshot(before));
   const states = base.states.map((state) => ({
     ...state,
@@ -196,18 +201,20 @@ function outagesOf(before: Cluster, execMs: number | undefined) {
 }
 
 test("the downtime of a group adds up its members, and a clone with a surviving instance has none", () => {
-  assert.deepEqual(outagesOf(standby(web), 700), [{ resource: "web", duration: 1400, fencing: [] }]);
-  assert.deepEqual(outagesOf({ ...withState(web, "lb1", "lost"), dc: "lb2" }, undefined), [
+  assert.deepEqual(estimateOutages(withLb1InStandby(webCluster), 700), [
+    { resource: "web", duration: 1400, fencing: [] },
+  ]);
+  assert.deepEqual(estimateOutages({ ...withState(webCluster, "lb1", "lost"), dc: "lb2" }, undefined), [
     { resource: "web", duration: "unknown", fencing: ["lb1"] },
   ]);
-  assert.deepEqual(outagesOf(withMeta(web, "cl-api", { "target-role": "Stopped" }), 700), [
+  assert.deepEqual(estimateOutages(withMeta(webCluster, "cl-api", { "target-role": "Stopped" }), 700), [
     { resource: "api", duration: "indefinite", fencing: [] },
   ]);
 });
 
 test("every change and every rejected node has a reason", () => {
   const property = fc.property(anyNewCluster, anyEvent, (fresh, event) => {
-    for (const run of [fresh, event.apply(converged(fresh))].map(runOf)) {
+    for (const run of [fresh, event.apply(converged(fresh))].map(runSchedulerOn)) {
       for (const { subject, change, because } of summarize(run))
         assert.notDeepEqual(because, [], `${change} ${subject}`);
       for (const { heading, points } of run.settings.resources.flatMap(({ id }) => explainPlacement(run, id)))

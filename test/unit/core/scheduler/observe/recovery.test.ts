@@ -8,7 +8,16 @@ import { inputView } from "../../../../../src/core/scheduler/current.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { computeDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { monitor, operation } from "../small-cluster.js";
-import { BEGINNING, DOWN, expectAfter, inputOf, LOST, NO_FENCING, type Situation, transition } from "./situation.js";
+import {
+  applyTransition,
+  buildInput,
+  DOWN,
+  expectAfter,
+  HISTORY_START,
+  LOST,
+  NO_FENCING,
+  type Situation,
+} from "./situation.js";
 
 const PROMOTABLE = { promotable: "true", "clone-max": "2" };
 
@@ -18,7 +27,7 @@ function onFail(name: string, value: string): Situation {
   };
 }
 
-function withFailCount(key: string, count = "INFINITY", time = BEGINNING): Situation {
+function withFailCount(key: string, count = "INFINITY", time = HISTORY_START): Situation {
   return { nodes: { a: { attributes: { [`fail-count-r#${key}`]: count, [`last-failure-r#${key}`]: String(time) } } } };
 }
 
@@ -77,8 +86,8 @@ describe("failure-timeout", () => {
   expectAfter("a:start a:stop=1", "", { meta, ...onFail("stop", "block"), prefer: "b" });
 
   test("the next check is due when the latest failure expires", () => {
-    const input = inputOf("a:start=1 a:stop", { meta, ...withFailCount("start_0", "1", BEGINNING + 90) });
-    assert.equal(inputView(input).observation.recheckAt, (BEGINNING + 150) * 1000);
+    const input = buildInput("a:start=1 a:stop", { meta, ...withFailCount("start_0", "1", HISTORY_START + 90) });
+    assert.equal(inputView(input).observation.recheckAt, (HISTORY_START + 150) * 1000);
   });
 });
 
@@ -111,7 +120,7 @@ describe("instances recorded under another id", () => {
 });
 
 describe("nodes", () => {
-  const joining = { inCluster: BEGINNING, peerOnline: 0, expected: "down", histories: [] } as const;
+  const joining = { inCluster: HISTORY_START, peerOnline: 0, expected: "down", histories: [] } as const;
   expectAfter("a:start", "a:fence b:start", { nodes: { a: DOWN } });
   expectAfter("a:start", "a:fence b:start", { nodes: { a: { peerOnline: false } } });
   expectAfter("a:start", "a:fence b:start", { nodes: { a: { attributes: { terminate: "5" } } } });
@@ -124,7 +133,7 @@ describe("resources that are stopped manually", () => {
   expectAfter(history, "", { nodes: { a: { attributes: { maintenance: "true" } } } });
 
   test("an unmanaged resource counts as stopped and keeps its monitor", () => {
-    const run = runScheduler(inputOf(history, { meta: { "is-managed": "false" }, operations: [monitor(10_000)] }));
+    const run = runScheduler(buildInput(history, { meta: { "is-managed": "false" }, operations: [monitor(10_000)] }));
     assert.deepEqual(run.observation.instancesOf.get("r")?.[0]?.active, []);
     assert.deepEqual(
       run.graph.actions.filter((action) => action.kind === "resource" && action.resource === "r"),
@@ -149,27 +158,27 @@ describe("a surplus instance that is already stopping does not count as multiply
 
 describe("shutdown locks", () => {
   const properties = { "shutdown-lock": "true" };
-  const locked = { nodes: { a: DOWN }, historyOnA: { shutdownLock: BEGINNING } };
-  expectAfter("a:start", "a:stop", { properties, nodes: { a: { attributes: { shutdown: String(BEGINNING) } } } });
+  const locked = { nodes: { a: DOWN }, historyOnA: { shutdownLock: HISTORY_START } };
+  expectAfter("a:start", "a:stop", { properties, nodes: { a: { attributes: { shutdown: String(HISTORY_START) } } } });
   expectAfter("a:stop", "", { ...locked, properties });
   expectAfter("a:stop", "a:start", { ...locked, properties, nodes: {}, prefer: "b" });
   expectAfter("a:stop", "b:start", { ...locked, properties: { ...properties, "shutdown-lock-limit": "60s" } });
   expectAfter("a:stop", "b:start", locked);
   expectAfter("a:stop", "a:fence", { ...locked, properties, nodes: { a: LOST } });
-  const leaving = { properties, nodes: { a: { attributes: { shutdown: String(BEGINNING) } } } };
-  expectAfter("a:start a:stop=1", "a:fence b:start", leaving);
+  const shuttingDown = { properties, nodes: { a: { attributes: { shutdown: String(HISTORY_START) } } } };
+  expectAfter("a:start a:stop=1", "a:fence b:start", shuttingDown);
 
   test("the stop records the lock", () => {
-    assert.equal(transition(transition(inputOf("a:start", leaving)).input).actions, "");
+    assert.equal(applyTransition(applyTransition(buildInput("a:start", shuttingDown)).input).actions, "");
   });
 
   test("the lock outlasts the fencing of its node", () => {
-    const fenced = transition(inputOf("a:stop", { ...locked, properties, nodes: { a: LOST } }));
-    assert.equal(transition(fenced.input).actions, "");
+    const fenced = applyTransition(buildInput("a:stop", { ...locked, properties, nodes: { a: LOST } }));
+    assert.equal(applyTransition(fenced.input).actions, "");
   });
 
   test("a start removes the lock", () => {
-    const { input } = transition(inputOf("a:stop", { ...locked, properties, nodes: {} }));
+    const { input } = applyTransition(buildInput("a:stop", { ...locked, properties, nodes: {} }));
     assert.ok(input.states.every(({ histories }) => histories.every(({ shutdownLock }) => !shutdownLock)));
   });
 });

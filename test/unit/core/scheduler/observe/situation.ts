@@ -31,7 +31,7 @@ export const LOST = { inCluster: false, peerOnline: false, join: "down" } as con
 export const DOWN = { ...LOST, expected: "down" } as const;
 export const NO_FENCING = { "stonith-enabled": "false" };
 /** In seconds. Events happen one second apart from here on. */
-export const BEGINNING = NOW / 1000 - 100;
+export const HISTORY_START = NOW / 1000 - 100;
 
 const NODES = ["a", "b", "c"];
 const STATUSES: Readonly<Record<string, number>> = {
@@ -57,32 +57,36 @@ function parseEvent(event: string, index: number): OperationHistory {
     expectedRc: Number(expected),
     status: STATUSES[result] ?? ExecutionStatus.done,
     exitReason: "",
-    lastRcChange: BEGINNING + index,
+    lastRcChange: HISTORY_START + index,
     digest: interval === 0 ? computeDigest({}) : undefined,
     ...(operation.startsWith("migrate") ? { migrateSource: "a", migrateTarget: "b" } : {}),
   };
 }
 
-export function inputOf(history: string, situation: Situation = {}): ScheduleInput {
+export function buildInput(history: string, situation: Situation = {}): ScheduleInput {
   const { meta = {}, params = {}, operations = [], properties = {}, prefer = "a" } = situation;
   const events = [...NODES.map((node) => `${node}:monitor=7/7`), ...history.split(" ").filter(Boolean)];
   const records = events.map((event, index) => ({ ...parseEvent(event, index), ...situation.record }));
   const r = primitive("r", { meta, params, operations });
-  const top = situation.clone ? clone("rs", r, situation.clone) : r;
-  const stateOf = (name: string): NodeStateInput => {
-    const own = records.filter(({ onNode }) => onNode === name);
-    const histories = [{ resource: "r", agent: r.agent, operations: own, ...(name === "a" && situation.historyOnA) }];
+  const topLevelResource = situation.clone ? clone("rs", r, situation.clone) : r;
+  const buildNodeState = (name: string): NodeStateInput => {
+    const nodeRecords = records.filter(({ onNode }) => onNode === name);
+    const histories = [
+      { resource: "r", agent: r.agent, operations: nodeRecords, ...(name === "a" && situation.historyOnA) },
+    ];
     const member = { inCluster: true, peerOnline: true, join: "member", expected: "member" } as const;
     return { name, id: name, ...member, attributes: { "master-r": "5" }, histories, ...situation.nodes?.[name] };
   };
   return {
     configuration: configure({
       properties,
-      resources: [{ ...fenceDevice(), meta: { "target-role": "Stopped" } }, top],
-      constraints: NODES.map((node, index) => location(top.id, node, node === prefer ? 100 : 30 - 10 * index)),
+      resources: [{ ...fenceDevice(), meta: { "target-role": "Stopped" } }, topLevelResource],
+      constraints: NODES.map((node, index) =>
+        location(topLevelResource.id, node, node === prefer ? 100 : 30 - 10 * index),
+      ),
     }),
     nodes: NODES.map((name) => ({ name, id: name })),
-    states: NODES.map(stateOf),
+    states: NODES.map(buildNodeState),
     tickets: {},
     oneShotRequests: [],
     quorate: true,
@@ -93,14 +97,14 @@ export function inputOf(history: string, situation: Situation = {}): ScheduleInp
 }
 
 /** Runs one verified transition. Returns its actions on `r` and its fencing in order, without recurring operations. */
-export function transition(before: ScheduleInput) {
+export function applyTransition(before: ScheduleInput) {
   const { graph, violations } = runScheduler(before);
   assert.deepEqual(violations, []);
   const { input, executed } = applyGraph(before, graph);
   const actions = executed.flatMap((action) => {
     if (action.kind === "fence") return `${action.node}:fence`;
-    const listed = action.kind === "resource" && action.resource !== "fence" && action.interval === 0;
-    return listed ? `${action.node}:${action.operation}` : [];
+    const isReported = action.kind === "resource" && action.resource !== "fence" && action.interval === 0;
+    return isReported ? `${action.node}:${action.operation}` : [];
   });
   return { input, actions: actions.join(" "), idle: executed.length === 0 };
 }
@@ -108,8 +112,8 @@ export function transition(before: ScheduleInput) {
 /** Defines a test of the transition that follows a history. The cluster must also settle afterwards. */
 export function expectAfter(history: string, actions: string, situation: Situation = {}): void {
   test(`${history} => ${actions || "nothing"}`, () => {
-    const first = transition(inputOf(history, situation));
+    const first = applyTransition(buildInput(history, situation));
     assert.equal(first.actions, actions);
-    assert.ok(transition(transition(first.input).input).idle, "the cluster does not settle");
+    assert.ok(applyTransition(applyTransition(first.input).input).idle, "the cluster does not settle");
   });
 }

@@ -3,15 +3,15 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import { computeNamedDigest, operationDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
-import { settingsOf } from "./settings-of.js";
+import { resolveCrmText } from "./resolve-crm-text.js";
 
 test("cluster options are read under their newer names", () => {
-  const { options } = settingsOf("primitive p Dummy\nproperty fencing-enabled=no fencing-action=off");
+  const { options } = resolveCrmText("primitive p Dummy\nproperty fencing-enabled=no fencing-action=off");
   assert.deepEqual([options["stonith-enabled"], options["stonith-action"]], [false, "off"]);
 });
 
 test("a meta-attribute comes from the resource, its template, its group, its clone or the defaults, in this order", () => {
-  const { p } = settingsOf(`rsc_template t Dummy meta priority=2 resource-stickiness=2
+  const { p } = resolveCrmText(`rsc_template t Dummy meta priority=2 resource-stickiness=2
     primitive p @t meta priority=1
     group g p meta resource-stickiness=3 migration-threshold=3
     clone c g meta migration-threshold=4 failure-timeout=4
@@ -25,30 +25,34 @@ test("a meta-attribute comes from the resource, its template, its group, its clo
 });
 
 test("clone defaults depend on the cluster size and on clone-node-max", () => {
-  const { p } = settingsOf("primitive p Dummy\ngroup g p\nclone c g meta clone-node-max=2 ordered=false");
+  const { p } = resolveCrmText("primitive p Dummy\ngroup g p\nclone c g meta clone-node-max=2 ordered=false");
   assert.deepEqual([p.stickiness, p.clone?.cloneMax, p.clone?.unique, p.group?.ordered], [1, 2, true, true]);
 });
 
 test("maintenance mode overrides is-managed", () => {
-  assert.equal(settingsOf("primitive p Dummy meta is-managed=true\nproperty maintenance-mode=true").p.managed, false);
+  assert.equal(
+    resolveCrmText("primitive p Dummy meta is-managed=true\nproperty maintenance-mode=true").p.managed,
+    false,
+  );
 });
 
 test("the effective value of requires depends on fencing, unfencing and leases", () => {
   const text = "primitive p Dummy\nprimitive q IPaddr2 meta requires=lease\nprimitive f stonith:fence_scsi";
-  const requires = (more: string, input = {}) => settingsOf(text + more, input).primitives.map((each) => each.requires);
-  assert.deepEqual(requires("", { leases: "none" }), ["fencing", "lease", "quorum"]);
-  assert.deepEqual(requires(" meta provides=unfencing"), ["unfencing", "fencing", "quorum"]);
-  assert.deepEqual(requires("\nproperty stonith-enabled=false"), ["quorum", "quorum", "quorum"]);
+  const effectiveRequires = (extraText: string, input = {}) =>
+    resolveCrmText(text + extraText, input).primitives.map((each) => each.requires);
+  assert.deepEqual(effectiveRequires("", { leases: "none" }), ["fencing", "lease", "quorum"]);
+  assert.deepEqual(effectiveRequires(" meta provides=unfencing"), ["unfencing", "fencing", "quorum"]);
+  assert.deepEqual(effectiveRequires("\nproperty stonith-enabled=false"), ["quorum", "quorum", "quorum"]);
 });
 
 test("parameter sets are chosen per node, by rule and score", () => {
-  const { p, a, b } = settingsOf("primitive p Dummy params 2: rule #uname eq b x=b params 1: x=any y=1");
+  const { p, a, b } = resolveCrmText("primitive p Dummy params 2: rule #uname eq b x=b params 1: x=any y=1");
   assert.deepEqual(p.parametersOn(a), { x: "any", y: "1" });
   assert.deepEqual(p.parametersOn(b), { x: "b", y: "1" });
 });
 
 test("operations combine the primitive, its template and the defaults", () => {
-  const { p } = settingsOf(`rsc_template t Dummy op monitor interval=5 op start timeout=3
+  const { p } = resolveCrmText(`rsc_template t Dummy op monitor interval=5 op start timeout=3
     primitive p @t op monitor interval=7 timeout=2 op monitor interval=1 timeout=9 enabled=false
     op_defaults timeout=4`);
   assert.deepEqual(p.recurring, [p.operation("monitor", 7000)]);
@@ -57,20 +61,20 @@ test("operations combine the primitive, its template and the defaults", () => {
 });
 
 test("on-fail defaults depend on the operation and on fencing", () => {
-  const policies = (fencing: boolean) => {
-    const { p } = settingsOf(`primitive p Stateful op monitor interval=5 role=Promoted on-fail=standby
+  const onFailValues = (fencing: boolean) => {
+    const { p } = resolveCrmText(`primitive p Stateful op monitor interval=5 role=Promoted on-fail=standby
       clone c p meta promotable=true
       property stonith-enabled=${fencing}`);
     return ["start", "demote", "stop"].map((name) => p.operation(name, 0).onFail);
   };
-  assert.deepEqual(policies(true), ["restart", "standby", "fence"]);
-  assert.deepEqual(policies(false), ["restart", "standby", "block"]);
+  assert.deepEqual(onFailValues(true), ["restart", "standby", "fence"]);
+  assert.deepEqual(onFailValues(false), ["restart", "standby", "block"]);
 });
 
 test("each node-health-strategy gives the expected health score", () => {
   const expected = { none: 0, "migrate-on-red": 3, "only-green": -INFINITY, progressive: 93, custom: -7 };
   for (const [strategy, score] of Object.entries(expected)) {
-    const { a } = settingsOf(`primitive p Dummy
+    const { a } = resolveCrmText(`primitive p Dummy
       node a attributes #health-disk=yellow #health-cpu=3
       property node-health-strategy=${strategy} node-health-base=100 node-health-yellow=-10`);
     assert.equal(a.health, score, strategy);
@@ -79,7 +83,7 @@ test("each node-health-strategy gives the expected health score", () => {
 
 test("digests keep the format that existing histories contain", () => {
   const md5 = (attributes: string) => createHash("md5").update(` <parameters ${attributes}/>\n`).digest("hex");
-  const { p, a } = settingsOf('primitive p Dummy params z="<&" id=1 b=2 op monitor interval=5 timeout=3 fails=2');
+  const { p, a } = resolveCrmText('primitive p Dummy params z="<&" id=1 b=2 op monitor interval=5 timeout=3 fails=2');
   assert.equal(operationDigest(p.operation("start", 0), a), md5('b="2" z="&lt;&amp;"'));
   assert.equal(
     operationDigest(p.operation("monitor", 5000), a),
@@ -89,6 +93,6 @@ test("digests keep the format that existing histories contain", () => {
 });
 
 test("remote nodes and guest nodes are refused by name", () => {
-  assert.throws(() => settingsOf("primitive far ocf:pacemaker:remote"), /^Error: far: remote nodes/);
-  assert.throws(() => settingsOf("primitive vm Xen meta remote-node=inner"), /^Error: vm: guest nodes \(inner\)/);
+  assert.throws(() => resolveCrmText("primitive far ocf:pacemaker:remote"), /^Error: far: remote nodes/);
+  assert.throws(() => resolveCrmText("primitive vm Xen meta remote-node=inner"), /^Error: vm: guest nodes \(inner\)/);
 });

@@ -4,7 +4,7 @@ import type { AttributeCondition, Rule } from "../../../../../src/core/cib/confi
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import { comparisonHolds } from "../../../../../src/core/scheduler/resolve/comparison.js";
 import { locationRuleScore, ruleHolds } from "../../../../../src/core/scheduler/resolve/rules.js";
-import { settingsOf } from "./settings-of.js";
+import { resolveCrmText } from "./resolve-crm-text.js";
 
 const SIZE: AttributeCondition = { kind: "attribute", id: "", attribute: "size", operation: "eq" };
 
@@ -32,23 +32,23 @@ test("values are compared according to their explicit or default type", () => {
 });
 
 test("value-source reads the parameters for the node being tested, or the effective meta-attributes", () => {
-  const { p, nodes } = settingsOf(`node a attributes size=1
+  const { p, nodes } = resolveCrmText(`node a attributes size=1
     node b attributes size=2
     primitive p Dummy params 2: rule #uname eq b need=2 params 1: need=3
     rsc_defaults priority=1`);
-  const holds = (rule: Rule) => nodes.map((node) => ruleHolds(rule, { now: 0, node, resource: p }));
-  assert.deepEqual(holds(ruleWith({ valueSource: "param", value: "need" })), [false, true]);
-  assert.deepEqual(holds(ruleWith({ valueSource: "meta", value: "priority" })), [true, false]);
+  const holdsPerNode = (rule: Rule) => nodes.map((node) => ruleHolds(rule, { now: 0, node, resource: p }));
+  assert.deepEqual(holdsPerNode(ruleWith({ valueSource: "param", value: "need" })), [false, true]);
+  assert.deepEqual(holdsPerNode(ruleWith({ valueSource: "meta", value: "priority" })), [true, false]);
 });
 
 test("score-attribute expands submatches, and bans a matching node that lacks the attribute", () => {
-  const { nodes } = settingsOf("node a attributes prefer-web=50\nprimitive p Dummy");
-  const scores = (attribute: string) => {
+  const { nodes } = resolveCrmText("node a attributes prefer-web=50\nprimitive p Dummy");
+  const scoresPerNode = (attribute: string) => {
     const rule = { ...ruleWith({ attribute, operation: "defined" }), scoreAttribute: "prefer-%1" };
     return nodes.map((node) => locationRuleScore(rule, { now: 0, node, captures: ["ip-web", "web"] }));
   };
-  assert.deepEqual(scores("prefer-%1"), [50, undefined]);
-  assert.deepEqual(scores("#uname"), [50, -INFINITY]);
+  assert.deepEqual(scoresPerNode("prefer-%1"), [50, undefined]);
+  assert.deepEqual(scoresPerNode("#uname"), [50, -INFINITY]);
 });
 
 const DATE_CHANGES = {
@@ -61,12 +61,13 @@ const DATE_CHANGES = {
 
 for (const [condition, expected] of Object.entries(DATE_CHANGES)) {
   test(`nextRuleChange gives the times at which "date ${condition}" changes`, () => {
-    const at = (now: number) => settingsOf(`primitive p Dummy meta rule date ${condition} maintenance=true`, { now });
+    const resolveAt = (now: number) =>
+      resolveCrmText(`primitive p Dummy meta rule date ${condition} maintenance=true`, { now });
     const changes: string[] = [];
-    let settings = at(Date.UTC(2026, 0, 3, 10, 30));
+    let settings = resolveAt(Date.UTC(2026, 0, 3, 10, 30));
     for (let runs = 0; runs < 20 && changes.length < 2 && settings.nextRuleChange !== undefined; runs++) {
       const before = settings.p.maintenance;
-      settings = at(settings.nextRuleChange);
+      settings = resolveAt(settings.nextRuleChange);
       if (settings.p.maintenance !== before)
         changes.push(`${new Date(settings.now).toISOString().slice(0, 19)} ${!before}`);
     }

@@ -27,16 +27,16 @@ import {
 const NODES = ["n1", "n2"];
 const properties = { "stonith-enabled": "false" };
 
-function assertChain(before: Cluster, ...names: string[]): void {
-  const answer = scheduleFor(before);
+function assertOrdered(before: Cluster, ...names: string[]): void {
+  const result = scheduleFor(before);
   names.reduce((first, then) => {
-    assert.ok(waitsFor(answer, then, first), `${then} must wait for ${first}`);
+    assert.ok(waitsFor(result, then, first), `${then} must wait for ${first}`);
     return then;
   });
 }
 
 /** A promotable clone that is promoted on n1. */
-function database(meta = {}): Cluster {
+function promotedDatabase(meta = {}): Cluster {
   const db = primitive("db", { operations: [monitor(10), monitor(11, { role: "Promoted" })] });
   const fresh = cluster(NODES, { resources: [fenceDevice(), clone("dbs", db, { promotable: "true", ...meta })] });
   return converged(
@@ -45,13 +45,13 @@ function database(meta = {}): Cluster {
 }
 
 test("a switchover demotes before it promotes, and replaces the monitors", () => {
-  const before = withStatusAttributes(database(), "n2", { "master-db": "100" });
-  assertChain(before, "cancel_11 db:0 on n1", "demote db:0 on n1", "promote db:1 on n2", "monitor_11 db:1 on n2");
+  const before = withStatusAttributes(promotedDatabase(), "n2", { "master-db": "100" });
+  assertOrdered(before, "cancel_11 db:0 on n1", "demote db:0 on n1", "promote db:1 on n2", "monitor_11 db:1 on n2");
 });
 
 test("the surviving instance is notified of the demote and stop implied by fencing, after the fencing", () => {
-  const answer = scheduleFor({ ...withState(database({ notify: "true" }), "n1", "lost"), dc: "n2" });
-  const actions = answer.graph.actions.map((action) =>
+  const result = scheduleFor({ ...withState(promotedDatabase({ notify: "true" }), "n1", "lost"), dc: "n2" });
+  const actions = result.graph.actions.map((action) =>
     action.kind === "resource" && action.operation === "notify"
       ? { ...action, operation: `${action.params.CRM_meta_notify_type}-${action.params.CRM_meta_notify_operation}` }
       : action,
@@ -60,7 +60,7 @@ test("the surviving instance is notified of the demote and stop implied by fenci
   chain
     .map((operation) => `${operation} db:1 on n2`)
     .reduce((first, then) => {
-      assert.ok(waitsFor({ ...answer, graph: { actions } }, then, first), then);
+      assert.ok(waitsFor({ ...result, graph: { actions } }, then, first), then);
       return then;
     }, "fence n1");
   assert.deepEqual(
@@ -71,15 +71,15 @@ test("the surviving instance is notified of the demote and stop implied by fenci
 
 test("an ordered clone starts one instance at a time and stops in reverse", () => {
   const fresh = cluster(NODES, { properties, resources: [clone("all", primitive("a"), { ordered: "true" })] });
-  assertChain(fresh, "start a:0 on n1", "start a:1 on n2");
-  assertChain(withProperty(converged(fresh), { "stop-all-resources": "true" }), "stop a:1 on n2", "stop a:0 on n1");
+  assertOrdered(fresh, "start a:0 on n1", "start a:1 on n2");
+  assertOrdered(withProperty(converged(fresh), { "stop-all-resources": "true" }), "stop a:1 on n2", "stop a:0 on n1");
 });
 
 test("group members migrate live up to the first one that cannot; the rest are stopped and started", () => {
   const meta = { "allow-migrate": "true" };
   const resources = [group("g", [primitive("a", { meta }), primitive("b"), primitive("c", { meta })])];
   const before = withNodeAttribute(converged(cluster(NODES, { properties, resources })), "n1", { standby: "on" });
-  assertChain(
+  assertOrdered(
     before,
     "stop c on n1",
     "stop b on n1",
@@ -92,22 +92,22 @@ test("group members migrate live up to the first one that cannot; the rest are s
 });
 
 test("anti-colocated resources that swap nodes never run on the same node", () => {
-  const apart = colocation("b", "a", -INFINITY);
+  const antiColocation = colocation("b", "a", -INFINITY);
   const before = converged(
-    cluster(NODES, { properties, resources: [primitive("a"), primitive("b")], constraints: [apart] }),
+    cluster(NODES, { properties, resources: [primitive("a"), primitive("b")], constraints: [antiColocation] }),
   );
-  const swapped = withConfiguration(before, { constraints: [apart, location("a", "n1", -INFINITY)] });
-  assertChain(swapped, "stop b on n2", "start a on n2");
-  assertChain(swapped, "stop a on n1", "start b on n1");
+  const swapped = withConfiguration(before, { constraints: [antiColocation, location("a", "n1", -INFINITY)] });
+  assertOrdered(swapped, "stop b on n2", "start a on n2");
+  assertOrdered(swapped, "stop a on n1", "start b on n1");
 });
 
 test("a stopped resource does not interrupt a chain of optional orders", () => {
   const resources = [primitive("a"), primitive("b", { meta: { "target-role": "Stopped" } }), primitive("c")];
   const constraints = [order("a", "b", { orderKind: "Optional" }), order("b", "c", { orderKind: "Optional" })];
-  assertChain(cluster(["n1"], { properties, resources, constraints }), "start a on n1", "start c on n1");
+  assertOrdered(cluster(["n1"], { properties, resources, constraints }), "start a on n1", "start c on n1");
 });
 
 test("a node is unfenced before it is probed", () => {
   const resources = [{ ...fenceDevice(), meta: { provides: "unfencing" } }, primitive("a")];
-  assertChain(cluster(["n1"], { resources }), "fence n1", "monitor a on n1", "start a on n1");
+  assertOrdered(cluster(["n1"], { resources }), "fence n1", "monitor a on n1", "start a on n1");
 });

@@ -15,32 +15,37 @@ import type {
 type AnyProblem = Problem<unknown>;
 const MANDATORY = 1_000_000;
 
-function matching({ variables, role }: Selector, placement: Placement): { index: number; node: number }[] {
+function matchingInstances({ variables, role }: Selector, placement: Placement): { index: number; node: number }[] {
   return variables.flatMap((index) => {
     const value = placement[index];
     return value && (!role || value.promoted === (role === "promoted")) ? [{ index, node: value.node }] : [];
   });
 }
 
-function isWith({ primary, classes }: Colocation<unknown>, node: number, placement: Placement): boolean {
-  return matching(primary, placement).some((other) =>
+function isWithPrimary({ primary, classes }: Colocation<unknown>, node: number, placement: Placement): boolean {
+  return matchingInstances(primary, placement).some((other) =>
     classes ? classes[other.node] === classes[node] : other.node === node,
   );
 }
 
-function holds(problem: AnyProblem, relation: Relation<unknown>, placement: Placement): boolean {
-  const free = (selector: Selector) =>
-    matching(selector, placement).filter(({ index }) => !problem.variables[index]?.fixed);
+function relationHolds(problem: AnyProblem, relation: Relation<unknown>, placement: Placement): boolean {
+  const movable = (selector: Selector) =>
+    matchingInstances(selector, placement).filter(({ index }) => !problem.variables[index]?.fixed);
   switch (relation.kind) {
     case "colocation":
       if (Math.abs(relation.score) < MANDATORY) return true;
-      return free(relation.dependent).every(({ node }) => isWith(relation, node, placement) === relation.score > 0);
+      return movable(relation.dependent).every(
+        ({ node }) => isWithPrimary(relation, node, placement) === relation.score > 0,
+      );
     case "requirement":
-      return free(relation.dependent).length === 0 || matching(relation.primary, placement).length >= relation.minimum;
+      return (
+        movable(relation.dependent).length === 0 ||
+        matchingInstances(relation.primary, placement).length >= relation.minimum
+      );
     case "limit": {
       const { members, total = Infinity, perNode = Infinity } = relation;
-      const all = matching(members, placement);
-      return free(members).every(
+      const all = matchingInstances(members, placement);
+      return movable(members).every(
         ({ node }) => all.length <= total && all.filter((m) => m.node === node).length <= perNode,
       );
     }
@@ -55,7 +60,7 @@ function holds(problem: AnyProblem, relation: Relation<unknown>, placement: Plac
   }
 }
 
-const same = (a: NodeAndRole | undefined, b: NodeAndRole | undefined) =>
+const sameValue = (a: NodeAndRole | undefined, b: NodeAndRole | undefined) =>
   a?.node === b?.node && a?.promoted === b?.promoted;
 
 function domains({ variables }: AnyProblem): (NodeAndRole | undefined)[][] {
@@ -64,13 +69,13 @@ function domains({ variables }: AnyProblem): (NodeAndRole | undefined)[][] {
 
 export function isValid(problem: AnyProblem, placement: Placement): boolean {
   return (
-    domains(problem).every((domain, index) => domain.some((value) => same(value, placement[index]))) &&
-    problem.relations.every((relation) => holds(problem, relation, placement))
+    domains(problem).every((domain, index) => domain.some((value) => sameValue(value, placement[index]))) &&
+    problem.relations.every((relation) => relationHolds(problem, relation, placement))
   );
 }
 
 /** The priority and depth of each goal, as one number that is lower for earlier tiers. */
-function ranks({ variables, relations }: AnyProblem): (index: number, promoted: boolean) => number {
+function createRanker({ variables, relations }: AnyProblem): (index: number, promoted: boolean) => number {
   const key = (index: number, promoted: boolean) => `${variables[index]?.resource}/${promoted}`;
   const goals = new Map<string, { priority: number; depth: number; upstream: Set<string> }>();
   const edges: [string, string, number][] = [];
@@ -110,64 +115,67 @@ function ranks({ variables, relations }: AnyProblem): (index: number, promoted: 
 /** Returns a function that lists the criteria of the objective for a placement, most important first. */
 export function createScorer(problem: AnyProblem): (placement: Placement) => number[] {
   const { variables, relations } = problem;
-  const rank = ranks(problem);
+  const rank = createRanker(problem);
   const tiers = [...new Set(variables.flatMap((_, index) => [rank(index, false), rank(index, true)]))].sort(
     (a, b) => a - b,
   );
-  const runs = ({ candidates, current }: Variable) => candidates.some(({ node }) => node === current?.node);
+  const isRunning = ({ candidates, current }: Variable) => candidates.some(({ node }) => node === current?.node);
   const restricted = relations.flatMap((relation) => {
     if (relation.kind === "colocation" && Math.abs(relation.score) >= MANDATORY) return relation.dependent.variables;
     if (relation.kind !== "limit") return [];
     const { members, total = Infinity } = relation;
     return !members.role && total < members.variables.length ? members.variables : [];
   });
-  const states = variables.map((variable) => {
+  const countSlots = variables.map((variable) => {
     const siblings = variables.filter(({ resource }) => resource === variable.resource);
     const interchangeable = siblings.length > 1 && restricted.some((i) => variables[i]?.resource === variable.resource);
-    const active = interchangeable ? (siblings.some(runs) ? 2 : 3) : runs(variable) ? 1 : 3;
-    return { active, promoted: siblings.some((each) => runs(each) && each.current?.promoted) ? 2 : 3 };
+    const active = interchangeable ? (siblings.some(isRunning) ? 2 : 3) : isRunning(variable) ? 1 : 3;
+    return { active, promoted: siblings.some((each) => isRunning(each) && each.current?.promoted) ? 2 : 3 };
   });
   return (placement) => {
     const counts = tiers.flatMap(() => [0, 0, 0, 0]);
     let score = 0;
-    let kept = 0;
+    let unchanged = 0;
     for (const [index, { fixed, current, candidates, anchored }] of variables.entries()) {
       const value = placement[index];
       if (fixed || !value) continue;
-      const count = (promoted: boolean, part: number) => {
-        const position = 4 * tiers.indexOf(rank(index, promoted)) + part;
+      const addToCount = (promoted: boolean, slot: number) => {
+        const position = 4 * tiers.indexOf(rank(index, promoted)) + slot;
         counts[position] = (counts[position] ?? 0) + 1;
       };
-      count(false, states[index]?.active ?? 3);
-      if (value.promoted) count(true, states[index]?.promoted ?? 3);
-      if (anchored && value.node === current?.node) count(false, 0);
-      score += candidates.find((candidate) => same(candidate, value))?.score ?? 0;
-      kept += Number(value.node === current?.node) + Number(same(value, current));
+      addToCount(false, countSlots[index]?.active ?? 3);
+      if (value.promoted) addToCount(true, countSlots[index]?.promoted ?? 3);
+      if (anchored && value.node === current?.node) addToCount(false, 0);
+      score += candidates.find((candidate) => sameValue(candidate, value))?.score ?? 0;
+      unchanged += Number(value.node === current?.node) + Number(sameValue(value, current));
     }
     for (const relation of relations) {
       if (relation.kind !== "colocation") continue;
-      for (const { index, node } of matching(relation.dependent, placement)) {
-        if (!isWith(relation, node, placement)) continue;
+      for (const { index, node } of matchingInstances(relation.dependent, placement)) {
+        if (!isWithPrimary(relation, node, placement)) continue;
         if (Math.abs(relation.score) < MANDATORY) score += relation.score;
         else if (variables[index]?.fixed) score += Math.sign(relation.score) * MANDATORY;
       }
     }
-    return [...counts, score, kept];
+    return [...counts, score, unchanged];
   };
 }
 
 /** The criteria of the best valid placement. */
-export function optimum(problem: AnyProblem): number[] {
+export function bestCriteria(problem: AnyProblem): number[] {
   const criteriaOf = createScorer(problem);
   const values = domains(problem);
   const lastVariable = (relation: Relation<unknown>) =>
     "primary" in relation
       ? Math.max(...relation.primary.variables, ...relation.dependent.variables)
       : values.length - 1;
-  const due = values.map((_, index) => problem.relations.filter((relation) => lastVariable(relation) === index));
+  const relationsToCheck = values.map((_, index) =>
+    problem.relations.filter((relation) => lastVariable(relation) === index),
+  );
   let best: number[] = [];
   const extend = (placement: Placement) => {
-    if (due[placement.length - 1]?.some((relation) => !holds(problem, relation, placement))) return;
+    if (relationsToCheck[placement.length - 1]?.some((relation) => !relationHolds(problem, relation, placement)))
+      return;
     for (const value of values[placement.length] ?? []) extend([...placement, value]);
     if (placement.length < values.length) return;
     const criteria = criteriaOf(placement);

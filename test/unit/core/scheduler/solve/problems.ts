@@ -10,7 +10,7 @@ import type {
 import { Random } from "../../../../../src/sim/random.js";
 
 export const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
-export const on = (node: number, promoted = false) => ({ node, promoted });
+export const onNode = (node: number, promoted = false) => ({ node, promoted });
 export const promoted = (selector: Selector): Selector => ({ ...selector, role: "promoted" });
 
 /** The score on each node. The default is 0, and -Infinity is a ban. */
@@ -26,7 +26,7 @@ export class ProblemBuilder implements Problem<string> {
   ) {}
 
   primitive(scores: Scores = {}, overrides: Partial<Variable> = {}): Selector {
-    const candidates = range(this.nodeCount).map((node) => ({ ...on(node), score: scores[node] ?? 0 }));
+    const candidates = range(this.nodeCount).map((node) => ({ ...onNode(node), score: scores[node] ?? 0 }));
     const index = this.variables.length;
     const variable = { resource: index, candidates, priority: 0, current: undefined, fixed: false, ...overrides };
     this.variables.push({ ...variable, candidates: variable.candidates.filter(({ score }) => score > -Infinity) });
@@ -50,8 +50,8 @@ export class ProblemBuilder implements Problem<string> {
     const resource = this.variables.length;
     const variables = range(this.nodeCount).flatMap((node) => {
       const score = scores[node] ?? 0;
-      const candidates = [{ ...on(node), score }];
-      if (promotion) candidates.push({ ...on(node, true), score: score + (promotion[node] ?? 0) });
+      const candidates = [{ ...onNode(node), score }];
+      if (promotion) candidates.push({ ...onNode(node, true), score: score + (promotion[node] ?? 0) });
       return this.primitive({}, { resource, candidates }).variables;
     });
     this.relations.push({ kind: "limit", members: { variables }, total, source: "clone-max" });
@@ -104,8 +104,8 @@ export function smallProblem(seed: number): Problem<string> {
   const uniqueClone = () => {
     const resource = problem.variables.length;
     const candidates = scores().flatMap((score, node) => [
-      { ...on(node), score },
-      { ...on(node, true), score: score + pick(0, 5, -Infinity) },
+      { ...onNode(node), score },
+      { ...onNode(node, true), score: score + pick(0, 5, -Infinity) },
     ]);
     const members = { variables: range(2).flatMap(() => problem.primitive({}, { resource, candidates }).variables) };
     problem.relations.push({ kind: "limit", members, perNode: pick(1, 2), source: "" });
@@ -120,15 +120,15 @@ export function smallProblem(seed: number): Problem<string> {
         random.chance(0.3) ? uniqueClone() : problem.clone(pick(undefined, scores()), pick(1, 2, 3), scores()),
       );
   }
-  const side = (): Selector => {
+  const randomSelector = (): Selector => {
     const { variables } = pick(...resources);
     if (variables.length === 1 || random.chance(0.15)) return { variables: [pick(...variables)] };
     return { variables, role: pick(undefined, "promoted", "unpromoted") };
   };
   for (const _ of range(random.integer(7))) {
     const classes = random.chance(0.15) ? nodes.map(() => pick(0, 1)) : undefined;
-    if (random.chance(0.15)) problem.require(side(), side(), pick(1, 1, 2));
-    else problem.colocate(side(), side(), pick(Infinity, -Infinity, 30, -30), { classes });
+    if (random.chance(0.15)) problem.require(randomSelector(), randomSelector(), pick(1, 1, 2));
+    else problem.colocate(randomSelector(), randomSelector(), pick(Infinity, -Infinity, 30, -30), { classes });
   }
   if (random.chance(0.3))
     problem.capacity(
@@ -138,7 +138,7 @@ export function smallProblem(seed: number): Problem<string> {
   // The brute-force solver does not model that a mandatory colocation can move an anchored resource.
   const mayAnchor = !problem.relations.some((relation) => "score" in relation && relation.score === Infinity);
   const variables = problem.variables.map((variable) => {
-    const current = pick(undefined, ...variable.candidates.map((c) => on(c.node, c.promoted)));
+    const current = pick(undefined, ...variable.candidates.map((c) => onNode(c.node, c.promoted)));
     return { ...variable, current, fixed: random.chance(0.07), anchored: mayAnchor && random.chance(0.15) };
   });
   return { ...problem, variables };

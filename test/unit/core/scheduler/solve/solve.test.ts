@@ -5,13 +5,13 @@ import { at } from "../../../../../src/core/model/collections.js";
 import { solveAssuming } from "../../../../../src/core/scheduler/solve/alternatives.js";
 import type { Problem } from "../../../../../src/core/scheduler/solve/problem.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
-import { createScorer, isValid, optimum } from "./brute-force.js";
+import { bestCriteria, createScorer, isValid } from "./brute-force.js";
 import {
   antiColocations,
   binPacking,
   groupsOnClones,
   nextProblem,
-  on,
+  onNode,
   ProblemBuilder,
   promoted,
   range,
@@ -22,7 +22,7 @@ import {
 const BAN = -Infinity;
 
 /** The node of each variable, or `-` if it is stopped. */
-function nodes(problem: Problem<string>, budget?: number): string {
+function solveToString(problem: Problem<string>, budget?: number): string {
   return solve(problem, { budget })
     .placement.map((value) => value?.node ?? "-")
     .join("");
@@ -34,7 +34,7 @@ describe("the objective", () => {
       const problem = smallProblem(seed);
       const { placement, exhausted } = solve(problem);
       assert.ok(isValid(problem, placement) && exhausted.length === 0, `seed ${seed}`);
-      assert.deepEqual(createScorer(problem)(placement), optimum(problem), `seed ${seed}`);
+      assert.deepEqual(createScorer(problem)(placement), bestCriteria(problem), `seed ${seed}`);
       assert.deepEqual(solve(nextProblem(problem, placement)).placement, placement, `seed ${seed}`);
       assert.ok(isValid(problem, solve(problem, { budget: 0 }).placement), `seed ${seed}`);
     }
@@ -43,8 +43,8 @@ describe("the objective", () => {
   test("a primary is not stopped for anti-colocated dependents, whatever their number and priority", () => {
     const problem = new ProblemBuilder(1);
     const primary = problem.primitive();
-    problem.colocate(problem.group(2, {}, { priority: 9, current: on(0) }), primary, -Infinity);
-    assert.equal(nodes(problem), "0--");
+    problem.colocate(problem.group(2, {}, { priority: 9, current: onNode(0) }), primary, -Infinity);
+    assert.equal(solveToString(problem), "0--");
   });
 
   test("only a higher priority displaces a running resource", () => {
@@ -53,29 +53,29 @@ describe("the objective", () => {
       [1, "-00"],
     ] as const) {
       const problem = new ProblemBuilder(1);
-      problem.primitive({}, { current: on(0) });
+      problem.primitive({}, { current: onNode(0) });
       problem.group(2, [100], { priority });
       problem.capacity([2], [2, 1, 1]);
-      assert.equal(nodes(problem), expected);
+      assert.equal(solveToString(problem), expected);
     }
   });
 
   test("a stopped promotable clone does not displace a running resource", () => {
     const problem = new ProblemBuilder(1);
-    problem.primitive({}, { current: on(0) });
+    problem.primitive({}, { current: onNode(0) });
     problem.clone({ 0: 10 });
     problem.capacity([3], [2, 2]);
-    assert.equal(nodes(problem), "0-");
+    assert.equal(solveToString(problem), "0-");
   });
 
   test("a further clone instance does not displace a running resource, whatever its score", () => {
     for (const cloneMax of [2, 3]) {
       const problem = new ProblemBuilder(3);
-      problem.primitive([0, BAN, BAN], { current: on(0) });
+      problem.primitive([0, BAN, BAN], { current: onNode(0) });
       problem.clone(undefined, cloneMax, [100]);
-      problem.variables[2] = { ...at(problem.variables, 2), current: on(1) };
+      problem.variables[2] = { ...at(problem.variables, 2), current: onNode(1) };
       problem.capacity([1, 1, 0], [1, 1, 1, 1]);
-      assert.equal(nodes(problem), "0-1-");
+      assert.equal(solveToString(problem), "0-1-");
     }
   });
 
@@ -84,44 +84,44 @@ describe("the objective", () => {
       const problem = new ProblemBuilder(2);
       problem.clone(undefined, cloneMax);
       problem.clone({ 0: 10 }, cloneMax, [100]);
-      problem.variables[0] = { ...at(problem.variables, 0), current: on(0) };
+      problem.variables[0] = { ...at(problem.variables, 0), current: onNode(0) };
       problem.capacity([1, 0], [1, 1, 1, 1]);
-      assert.equal(nodes(problem), "0---");
+      assert.equal(solveToString(problem), "0---");
     }
   });
 
   test("a dependent without influence moves only a primary that is not running", () => {
     for (const [influence, current, expected] of [
-      [true, on(0), "11"],
-      [false, on(0), "0-"],
+      [true, onNode(0), "11"],
+      [false, onNode(0), "0-"],
       [false, undefined, "11"],
     ] as const) {
       const problem = new ProblemBuilder(2);
       const primary = problem.primitive({}, { current });
       problem.colocate(problem.primitive([BAN]), primary, Infinity, { influence });
-      assert.equal(nodes(problem), expected);
+      assert.equal(solveToString(problem), expected);
     }
   });
 
   test("a colocation chain with influence=false follows its first resource", () => {
     const problem = new ProblemBuilder(2);
-    let previous = problem.primitive([0, 1], { current: on(0) });
+    let previous = problem.primitive([0, 1], { current: onNode(0) });
     for (const _ of range(5)) {
-      const member = problem.primitive([100], { current: on(0) });
+      const member = problem.primitive([100], { current: onNode(0) });
       problem.colocate(member, previous, Infinity, { influence: false });
       previous = member;
     }
-    assert.equal(nodes(problem), "111111");
+    assert.equal(solveToString(problem), "111111");
   });
 
   test("an anchored resource moves with its dependent, but does not make room", () => {
     const problem = new ProblemBuilder(2);
-    const anchored = problem.primitive({}, { current: on(0), anchored: true });
+    const anchored = problem.primitive({}, { current: onNode(0), anchored: true });
     problem.primitive([0, BAN]);
     problem.capacity([1, 1], [1, 1]);
-    assert.equal(nodes(problem), "0-");
+    assert.equal(solveToString(problem), "0-");
     problem.colocate(problem.primitive([BAN]), anchored);
-    assert.equal(nodes(problem), "101");
+    assert.equal(solveToString(problem), "101");
   });
 });
 
@@ -135,14 +135,14 @@ describe("ties", () => {
       const problem = new ProblemBuilder(2, strategy);
       for (const _ of range(4)) problem.primitive();
       problem.capacity([3, 6], [1, 1, 1, 1]);
-      assert.equal(nodes(problem), expected);
+      assert.equal(solveToString(problem), expected);
     });
   }
 
   test("node load decides where a resource starts, but does not move a running one", () => {
     const problem = new ProblemBuilder(2);
-    for (const current of [undefined, on(0), on(0), on(0)]) problem.primitive({}, { current });
-    assert.equal(nodes(problem), "1000");
+    for (const current of [undefined, onNode(0), onNode(0), onNode(0)]) problem.primitive({}, { current });
+    assert.equal(solveToString(problem), "1000");
   });
 });
 
@@ -169,10 +169,11 @@ describe("large components", () => {
   });
 
   test("a promotion goes where all its dependents can run, even without a budget", () => {
-    const hub = new ProblemBuilder(4);
-    const database = hub.clone([30, 20, 10, 0]);
-    for (const index of range(30)) hub.colocate(hub.primitive({ [index % 3]: BAN }), promoted(database));
-    assert.equal(nodes(hub, 0), `0123${"3".repeat(30)}`);
+    const sharedPrimary = new ProblemBuilder(4);
+    const database = sharedPrimary.clone([30, 20, 10, 0]);
+    for (const index of range(30))
+      sharedPrimary.colocate(sharedPrimary.primitive({ [index % 3]: BAN }), promoted(database));
+    assert.equal(solveToString(sharedPrimary, 0), `0123${"3".repeat(30)}`);
   });
 
   test("a long chain neither overflows the stack nor takes quadratic work", () => {
@@ -221,7 +222,7 @@ describe("assumptions", () => {
   problem.colocate(c, a, -Infinity);
 
   test("contradictory relations stop only their dependent, and the conflict lists exactly those relations", () => {
-    assert.equal(nodes(problem).replace(/\d/g, "+"), "++-+");
+    assert.equal(solveToString(problem).replace(/\d/g, "+"), "++-+");
     const relations = ["2 with 1", "2 avoids 0", "1 with 0"].map((name) =>
       problem.relations.find(({ source }) => source === name),
     );
@@ -234,6 +235,6 @@ describe("assumptions", () => {
 
   test("a possible alternative shows what else would move", () => {
     const alternative = solveAssuming(problem, { ...b, node: 1 });
-    assert.deepEqual(alternative.kind === "possible" && alternative.placement.slice(0, 2), [on(1), on(1)]);
+    assert.deepEqual(alternative.kind === "possible" && alternative.placement.slice(0, 2), [onNode(1), onNode(1)]);
   });
 });

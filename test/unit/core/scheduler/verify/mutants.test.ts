@@ -43,35 +43,36 @@ function newCluster(...lines: string[]): Cluster {
   return cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 }));
 }
 
-const evacuating = (...lines: string[]) => withNodeAttribute(converged(newCluster(...lines)), "n2", { standby: "on" });
-const run = (state: Cluster, mutant?: Mutant) => runScheduler(snapshotToInput(toSnapshot(state)), mutant);
+const withN2InStandby = (...lines: string[]) =>
+  withNodeAttribute(converged(newCluster(...lines)), "n2", { standby: "on" });
+const runWithMutant = (state: Cluster, mutant?: Mutant) => runScheduler(snapshotToInput(toSnapshot(state)), mutant);
 
 const overlooksActivity: Mutant = {
-  observe(given, settings) {
-    const states = given.states.map((state) => (state.name === "n2" ? { ...state, histories: [] } : state));
-    return observe({ ...given, states }, settings);
+  observe(input, settings) {
+    const states = input.states.map((state) => (state.name === "n2" ? { ...state, histories: [] } : state));
+    return observe({ ...input, states }, settings);
   },
 };
-const dropsOrders: Mutant = { compile: (...given) => ({ ...compile(...given), orders: [] }) };
+const dropsOrders: Mutant = { compile: (...input) => ({ ...compile(...input), orders: [] }) };
 const dropsConstraints: Mutant = {
-  compile(given, ...rest) {
-    const configuration = { ...given.configuration, constraints: [] };
-    return { ...compile({ ...given, configuration }, ...rest), input: given };
+  compile(input, ...rest) {
+    const configuration = { ...input.configuration, constraints: [] };
+    return { ...compile({ ...input, configuration }, ...rest), input };
   },
 };
 const assumesQuorum: Mutant = {
-  compile: (given, ...rest) => ({ ...compile({ ...given, quorate: true }, ...rest), input: given }),
+  compile: (input, ...rest) => ({ ...compile({ ...input, quorate: true }, ...rest), input }),
 };
 const ignoresRelations: Mutant = { solve: ({ problem }) => solve({ ...problem, relations: [] }) };
 const neverMoves: Mutant = {
   solve: ({ problem }) => ({ ...solve(problem), placement: problem.variables.map(({ current }) => current) }),
 };
-const skipsProbes: Mutant = { diff: (...given) => ({ ...diff(...given), probes: [] }) };
-const skipsFencing: Mutant = { diff: (...given) => ({ ...diff(...given), fencing: [] }) };
+const skipsProbes: Mutant = { diff: (...input) => ({ ...diff(...input), probes: [] }) };
+const skipsFencing: Mutant = { diff: (...input) => ({ ...diff(...input), fencing: [] }) };
 const fencesN2: Mutant = {
-  diff: (...given) => ({ ...diff(...given), fencing: [{ node: 1, action: "off", reason: "" }] }),
+  diff: (...input) => ({ ...diff(...input), fencing: [{ node: 1, action: "off", reason: "" }] }),
 };
-const stopsFixed: Mutant = {
+const stopsUnmanaged: Mutant = {
   diff(model, solution) {
     const instances: Model["instances"] = model.instances.map((policy) => ({ ...policy, fixed: undefined }));
     return diff({ ...model, instances }, { ...solution, placement: instances.map(() => undefined) });
@@ -81,59 +82,77 @@ const stopsFixed: Mutant = {
 /** Changes the actions whose name begins with `prefix`. */
 function mutateActions(prefix: string, edit: (action: Action) => Action): Mutant {
   const mutate = (action: Action) => (actionName(action).startsWith(prefix) ? edit(action) : action);
-  return { sequence: (...given) => ({ actions: sequence(...given).actions.map(mutate) }) };
+  return { sequence: (...input) => ({ actions: sequence(...input).actions.map(mutate) }) };
 }
 
-const runsAtOnce = (prefix: string) => mutateActions(prefix, (action) => ({ ...action, after: [] }));
+const dropsPrerequisites = (prefix: string) => mutateActions(prefix, (action) => ({ ...action, after: [] }));
 const waitsForItself = mutateActions("start a", (action) => ({ ...action, after: [action.id] }));
 const startsOnN2 = mutateActions("start a", (action) => ({ ...action, node: "n2" }));
 
 const PROMOTABLE = ["primitive p Stateful", "clone cp p meta promotable=true"];
-const LOST = withState(converged(newCluster()), "n2", "lost");
+const N2_LOST = withState(converged(newCluster()), "n2", "lost");
 const UNFENCING = newCluster("primitive s stonith:fence_scsi meta provides=unfencing");
 
 const CASES: readonly (readonly [string, Mutant, Cluster, RegExp])[] = [
-  ["observe overlooks a running resource", overlooksActivity, evacuating(), /start a on n1.* active on n2/],
-  ["compile drops the order of a group", dropsOrders, evacuating("group g a b"), /stop a .* wait for "stop b/],
+  ["observe overlooks a running resource", overlooksActivity, withN2InStandby(), /start a on n1.* active on n2/],
+  ["compile drops the order of a group", dropsOrders, withN2InStandby("group g a b"), /stop a .* wait for "stop b/],
   ["compile drops an order constraint", dropsOrders, newCluster("order o a b"), /start b .* wait for "start a/],
   ["compile drops a ban", dropsConstraints, newCluster("location l fence -inf: n1"), /violates constraint l/],
   ["compile assumes quorum", assumesQuorum, { ...newCluster(), quorate: false }, /start a .* needs quorum/],
   ["solve ignores a colocation", ignoresRelations, newCluster("colocation c -inf: a b"), /colocation of constraint c/],
   ["solve ignores capacity", ignoresRelations, newCluster("property placement-strategy=balanced"), /capacity/],
   ["solve ignores clone limits", ignoresRelations, newCluster(...PROMOTABLE), /limit of clone cp/],
-  ["solve ignores standby", neverMoves, evacuating(), /a stays on n2/],
+  ["solve ignores standby", neverMoves, withN2InStandby(), /a stays on n2/],
   ["diff omits probes", skipsProbes, newCluster(), /start a .* no probe/],
   ["diff omits fencing", skipsFencing, withState(newCluster(), "n2", "unseen"), /start a .* before n2 is fenced/],
   ["diff fences a healthy node", fencesN2, newCluster(), /not unclean/],
-  ["diff stops an unmanaged resource", stopsFixed, withMeta(evacuating(), "a", { "is-managed": "false" }), /unmanaged/],
-  ["sequence starts before the stop", runsAtOnce("start a"), evacuating(), /active on n2/],
-  ["sequence starts before the probes", runsAtOnce("start a"), newCluster(), /wait for "monitor a/],
-  ["sequence starts before fencing", runsAtOnce("start a"), LOST, /active on n2/],
-  ["sequence starts before unfencing", runsAtOnce("start a"), UNFENCING, /wait for unfencing/],
-  ["sequence promotes before the demote", runsAtOnce("promote"), evacuating(...PROMOTABLE), /promoted-max/],
-  ["sequence stops before the demote", runsAtOnce("stop p"), evacuating(...PROMOTABLE), /not wait for|not active/],
+  [
+    "diff stops an unmanaged resource",
+    stopsUnmanaged,
+    withMeta(withN2InStandby(), "a", { "is-managed": "false" }),
+    /unmanaged/,
+  ],
+  ["sequence starts before the stop", dropsPrerequisites("start a"), withN2InStandby(), /active on n2/],
+  ["sequence starts before the probes", dropsPrerequisites("start a"), newCluster(), /wait for "monitor a/],
+  ["sequence starts before fencing", dropsPrerequisites("start a"), N2_LOST, /active on n2/],
+  ["sequence starts before unfencing", dropsPrerequisites("start a"), UNFENCING, /wait for unfencing/],
+  [
+    "sequence promotes before the demote",
+    dropsPrerequisites("promote"),
+    withN2InStandby(...PROMOTABLE),
+    /promoted-max/,
+  ],
+  [
+    "sequence stops before the demote",
+    dropsPrerequisites("stop p"),
+    withN2InStandby(...PROMOTABLE),
+    /not wait for|not active/,
+  ],
   ["sequence makes a cycle", waitsForItself, newCluster(), /cycle/],
-  ["sequence uses a lost node", startsOnN2, LOST, /not online/],
+  ["sequence uses a lost node", startsOnN2, N2_LOST, /not online/],
 ];
 
 for (const [name, mutant, state, expected] of CASES) {
   test(`the verifier notices when ${name}`, () => {
-    assert.deepEqual(run(state).violations, []);
-    const { violations, graph } = run(state, mutant);
+    assert.deepEqual(runWithMutant(state).violations, []);
+    const { violations, graph } = runWithMutant(state, mutant);
     assert.match(violations.map(({ message }) => message).join("\n"), expected);
     for (const { action } of violations) assert.ok(!action || !graph.actions.includes(action));
   });
 }
 
 test("an unrelated resource still fails over when verification fails", () => {
-  const result = toSchedule(run(LOST, runsAtOnce("start a")));
+  const result = toSchedule(runWithMutant(N2_LOST, dropsPrerequisites("start a")));
   assert.match(result.error ?? "", /the verifier found that "start a on n1"/);
   assert.deepEqual(summary(result), ["fence n2", "move b n2 -> n1"]);
 });
 
-for (const link of ["group g a b", "order o a b", "colocation c inf: b a"]) {
-  test(`with "${link}", b keeps running when the move of a is withheld`, () => {
-    assert.deepEqual(actionNames(toSchedule(run(evacuating(link), runsAtOnce("start a")))), []);
+for (const dependency of ["group g a b", "order o a b", "colocation c inf: b a"]) {
+  test(`with "${dependency}", b keeps running when the move of a is withheld`, () => {
+    assert.deepEqual(
+      actionNames(toSchedule(runWithMutant(withN2InStandby(dependency), dropsPrerequisites("start a")))),
+      [],
+    );
   });
 }
 
@@ -143,33 +162,33 @@ test("an ordering cycle is a warning that names its constraints", () => {
     ...state.configuration.constraints,
     ...newCluster("order ba b a").configuration.constraints.slice(-1),
   ];
-  const { warnings, violations } = run({ ...state, configuration: { ...state.configuration, constraints } });
+  const { warnings, violations } = runWithMutant({ ...state, configuration: { ...state.configuration, constraints } });
   assert.deepEqual(violations, []);
   assert.match(warnings.join(), /cycle .* constraint ab and constraint ba/);
 });
 
 test("an exhausted search budget is a warning", () => {
-  const { warnings } = run(newCluster(), { solve: ({ problem }) => ({ ...solve(problem), exhausted: [1] }) });
+  const { warnings } = runWithMutant(newCluster(), { solve: ({ problem }) => ({ ...solve(problem), exhausted: [1] }) });
   assert.match(warnings.join(), /placement of a is valid but may not be optimal/);
 });
 
 test("a promotion waits for the demotion of an orphaned instance of the same clone", () => {
   const { configuration } = newCluster("primitive p Stateful", "clone cp p meta promotable=true globally-unique=true");
-  const result = toSchedule(run({ ...converged(newCluster(...PROMOTABLE)), configuration }));
+  const result = toSchedule(runWithMutant({ ...converged(newCluster(...PROMOTABLE)), configuration }));
   assert.equal(result.error, undefined);
   const promote = actionNames(result).find((name) => name.startsWith("promote")) ?? "promote";
   assert.ok(waitsFor(result, promote, "demote p on n2"));
 });
 
 test("a dependent does not follow a promotion that is not planned because a stop is in flight", () => {
-  const stopping = withOperation(evacuating(...PROMOTABLE, "colocation c inf: a cp:Promoted"), "n1", "p", "stop", {
+  const stopping = withOperation(withN2InStandby(...PROMOTABLE, "colocation c inf: a cp:Promoted"), "n1", "p", "stop", {
     agent: { class: "ocf", provider: "heartbeat", type: "Stateful" },
     outcome: "pending",
   });
-  assert.deepEqual(run(stopping).violations, []);
+  assert.deepEqual(runWithMutant(stopping).violations, []);
 });
 
 test("an unmanaged resource on a lost node causes no violation for its dependents", () => {
   const unmanaged = withMeta(converged(newCluster("order o a b")), "a", { "is-managed": "false" });
-  assert.deepEqual(run(withState(unmanaged, "n2", "lost")).violations, []);
+  assert.deepEqual(runWithMutant(withState(unmanaged, "n2", "lost")).violations, []);
 });

@@ -46,16 +46,16 @@ export function* randomHistory(seed: number): Iterable<{ run: SchedulerRun; text
   for (let count = 0; count < TRANSITIONS; count++) {
     const run = runScheduler({ ...current, configuration });
     yield { run, text: lines.join("\n") };
-    current = disturb(random, run, execute(random, run));
+    current = applyRandomEvent(random, run, executeRandomly(random, run));
     if (!random.chance(0.3)) continue;
     const edit = () => randomLines(random).map((line, index) => (random.chance(0.15) ? line : (lines[index] ?? "")));
     ({ lines, configuration } = validConfiguration(edit));
   }
 }
 
-function validConfiguration(draw: () => string[]): { lines: string[]; configuration: Configuration } {
+function validConfiguration(generateLines: () => string[]): { lines: string[]; configuration: Configuration } {
   for (let attempt = 0; ; attempt++) {
-    const lines = draw();
+    const lines = generateLines();
     const result = parseCrmText(lines.join("\n"), "random", { nodeIds: { n1: 1, n2: 2, n3: 3 } });
     if (result.kind !== "problems") return { lines, configuration: result.configuration };
     if (attempt === 100) throw new Error(JSON.stringify(result.problems));
@@ -63,25 +63,25 @@ function validConfiguration(draw: () => string[]): { lines: string[]; configurat
 }
 
 function randomLines(random: Random): string[] {
-  const some = (options: readonly string[], probability: number) =>
+  const randomOptions = (options: readonly string[], probability: number) =>
     options
       .filter(() => random.chance(probability))
       .map((option) => option.replace(/(?<==).*/, (values) => random.pick(values.split("|"))))
       .join(" ");
   const primitive = (id: string) =>
     `primitive ${id} ocf:test:Dummy params v=${random.integer(2)} utilization cpu=${random.integer(3)} ` +
-    `meta allow-migrate=${random.chance(0.3)} ${some(META, 0.06)} ` +
-    `op monitor interval=10s ${some(["on-fail=stop|block|fence|standby|ignore"], 0.3)}`;
+    `meta allow-migrate=${random.chance(0.3)} ${randomOptions(META, 0.06)} ` +
+    `op monitor interval=10s ${randomOptions(["on-fail=stop|block|fence|standby|ignore"], 0.3)}`;
   return [
     ...NODES.map((name) => `node ${name} attributes master-p=${1 + random.integer(3)} utilization cpu=6`),
     "primitive fence stonith:fence_sim",
     ...["a", "b", "c", "g1", "g2", "g3", "x", "y"].map(primitive),
-    `${primitive("p")} op monitor interval=9s role=Promoted ${some(["on-fail=demote"], 0.3)}`,
+    `${primitive("p")} op monitor interval=9s role=Promoted ${randomOptions(["on-fail=demote"], 0.3)}`,
     "group g g1 g2 g3",
     "group xy x y",
-    `clone cx xy meta promotable=false ${some(CLONE_META, 0.25)}`,
-    `clone cp p meta promotable=true ${some([...CLONE_META, "promoted-max=2"], 0.25)}`,
-    `property batch-limit=0 ${some(PROPERTIES, 0.25)}`,
+    `clone cx xy meta promotable=false ${randomOptions(CLONE_META, 0.25)}`,
+    `clone cp p meta promotable=true ${randomOptions([...CLONE_META, "promoted-max=2"], 0.25)}`,
+    `property batch-limit=0 ${randomOptions(PROPERTIES, 0.25)}`,
     ...[1, 2, 3, 4, 5, 6].map((number) => randomConstraint(random, `k${number}`)),
   ];
 }
@@ -106,7 +106,7 @@ function randomConstraint(random: Random, id: string): string {
 }
 
 /** Executes the graph in a random order. An action may fail, or the transition may end early with one in flight. */
-function execute(random: Random, { input: before, graph }: SchedulerRun): ScheduleInput {
+function executeRandomly(random: Random, { input: before, graph }: SchedulerRun): ScheduleInput {
   const { input: after, executed } = applyGraph(before, graph, {
     pick: (count) => random.integer(count),
     execute: () => (random.chance(0.01) ? random.pick([0, 1, 1, 5]) : undefined),
@@ -127,7 +127,7 @@ function execute(random: Random, { input: before, graph }: SchedulerRun): Schedu
   }));
 }
 
-function disturb(random: Random, { observation }: SchedulerRun, before: ScheduleInput): ScheduleInput {
+function applyRandomEvent(random: Random, { observation }: SchedulerRun, before: ScheduleInput): ScheduleInput {
   const status = new StatusEditor(before);
   const node = random.pick(NODES);
   const { historyId: resource, resource: settings } = random.pick(observation.instances);

@@ -27,7 +27,7 @@ import {
 const NODES = ["lb1", "lb2"];
 const properties = { "stonith-enabled": "false" };
 const resources = ["db", "app", "vip", "other"].map((id) => primitive(id));
-const runOf = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
+const runSchedulerOn = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
 
 for (const [purpose, score] of [
   ["follow", INFINITY],
@@ -42,7 +42,9 @@ for (const [purpose, score] of [
     ];
     const running = converged(cluster(NODES, { properties, resources, constraints }));
     const failed = withOperation(running, "lb1", "app", "stop", { rc: 1 });
-    const run = runOf(withConfiguration(failed, { constraints: [...constraints, location("db", "lb2", 500)] }));
+    const run = runSchedulerOn(
+      withConfiguration(failed, { constraints: [...constraints, location("db", "lb2", 500)] }),
+    );
     assert.deepEqual(transitionSummary(run), []);
     assert.deepEqual(run.violations, []);
     assert.deepEqual(run.warnings, [
@@ -53,10 +55,10 @@ for (const [purpose, score] of [
 
 test("a warning names only the colocations that contradict each other", () => {
   const consistent = [colocation("other", "vip"), colocation("vip", "app"), colocation("app", "db", -INFINITY)];
-  assert.deepEqual(runOf(cluster(NODES, { properties, resources, constraints: consistent })).warnings, []);
+  assert.deepEqual(runSchedulerOn(cluster(NODES, { properties, resources, constraints: consistent })).warnings, []);
   const constraints = [...consistent, colocation("vip", "db")];
   assert.match(
-    runOf(cluster(NODES, { properties, resources, constraints })).warnings.join(),
+    runSchedulerOn(cluster(NODES, { properties, resources, constraints })).warnings.join(),
     /in constraint c-app-db, constraint c-vip-app and constraint c-vip-db contradict/,
   );
 });
@@ -68,15 +70,15 @@ test("the summary says why no surviving replica is promoted", () => {
     constraints: [order("cl", "vip", { firstAction: "promote", thenAction: "start" })],
   });
   const running = converged(withStatusAttributes(unscored, "lb1", { "master-db": "10" }));
-  const run = runOf(withNodeAttribute(running, "lb1", { standby: "on" }));
+  const run = runSchedulerOn(withNodeAttribute(running, "lb1", { standby: "on" }));
   assert.match(transitionSummary(run, { why: true }).join("\n"), /promotion score of db on lb2 is missing/);
 });
 
 test("a clone instance is not stopped to follow a resource in an ordering cycle", () => {
   const constraints = [order("db", "app"), colocation("cl", "db"), location("db", "lb1", 9)];
-  const all = [...resources, clone("cl", primitive("api"))];
-  const running = converged(cluster(NODES, { properties, resources: all, constraints }));
-  const run = runOf(
+  const withClone = [...resources, clone("cl", primitive("api"))];
+  const running = converged(cluster(NODES, { properties, resources: withClone, constraints }));
+  const run = runSchedulerOn(
     withConfiguration(running, { constraints: [...constraints, order("app", "db"), location("db", "lb2", 500)] }),
   );
   assert.deepEqual(transitionSummary(run), []);

@@ -5,7 +5,7 @@ import { resolve } from "../../../../../src/core/scheduler/resolve/resolve.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 
 /** The result also has the two nodes as `a` and `b`, and the first primitive as `p`. */
-export function settingsOf(text: string, input: Partial<ScheduleInput> = {}) {
+export function resolveCrmText(text: string, input: Partial<ScheduleInput> = {}) {
   const parsed = parseCrmText(text.replace(/^ +/gm, ""), "test", { nodeIds: { a: 1, b: 2 }, simulationOnly: true });
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
   const { configuration } = parsed;
