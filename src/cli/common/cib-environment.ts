@@ -6,12 +6,12 @@ import { notSupported } from "./command-error.js";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-const ON_A_NODE = "run the command on a node of the other cluster";
+const REMOTE_CLUSTER_ADVICE = "run the command on a node of the other cluster";
 
 const ALTERNATIVES = {
   CIB_file: "use a shadow configuration (`crm_shadow --create NAME`) or `crm_simulate -x FILE`",
-  CIB_server: ON_A_NODE,
-  CIB_port: ON_A_NODE,
+  CIB_server: REMOTE_CLUSTER_ADVICE,
+  CIB_port: REMOTE_CLUSTER_ADVICE,
   CIB_user: "run the command as that user",
 };
 

@@ -42,11 +42,11 @@ const MAX_LINE_LENGTH = 2000;
 export function errorLines({ message }: CommandError): readonly string[] {
   return message.split("\n").map((line) => {
     const excess = line.length - MAX_LINE_LENGTH;
-    const short =
+    const shortened =
       excess <= 0
         ? line
         : `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;
-    return short.replace(/[^\P{Cc}\t]/gu, (character) => JSON.stringify(character).slice(1, -1));
+    return shortened.replace(/[^\P{Cc}\t]/gu, (character) => JSON.stringify(character).slice(1, -1));
   });
 }
 

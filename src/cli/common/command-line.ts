@@ -68,15 +68,16 @@ export function parseOptions(program: ProgramSpec, argv: readonly string[]): Par
 
 /** Throws a CommandError (exit code 3) if one of the program's unsupported options was given. */
 export function refuseUnsupportedOptions({ unsupported = [] }: ProgramSpec, options: ParsedOptions): void {
-  const found = unsupported.find((spec) => options.has(optionName(spec)));
-  if (found) throw notSupported(`--${optionName(found)}`, found[1]);
+  const givenOption = unsupported.find((spec) => options.has(optionName(spec)));
+  if (givenOption) throw notSupported(`--${optionName(givenOption)}`, givenOption[1]);
 }
 
 /** Returns the one option of `names` that was given, if any. Throws a usage error if there are several. */
 export function selectCommand<Name extends string>(options: ParsedOptions, names: readonly Name[]): Name | undefined {
-  const found = names.filter((name) => options.has(name));
-  if (found.length > 1) throw usageError(`${found.map((name) => `--${name}`).join(" and ")} cannot be combined`);
-  return found[0];
+  const givenCommands = names.filter((name) => options.has(name));
+  if (givenCommands.length > 1)
+    throw usageError(`${givenCommands.map((name) => `--${name}`).join(" and ")} cannot be combined`);
+  return givenCommands[0];
 }
 
 export function formatHelp({ name, usage, description, options, unsupported = [] }: ProgramSpec): string {

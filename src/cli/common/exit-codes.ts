@@ -1,5 +1,5 @@
 /** The names and descriptions of Pacemaker's exit codes, as `crm_error -X -l` lists them. */
-const NAMES: Readonly<Record<number, readonly [name: string, text: string]>> = {
+const EXIT_CODE_TABLE: Readonly<Record<number, readonly [name: string, text: string]>> = {
   0: ["CRM_EX_OK", "OK"],
   1: ["CRM_EX_ERROR", "Error occurred"],
   2: ["CRM_EX_INVALID_PARAM", "Invalid parameter"],
@@ -45,14 +45,14 @@ const NAMES: Readonly<Record<number, readonly [name: string, text: string]>> = {
   193: ["CRM_EX_NONE", "No exit status available"],
 };
 
-export const KNOWN_EXIT_CODES: readonly number[] = Object.keys(NAMES).map(Number);
+export const KNOWN_EXIT_CODES: readonly number[] = Object.keys(EXIT_CODE_TABLE).map(Number);
 
 export function exitCodeText(code: number): string {
-  return NAMES[code]?.[1] ?? "Unknown exit status";
+  return EXIT_CODE_TABLE[code]?.[1] ?? "Unknown exit status";
 }
 
 export function exitCodeName(code: number): string {
-  return NAMES[code]?.[0] ?? "CRM_EX_UNKNOWN";
+  return EXIT_CODE_TABLE[code]?.[0] ?? "CRM_EX_UNKNOWN";
 }
 
 /** The exit codes that Quorate's commands use, a subset of Pacemaker's. */
@@ -72,10 +72,12 @@ export const ExitCode = {
   temporary: 75,
   invalidConfiguration: 78,
   disconnected: 102,
+  /** The change was based on an outdated version of the configuration (CRM_EX_OLD). */
   older: 103,
   noSuchObject: 105,
   noQuorum: 106,
   unsafe: 107,
+  /** The object already exists, or is already in the requested state (CRM_EX_EXISTS). */
   alreadySo: 108,
   /** The change may or may not take effect, in whole or in part. No other failure uses this code. */
   outcomeUnknown: 112,

@@ -53,15 +53,17 @@ function eventsBetween(before: ClusterState, after: ClusterState): readonly Aler
       .map(([, record]) => ({ kind: "resource" as const, node, record })),
   );
   const fencingResults = after.status.fencing.filter(({ id, state }) => {
-    return state !== "pending" && before.status.fencing.find((known) => known.id === id)?.state !== state;
+    return (
+      state !== "pending" && before.status.fencing.find((previousRecord) => previousRecord.id === id)?.state !== state
+    );
   });
   return [...operations, ...fencingResults.map((record) => ({ kind: "fencing" as const, record }))];
 }
 
 /** Whether the record is a new result to report. Notifications and monitors with the expected result are not. */
-function isNewResult(known: OperationRecord | undefined, record: OperationRecord): boolean {
+function isNewResult(previousRecord: OperationRecord | undefined, record: OperationRecord): boolean {
   const { operation, outcome, rc, expectedRc, callId } = record;
   if (outcome === "pending" || operation === "notify") return false;
-  if (known?.callId === callId) return known.rc !== rc || known.outcome !== outcome;
+  if (previousRecord?.callId === callId) return previousRecord.rc !== rc || previousRecord.outcome !== outcome;
   return operation !== "monitor" || rc !== expectedRc || outcome !== "complete";
 }

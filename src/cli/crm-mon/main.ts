@@ -20,7 +20,7 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
   try {
     options = readMonOptions(argv, canShowScreen());
     if (options.action === "live" || options.daemonize) refuseUnsupportedEnvironment(process.env);
-    if (options.daemonize && !process.env[IN_BACKGROUND]) return daemonize(argv, options);
+    if (options.daemonize && !process.env[DAEMONIZED_VARIABLE]) return daemonize(argv, options);
     return await run(options, terminal);
   } catch (error) {
     const failure = asCommandError(error);
@@ -30,10 +30,10 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
 }
 
 /** The environment variable that marks the daemonized process. */
-const IN_BACKGROUND = "CRM_MON_IN_BACKGROUND";
+const DAEMONIZED_VARIABLE = "CRM_MON_IN_BACKGROUND";
 
 function daemonize(argv: readonly string[], { pidFile }: MonOptions): number {
-  const env = { ...process.env, [IN_BACKGROUND]: "yes" };
+  const env = { ...process.env, [DAEMONIZED_VARIABLE]: "yes" };
   const background = spawn(process.execPath, [CRM_MON, ...argv], { detached: true, stdio: "ignore", env });
   background.unref();
   if (pidFile !== undefined) replaceFile(pidFile, `${background.pid}\n`);
@@ -102,9 +102,9 @@ async function* watchStates(session: Session, { intervalMs }: MonOptions): Async
   for (;;) {
     try {
       yield* session.states();
-      if (!process.env[IN_BACKGROUND]) return;
+      if (!process.env[DAEMONIZED_VARIABLE]) return;
     } catch (error) {
-      if (!process.env[IN_BACKGROUND] || asCommandError(error).exitCode !== ExitCode.disconnected) throw error;
+      if (!process.env[DAEMONIZED_VARIABLE] || asCommandError(error).exitCode !== ExitCode.disconnected) throw error;
     }
     await delay(intervalMs);
   }
@@ -112,15 +112,15 @@ async function* watchStates(session: Session, { intervalMs }: MonOptions): Async
 
 /** Replaces the file atomically, so that readers never see partial content. */
 function replaceFile(path: string, text: string): void {
-  const next = `${path}.${process.pid}`;
+  const temporaryPath = `${path}.${process.pid}`;
   try {
     // The web server's user can often write to this directory: do not follow a link that it has planted.
-    rmSync(next, { force: true });
-    writeFileSync(next, text, { flag: "wx", mode: 0o644 });
-    renameSync(next, path);
+    rmSync(temporaryPath, { force: true });
+    writeFileSync(temporaryPath, text, { flag: "wx", mode: 0o644 });
+    renameSync(temporaryPath, path);
   } catch (error) {
-    rmSync(next, { force: true });
-    const reason = (error as Error).message.replaceAll(next, path);
+    rmSync(temporaryPath, { force: true });
+    const reason = (error as Error).message.replaceAll(temporaryPath, path);
     throw new CommandError(ExitCode.cannotCreate, `cannot write ${path}: ${reason}`);
   }
 }

@@ -39,7 +39,8 @@ export interface MonOptions {
   readonly pidFile?: string;
 }
 
-const NO_CGI = "serve the file written by `crm_mon --daemonize --output-as=html --output-to=FILE` instead of using CGI";
+const CGI_ADVICE =
+  "serve the file written by `crm_mon --daemonize --output-as=html --output-to=FILE` instead of using CGI";
 
 export const CRM_MON_PROGRAM: ProgramSpec = {
   name: "crm_mon",
@@ -90,16 +91,17 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
   },
   unsupported: [
     ["-c, --tickets", MULTI_SITE_ADVICE],
-    ["--html-cgi", NO_CGI],
-    ["-w, --web-cgi", NO_CGI],
+    ["--html-cgi", CGI_ADVICE],
+    ["-w, --web-cgi", CGI_ADVICE],
   ],
 };
 
 /** Throws CommandError. `hasScreen` says whether the terminal can show the live screen. */
 export function readMonOptions(argv: readonly string[], hasScreen: boolean): MonOptions {
   // Commander would read `-m3` as `-m -3`. Pacemaker's crm_mon also accepts the level only with the long name.
-  const joined = argv.find((argument) => /^-[1a-zA-Z]*m\d/.test(argument));
-  if (joined) throw usageError(`'${joined}': give the level as --fence-history=${joined.at(-1)}`);
+  const optionWithLevel = argv.find((argument) => /^-[1a-zA-Z]*m\d/.test(argument));
+  if (optionWithLevel)
+    throw usageError(`'${optionWithLevel}': give the level as --fence-history=${optionWithLevel.at(-1)}`);
   const options = parseOptions(CRM_MON_PROGRAM, argv);
   refuseUnsupportedOptions(CRM_MON_PROGRAM, options);
   const format = readFormat(options);
@@ -114,8 +116,8 @@ export function readMonOptions(argv: readonly string[], hasScreen: boolean): Mon
     action: readAction(options, format, hasScreen && outputTo === undefined && !agent),
     form: format === "console" ? "text" : format,
     display: applySections(options, readDisplay(options, format)),
-    intervalMs: readInterval(options.get("interval") ?? "5s"),
-    page: readPage(options, format),
+    intervalMs: parseIntervalMs(options.get("interval") ?? "5s"),
+    page: readPageOptions(options, format),
     ...(outputTo === undefined ? {} : { outputTo }),
     ...(agent ? { agent } : {}),
     ...(pidFile === undefined ? {} : { pidFile }),
@@ -151,7 +153,7 @@ function readAgent(options: ParsedOptions): AgentOptions | undefined {
   throw usageError("--external-recipient and --watch-fencing require --external-agent FILE");
 }
 
-function readPage(options: ParsedOptions, format: Format): PageOptions {
+function readPageOptions(options: ParsedOptions, format: Format): PageOptions {
   const title = options.get("html-title");
   const stylesheet = options.get("html-stylesheet");
   if ((title ?? stylesheet) !== undefined && format !== "html")
@@ -205,8 +207,8 @@ function parseFencingLevel(text: string): FencingLevel {
   return level;
 }
 
-function readInterval(text: string): number {
-  const interval = parseDuration(text);
-  if (!interval) throw usageError(`invalid interval '${text}': use a duration such as 5s or 500ms`);
-  return interval;
+function parseIntervalMs(text: string): number {
+  const intervalMs = parseDuration(text);
+  if (!intervalMs) throw usageError(`invalid interval '${text}': use a duration such as 5s or 500ms`);
+  return intervalMs;
 }

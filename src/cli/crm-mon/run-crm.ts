@@ -5,11 +5,11 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
-const CRM = fileURLToPath(new URL("../../../../bin/crm.js", import.meta.url));
+const CRM_PATH = fileURLToPath(new URL("../../../../bin/crm.js", import.meta.url));
 
 export function runCrm(args: readonly string[]): Promise<readonly string[]> {
   return new Promise((resolve) => {
-    execFile(process.execPath, [CRM, ...args], (error, stdout, stderr) => {
+    execFile(process.execPath, [CRM_PATH, ...args], (error, stdout, stderr) => {
       const output = `${stdout}${stderr}`.trimEnd();
       resolve((output || (error ? error.message : "done")).split("\n"));
     });

@@ -12,22 +12,22 @@ import {
 import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
 
 export function includeSections(options: DisplayOptions, list: string): DisplayOptions {
-  let shown = options;
+  let display = options;
   for (const item of splitList(list)) {
     const [name = "", prefix = ""] = item.split(":", 2);
-    if (name === "none") shown = withoutSections(shown, SECTIONS);
-    shown = withSections(shown, parseSection(name));
-    if (name === "bans") shown = { ...shown, banPrefix: prefix };
+    if (name === "none") display = withoutSections(display, SECTIONS);
+    display = withSections(display, parseSection(name));
+    if (name === "bans") display = { ...display, banPrefix: prefix };
   }
-  return shown;
+  return display;
 }
 
 export function excludeSections(options: DisplayOptions, list: string): DisplayOptions {
-  let shown = options;
+  let display = options;
   for (const item of splitList(list)) {
-    shown = item === "none" ? withSections(shown, SECTIONS) : withoutSections(shown, parseSection(item));
+    display = item === "none" ? withSections(display, SECTIONS) : withoutSections(display, parseSection(item));
   }
-  return shown;
+  return display;
 }
 
 function splitList(list: string): string[] {
@@ -35,15 +35,15 @@ function splitList(list: string): string[] {
 }
 
 function parseSection(name: string): readonly Section[] {
-  const known = [...SECTIONS, ...Object.keys(SECTION_GROUPS)].sort();
-  if (name === "list") throw usageError(`the sections are: ${known.join(", ")}`);
+  const sectionNames = [...SECTIONS, ...Object.keys(SECTION_GROUPS)].sort();
+  if (name === "list") throw usageError(`the sections are: ${sectionNames.join(", ")}`);
   if (name === "tickets") throw notSupported("the section tickets", MULTI_SITE_ADVICE);
   const group = SECTION_GROUPS[name];
   if (group) return group;
   const section = SECTIONS.find((candidate) => candidate === name);
   if (section) return [section];
-  const nearest = nearestName(name, known);
+  const nearest = nearestName(name, sectionNames);
   throw usageError(
-    `unknown section '${name}'${nearest ? ` (did you mean "${nearest}"?)` : `, known: ${known.join(", ")}`}`,
+    `unknown section '${name}'${nearest ? ` (did you mean "${nearest}"?)` : `, known: ${sectionNames.join(", ")}`}`,
   );
 }

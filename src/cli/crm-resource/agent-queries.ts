@@ -6,12 +6,12 @@ import { element, textElement } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { nameList } from "./queries.js";
+import { formatNameList } from "./queries.js";
 
 const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"];
 
 export function listStandards(): CommandOutput {
-  return nameList("standards", STANDARDS);
+  return formatNameList("standards", STANDARDS);
 }
 
 export function listProviders(type?: string): CommandOutput {
@@ -22,9 +22,11 @@ export function listProviders(type?: string): CommandOutput {
 }
 
 function findProviders(type: string): string[] {
-  const found = installedAgents().flatMap((agent) => (agent.type === type && agent.provider ? [agent.provider] : []));
-  if (found.length === 0) throw noSuchObject(`No OCF providers found for ${type}`);
-  return found;
+  const providers = installedAgents().flatMap((agent) =>
+    agent.type === type && agent.provider ? [agent.provider] : [],
+  );
+  if (providers.length === 0) throw noSuchObject(`No OCF providers found for ${type}`);
+  return providers;
 }
 
 /** `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`. */

@@ -99,12 +99,12 @@ async function forceOperation(
   });
 }
 
-async function showOperations(invocation: ResourceInvocation, all: boolean): Promise<CommandOutput> {
+async function showOperations(invocation: ResourceInvocation, wholeHistory: boolean): Promise<CommandOutput> {
   const { listOperations } = await import("../operations/resource-operations.js");
   return listOperations(await invocation.session.state(), {
     resource: invocation.text("resource"),
     node: invocation.text("node"),
-    all,
+    all: wholeHistory,
   });
 }
 

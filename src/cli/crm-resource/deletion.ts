@@ -6,7 +6,7 @@ import { requireResource } from "../operations/object-names.js";
 import type { ResourceInvocation } from "./invocation.js";
 
 /** The CIB element names. `master` is the older name of a promotable clone. */
-const KINDS: Readonly<Record<string, Resource["kind"]>> = {
+const KIND_BY_ELEMENT_NAME: Readonly<Record<string, Resource["kind"]>> = {
   primitive: "primitive",
   group: "group",
   clone: "clone",
@@ -16,12 +16,12 @@ const KINDS: Readonly<Record<string, Resource["kind"]>> = {
 export async function deleteResource({ session, options, resource, line }: ResourceInvocation): Promise<number> {
   const type = options.get("resource-type");
   if (type === undefined) throw usageError("--delete requires --resource-type primitive, group or clone");
-  const kind = Object.hasOwn(KINDS, type) ? KINDS[type] : undefined;
+  const kind = Object.hasOwn(KIND_BY_ELEMENT_NAME, type) ? KIND_BY_ELEMENT_NAME[type] : undefined;
   if (kind === undefined)
-    throw usageError(`unknown resource type '${type}': use one of ${Object.keys(KINDS).join(", ")}`);
+    throw usageError(`unknown resource type '${type}': use one of ${Object.keys(KIND_BY_ELEMENT_NAME).join(", ")}`);
   const state = await session.state();
   const id = requireResource(state, resource);
-  const found = allResources(state.revision.configuration).find((each) => each.id === id);
-  if (found && found.kind !== kind) throw usageError(`${id} is a ${found.kind}, not a ${kind}`);
+  const configured = allResources(state.revision.configuration).find((each) => each.id === id);
+  if (configured && configured.kind !== kind) throw usageError(`${id} is a ${configured.kind}, not a ${kind}`);
   return runCrmCommand("configure", "delete", { args: [id], options: {}, line, session });
 }

@@ -6,7 +6,7 @@ import type { CommandOutput } from "../common/command-output.js";
 import type { Session } from "../operations/session.js";
 import { runTool } from "../operations/tool.js";
 import { ResourceInvocation } from "./invocation.js";
-import { COMMAND_NAMES, CRM_RESOURCE, ONLY_WITH } from "./options.js";
+import { COMMAND_NAMES, COMMANDS_BY_OPTION, CRM_RESOURCE } from "./options.js";
 
 /** Returns the exit code. */
 export function crmResource(argv: readonly string[]): Promise<number> {
@@ -16,7 +16,7 @@ export function crmResource(argv: readonly string[]): Promise<number> {
 
 async function run(options: ParsedOptions, session: Session, line: string): Promise<CommandOutput | number> {
   const command = selectCommand(options, COMMAND_NAMES) ?? "list";
-  for (const [name, commands] of Object.entries(ONLY_WITH))
+  for (const [name, commands] of Object.entries(COMMANDS_BY_OPTION))
     if (options.has(name) && !commands.includes(command))
       throw usageError(`--${name} cannot be used with --${command}`);
   const { COMMANDS } = await import("./commands.js");

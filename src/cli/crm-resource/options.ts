@@ -127,7 +127,7 @@ const FORCED_OPERATIONS: readonly CommandName[] = [
 ];
 
 /** Options that apply only to certain commands. With any other command they are refused, not ignored. */
-export const ONLY_WITH: Readonly<Record<string, readonly CommandName[]>> = {
+export const COMMANDS_BY_OPTION: Readonly<Record<string, readonly CommandName[]>> = {
   node: ["list-operations", "list-all-operations", "why", "cleanup", "refresh", "move", "ban", "clear", "fail"],
   "parameter-value": ["set-parameter"],
   meta: VALUE_COMMANDS,

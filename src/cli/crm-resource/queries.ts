@@ -26,20 +26,21 @@ export function listResources(state: ClusterState): CommandOutput {
 
 /** Lists only primitives, with one entry per clone instance. */
 export function listInstances(state: ClusterState): CommandOutput {
-  return nameList(
+  return formatNameList(
     "resource names",
     allInstanceViews(state).map(({ id }) => id),
     { name: "resource" },
   );
 }
 
-export function nameList(
-  name: string,
+/** Formats `names` one per line, and as an XML `<list>` called `listName`. */
+export function formatNameList(
+  listName: string,
   names: readonly string[],
-  item: Readonly<Record<string, string>> = {},
+  itemAttributes: Readonly<Record<string, string>> = {},
 ): CommandOutput {
-  const items = names.map((each) => textElement("item", each, item));
-  return { lines: names, xml: [element("list", { name, count: String(names.length) }, items)] };
+  const items = names.map((each) => textElement("item", each, itemAttributes));
+  return { lines: names, xml: [element("list", { name: listName, count: String(names.length) }, items)] };
 }
 
 function allInstanceViews(state: ClusterState): readonly InstanceView[] {

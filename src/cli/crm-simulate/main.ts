@@ -42,11 +42,11 @@ async function run(options: SimulateOptions): Promise<number> {
 }
 
 /** Writes synchronously, retrying while a pipe is full. A closed pipe is not an error. */
-function write(stream: 1 | 2, text: string): void {
+function write(fileDescriptor: 1 | 2, text: string): void {
   let remaining = Buffer.from(text);
   while (remaining.length > 0) {
     try {
-      remaining = remaining.subarray(writeSync(stream, remaining));
+      remaining = remaining.subarray(writeSync(fileDescriptor, remaining));
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === "EPIPE") return;

@@ -6,18 +6,21 @@ import { asCommandError, CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { readSource } from "../operations/simulation/source.js";
 
-/** Prints one line per file and continues after a file that fails. Returns the exit code of the first failure. */
+/**
+ * Prints one line per file, with the total seconds for `runCount` runs. Continues after a file that fails, and returns
+ * the exit code of the first failure.
+ */
 export async function profileDirectory(
   directory: string,
-  repeat: number,
+  runCount: number,
   print: (line: string) => void,
 ): Promise<number> {
   let exitCode: number = ExitCode.ok;
   print("Timings:");
-  for (const name of xmlFiles(directory)) {
+  for (const name of listXmlFiles(directory)) {
     const path = join(directory, name);
     try {
-      print(`  * Testing ${path} ... ${(await timeScheduler(path, repeat)).toFixed(2)} secs`);
+      print(`  * Testing ${path} ... ${(await measureSchedulerSeconds(path, runCount)).toFixed(2)} secs`);
     } catch (error) {
       const failure = asCommandError(error);
       print(`  * Testing ${path} ... ${failure.message}`);
@@ -27,14 +30,14 @@ export async function profileDirectory(
   return exitCode;
 }
 
-async function timeScheduler(path: string, repeat: number): Promise<number> {
+async function measureSchedulerSeconds(path: string, runCount: number): Promise<number> {
   const { input } = await readSource({ kind: "file", path }, false);
-  const begin = performance.now();
-  for (let time = 0; time < repeat; time++) runScheduler(input);
-  return (performance.now() - begin) / 1000;
+  const startMs = performance.now();
+  for (let run = 0; run < runCount; run++) runScheduler(input);
+  return (performance.now() - startMs) / 1000;
 }
 
-function xmlFiles(directory: string): readonly string[] {
+function listXmlFiles(directory: string): readonly string[] {
   try {
     return readdirSync(directory)
       .filter((name) => name.endsWith(".xml"))

@@ -47,8 +47,8 @@ export const CIB: Commands = {
 
 async function createShadow({ args, session }: Invocation): Promise<number> {
   const [name = "", ...flags] = args;
-  const unknown = flags.find((word) => !["empty", "force", "withstatus"].includes(word));
-  if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use empty, withstatus or force`);
+  const unknownFlag = flags.find((word) => !["empty", "force", "withstatus"].includes(word));
+  if (unknownFlag !== undefined) throw usageError(`unknown argument '${unknownFlag}': use empty, withstatus or force`);
   await checkNameIsFree(name, session, flags.includes("force"));
   const live = await session.liveState();
   const { configuration } = live.revision;
@@ -58,7 +58,7 @@ async function createShadow({ args, session }: Invocation): Promise<number> {
     flags.includes("withstatus"),
   );
   session.info(`${name} shadow CIB created`);
-  switchTo(name, session);
+  switchToShadow(name, session);
   return ExitCode.ok;
 }
 
@@ -71,12 +71,12 @@ async function useShadow({ args, session }: Invocation): Promise<number> {
   const [name] = args;
   // Reading the shadow throws if it does not exist.
   if (name !== undefined && name !== "live") await new ShadowCib(name).overlay(await session.liveState());
-  switchTo(name === "live" ? undefined : name, session);
+  switchToShadow(name === "live" ? undefined : name, session);
   return ExitCode.ok;
 }
 
 /** Refuses to switch while there are pending changes, because they belong to the current CIB. */
-function switchTo(name: string | undefined, session: Session): void {
+function switchToShadow(name: string | undefined, session: Session): void {
   if (session.pendingChanges.hasChanges)
     throw usageError("there are pending changes; run `commit` or `refresh` at the configure level first");
   session.shadow = name;
@@ -132,7 +132,7 @@ async function reset(call: Invocation): Promise<number> {
 async function deleteShadow(call: Invocation): Promise<number> {
   const shadow = selectedShadow(call);
   await shadow.delete();
-  if (call.session.shadow === shadow.name) switchTo(undefined, call.session);
+  if (call.session.shadow === shadow.name) switchToShadow(undefined, call.session);
   call.session.info(`${shadow.name} shadow CIB deleted`);
   return ExitCode.ok;
 }

@@ -72,16 +72,20 @@ function injectEvent(session: Session, flag: string): number {
   return ExitCode.ok;
 }
 
-const STATES: Readonly<Record<string, string>> = { online: "node-up", offline: "node-down", unclean: "node-fail" };
+const SIMULATE_OPTION_BY_NODE_STATE: Readonly<Record<string, string>> = {
+  online: "node-up",
+  offline: "node-down",
+  unclean: "node-fail",
+};
 
 async function injectNodeState({ args, session }: Invocation): Promise<number> {
   const [name = "", state = ""] = args;
-  const flag = STATES[state];
-  if (!flag) throw usageError(`unknown state '${state}': use ${Object.keys(STATES).join(", ")}`);
+  const flag = SIMULATE_OPTION_BY_NODE_STATE[state];
+  if (!flag) throw usageError(`unknown state '${state}': use ${Object.keys(SIMULATE_OPTION_BY_NODE_STATE).join(", ")}`);
   return injectEvent(session, `--${flag}=${requireNode(await session.state(), name)}`);
 }
 
-const RESULTS: Readonly<Record<string, number>> = {
+const EXIT_CODE_BY_NAME: Readonly<Record<string, number>> = {
   success: OcfRc.ok,
   generic: 1,
   args: 2,
@@ -95,24 +99,26 @@ const RESULTS: Readonly<Record<string, number>> = {
 };
 
 async function injectOperation({ args, session }: Invocation): Promise<number> {
-  const [name = "", rsc = "", result = "", ...more] = args;
+  const [operation = "", rsc = "", result = "", ...optionalArgs] = args;
   const state = await session.state();
   const resource = requireResource(state, rsc);
-  const rc = RESULTS[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
+  const rc = EXIT_CODE_BY_NAME[result] ?? (/^\d{1,3}$/.test(result) ? Number(result) : undefined);
   if (rc === undefined) {
-    const nearest = nearestName(result, Object.keys(RESULTS));
+    const nearest = nearestName(result, Object.keys(EXIT_CODE_BY_NAME));
     throw usageError(
       `unknown result '${result}'${nearest === undefined ? ": use a number" : ` (did you mean "${nearest}"?)`}`,
     );
   }
   const [status = "done", nodeName] =
-    more.length === 1 && more[0] !== undefined && isNode(state, more[0]) ? ["done", more[0]] : more;
+    optionalArgs.length === 1 && optionalArgs[0] !== undefined && isNode(state, optionalArgs[0])
+      ? ["done", optionalArgs[0]]
+      : optionalArgs;
   if (status !== "done")
     throw notSupported(`the operation status ${status}`, "specify only a result; use generic for a timeout");
   const node = nodeName === undefined ? onlyActiveNode(resource, state, Date.now()) : requireNode(state, nodeName);
   return injectEvent(
     session,
-    `--op-inject=${resource}_${name}_${configuredInterval(state, resource, name)}@${node}=${rc}`,
+    `--op-inject=${resource}_${operation}_${configuredIntervalMs(state, resource, operation)}@${node}=${rc}`,
   );
 }
 
@@ -120,11 +126,12 @@ function isNode({ layout }: ClusterState, word: string): boolean {
   return Object.hasOwn(layout.nodes, word);
 }
 
-/** The interval of the first configured operation with this name, or 0 if there is none. */
-function configuredInterval({ revision }: ClusterState, id: string, operation: string): number {
-  const found = allResources(revision.configuration).find((resource) => resource.id === id);
-  if (found?.kind !== "primitive") throw usageError(`${id} is a ${found?.kind}; only a primitive has operations`);
-  return found.operations.find(({ name }) => name === operation)?.interval ?? 0;
+/** The interval in milliseconds of the first configured operation with this name, or 0 if there is none. */
+function configuredIntervalMs({ revision }: ClusterState, id: string, operation: string): number {
+  const configured = allResources(revision.configuration).find((resource) => resource.id === id);
+  if (configured?.kind !== "primitive")
+    throw usageError(`${id} is a ${configured?.kind}; only a primitive has operations`);
+  return configured.operations.find(({ name }) => name === operation)?.interval ?? 0;
 }
 
 const TICKET_CHANGES = ["grant", "revoke", "standby", "activate"];

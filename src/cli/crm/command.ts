@@ -1,3 +1,4 @@
+/** The types that define a `crm` command and its invocation. */
 import { usageError } from "../common/command-error.js";
 import type { Session } from "../operations/session.js";
 

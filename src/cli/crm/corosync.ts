@@ -19,11 +19,11 @@ export const COROSYNC: Commands = {
     arguments: "[ring|quorum|qdevice]",
     summary: "Show the status of the links (ring, the default), of quorum, or of the witness (qdevice).",
     run: async ({ args, session }) => {
-      const subject = parseSubject(args[0] ?? "ring");
-      if (subject === "qnetd") throw notSupported("`crm corosync status qnetd`", QNETD_ADVICE);
+      const statusType = parseStatusType(args[0] ?? "ring");
+      if (statusType === "qnetd") throw notSupported("`crm corosync status qnetd`", QNETD_ADVICE);
       const state = await session.state();
-      session.print(formatStatus(subject, state));
-      return subject !== "quorum" || state.quorate ? ExitCode.ok : ExitCode.noQuorum;
+      session.print(formatStatus(statusType, state));
+      return statusType !== "quorum" || state.quorate ? ExitCode.ok : ExitCode.noQuorum;
     },
   },
   show: {
@@ -75,12 +75,12 @@ function formatSuggestion(path: string, known: readonly string[]): string {
   return name === undefined ? "" : ` (did you mean "${name}"?)`;
 }
 
-function formatStatus(subject: string, state: ClusterState): readonly string[] {
-  if (subject === "ring") return ringStatusLines(state);
-  return subject === "quorum" ? quorumToolLines(state, Date.now()) : qdeviceLines(state);
+function formatStatus(statusType: string, state: ClusterState): readonly string[] {
+  if (statusType === "ring") return ringStatusLines(state);
+  return statusType === "quorum" ? quorumToolLines(state, Date.now()) : qdeviceLines(state);
 }
 
-function parseSubject(word: string): string {
+function parseStatusType(word: string): string {
   const known = ["ring", "quorum", "qdevice"];
   const match = matchWord(word, new Map([...known, "qnetd"].map((each) => [each, each])));
   if (match.kind === "unknown" || match.kind === "ambiguous") {

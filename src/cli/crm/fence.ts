@@ -50,21 +50,21 @@ function formatNodeFencing(node: NodeName, state: ClusterState): string {
   const { levels, dynamic } = fencingPlan(revision.configuration, node);
   const levelNames = levels.map((devices) => devices.join(" and "));
   const watchdog = describeWatchdog(node, state);
-  const all = [
+  const methods = [
     ...levelNames,
     ...dynamic.map((device) => `${device} (if it lists the node)`),
     ...(watchdog ? [watchdog] : []),
   ];
-  const devices = all.join(", then ");
+  const devices = methods.join(", then ");
   const lastTest = lastConfirmedFencing(status.fencing, node);
   return `${node}: ${devices || "no fence device"}; ${lastTest ? `tested ${formatLastTest(lastTest)}` : "never tested"}`;
 }
 
 /** Describes the node's watchdog, or returns undefined if the cluster does not rely on one. */
 function describeWatchdog(node: NodeName, { status, revision }: ClusterState): string | undefined {
-  const deviceMs = status.nodes[node]?.watchdogMs;
-  if (deviceMs === undefined || !usesWatchdogFencing(revision.configuration)) return undefined;
-  return `its ${formatDuration(deviceMs)} watchdog`;
+  const watchdogMs = status.nodes[node]?.watchdogMs;
+  if (watchdogMs === undefined || !usesWatchdogFencing(revision.configuration)) return undefined;
+  return `its ${formatDuration(watchdogMs)} watchdog`;
 }
 
 function formatLastTest({ time, device, action, delegate }: FencingRecord): string {
@@ -95,16 +95,16 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
       `no fence device is configured for ${node}; to list the available agents, run: crm ra list stonith`,
     );
   }
-  let all = true;
+  let allSucceeded = true;
   for (const device of devices) {
     const problem = await session
       .request({ kind: "query-device", device, query: "monitor" })
       .then(() => "", deviceErrorMessage);
-    if (problem !== "") all = false;
+    if (problem !== "") allSucceeded = false;
     session.print([`${device}: ${problem === "" ? "responding" : `not responding: ${problem}`}`]);
   }
   if (watchdog) session.print([`${watchdog}: armed`]);
-  return all;
+  return allSucceeded;
 }
 
 function deviceErrorMessage(error: unknown): string {
@@ -118,21 +118,21 @@ function rethrow(error: unknown): never {
 async function fenceAndVerify(
   session: Session,
   node: NodeName,
-  before: ClusterState,
+  initialState: ClusterState,
   timeoutMs: number,
 ): Promise<number> {
-  const nodeStatus = before.status.nodes[node];
+  const nodeStatus = initialState.status.nodes[node];
   if (nodeStatus?.state !== "member")
     throw new CommandError(
       ExitCode.unsafe,
       `${node} is not online, so fencing it cannot be verified; start it, or add --ask-only to check only its devices`,
     );
-  if (node === before.self) {
+  if (node === initialState.self) {
     throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
   }
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
   if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
-  const startedAt = performance.now();
+  const startMs = performance.now();
   const record = await fenceNode(session, { node, timeoutMs });
   if (record.state !== "succeeded") {
     throw new CommandError(
@@ -140,7 +140,7 @@ async function fenceAndVerify(
       `${node} could not be fenced: ${record.reason}; the cluster will keep trying`,
     );
   }
-  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   session.print([
     `${record.device}: reported ${node} as ${record.action === "off" ? "off" : "rebooted"} after ${seconds} s`,
   ]);
@@ -156,13 +156,13 @@ async function verifyFenced(
   incarnation: number,
   timeoutMs: number,
 ): Promise<void> {
-  const wasContradicted = (state: ClusterState) =>
+  const wasMarkedFailed = (state: ClusterState) =>
     state.status.fencing.some(
       ({ id, state: fencingState, reason }) => id === record.id && fencingState === "failed" && reason,
     );
   const hasRestarted = (state: ClusterState) => {
-    const row = state.status.nodes[node];
-    return row?.state === "member" && row.incarnation !== incarnation;
+    const nodeStatus = state.status.nodes[node];
+    return nodeStatus?.state === "member" && nodeStatus.incarnation !== incarnation;
   };
   const staysOff = record.action === "off";
   const outcome = await waitForState(
@@ -170,20 +170,20 @@ async function verifyFenced(
     staysOff ? OFF_VERIFICATION_MS : timeoutMs,
     `${node} has not rejoined`,
     (state) => {
-      if (wasContradicted(state)) return "lied";
-      return hasRestarted(state) ? "back" : undefined;
+      if (wasMarkedFailed(state)) return "still-running";
+      return hasRestarted(state) ? "rejoined" : undefined;
     },
   ).catch((error: unknown) => {
-    if (staysOff && error instanceof CommandError && error.exitCode === ExitCode.timeout) return "silent";
+    if (staysOff && error instanceof CommandError && error.exitCode === ExitCode.timeout) return "stayed-down";
     throw error;
   });
-  if (outcome === "lied") {
+  if (outcome === "still-running") {
     throw new CommandError(
       ExitCode.error,
       `${record.device} reported success, but ${node} is still running; check the device's parameters`,
     );
   }
   session.print([
-    outcome === "back" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`,
+    outcome === "rejoined" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`,
   ]);
 }

@@ -6,20 +6,20 @@ import { Session } from "../operations/session.js";
 import type { Invocation } from "./command.js";
 import { reportError, runLine } from "./command-line/dispatch.js";
 import { loadCommand } from "./command-line/levels.js";
-import { type CommonFlags, effectiveOptions, parseGlobalLine } from "./command-line/parser.js";
+import { type CommonFlags, effectiveOptions, parseTopLevelArguments } from "./command-line/parser.js";
 import type { ShellOptions } from "./shell/shell.js";
 
 /** Returns the exit code of the process. */
 export async function crm(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   try {
-    const { show, words, options, file } = parseGlobalLine(argv);
+    const { show, words, options, file } = parseTopLevelArguments(argv);
     if (show === "version") {
       terminal.print(`crm ${await (await import("../common/installation.js")).packageVersion()}`);
       return ExitCode.ok;
     }
-    const line = show === "help" ? ["help", ...words] : words;
-    if (file === undefined) return await runOnce(line, options, terminal);
+    const commandWords = show === "help" ? ["help", ...words] : words;
+    if (file === undefined) return await runOnce(commandWords, options, terminal);
     return await openShell({ options, file });
   } catch (error) {
     return reportError(error, "crm", terminal);
@@ -52,8 +52,8 @@ async function runOnce(words: readonly string[], options: CommonFlags, terminal:
   }
 }
 
-async function openShell(start: ShellOptions): Promise<number> {
-  const isInteractive = start.file === undefined && process.stdin.isTTY && process.stdout.isTTY;
-  if (isInteractive) return (await import("./shell/interactive.js")).runInteractiveShell(start);
-  return (await import("./shell/shell.js")).runScript(start);
+async function openShell(shellOptions: ShellOptions): Promise<number> {
+  const isInteractive = shellOptions.file === undefined && process.stdin.isTTY && process.stdout.isTTY;
+  if (isInteractive) return (await import("./shell/interactive.js")).runInteractiveShell(shellOptions);
+  return (await import("./shell/shell.js")).runScript(shellOptions);
 }

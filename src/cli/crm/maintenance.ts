@@ -40,12 +40,14 @@ async function runActionOnOtherNodes(resource: string, operation: string, sessio
   const { splitLines, resolveTargetNodes, forEachNode, shellQuote, runOnNode } = await import("./cluster/ssh.js");
   const force = session.options.force ? "--force " : "";
   const { others } = await resolveTargetNodes(session, []);
-  return forEachNode(session, others, async (other) => {
+  return forEachNode(session, others, async (remoteNode) => {
     const { code, stdout, stderr } = await runOnNode(
-      other,
+      remoteNode,
       `crm ${force}maintenance action ${shellQuote(resource)} ${operation}`,
     );
-    session.print([...splitLines(stdout.toString()), ...splitLines(stderr)].map((line) => `${other.node}: ${line}`));
+    session.print(
+      [...splitLines(stdout.toString()), ...splitLines(stderr)].map((line) => `${remoteNode.node}: ${line}`),
+    );
     return code === ExitCode.ok;
   });
 }

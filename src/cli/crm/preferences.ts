@@ -11,7 +11,7 @@ import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/ci
 import { nearestName } from "../../core/model/nearest-name.js";
 import { usageError } from "../common/command-error.js";
 
-export const DISPLAYS = ["plain", "color", "color-always"];
+export const DISPLAY_STYLES = ["plain", "color", "color-always"];
 
 export const PREFERENCES = [
   {
@@ -28,7 +28,7 @@ export const PREFERENCES = [
   },
   {
     name: "output",
-    value: oneOf(...DISPLAYS),
+    value: oneOf(...DISPLAY_STYLES),
     defaultValue: "color",
     description: "Set the output style: plain, color, or color-always (also when piped).",
   },
@@ -42,14 +42,16 @@ export const PREFERENCES = [
 
 export type PreferenceName = (typeof PREFERENCES)[number]["name"];
 
-type Values = Partial<Record<PreferenceName, string>>;
+type PreferenceValues = Partial<Record<PreferenceName, string>>;
 
-let overrides: Values = {};
-let saved: Values | undefined;
+let overrides: PreferenceValues = {};
+let savedPreferences: PreferenceValues | undefined;
 
 export function preference(name: PreferenceName): string {
-  saved ??= readSaved();
-  return overrides[name] ?? saved[name] ?? PREFERENCES.find((each) => each.name === name)?.defaultValue ?? "";
+  savedPreferences ??= readPreferencesFile();
+  return (
+    overrides[name] ?? savedPreferences[name] ?? PREFERENCES.find((each) => each.name === name)?.defaultValue ?? ""
+  );
 }
 
 /** Overrides preferences for this run. Each setting is `NAME=VALUE`. */
@@ -61,17 +63,17 @@ export function overridePreferences(settings: readonly string[]): void {
 export function savePreference(setting: string): void {
   const [name, value] = parseSetting(setting);
   delete overrides[name];
-  writeSaved({ ...readSaved(), [name]: value });
+  writePreferencesFile({ ...readPreferencesFile(), [name]: value });
 }
 
 /** Saves the overrides of this run. */
 export function saveOverrides(): void {
-  writeSaved({ ...readSaved(), ...overrides });
+  writePreferencesFile({ ...readPreferencesFile(), ...overrides });
 }
 
 export function resetPreferences(): void {
   overrides = {};
-  saved = {};
+  savedPreferences = {};
   rmSync(preferencesPath(), { force: true });
 }
 
@@ -95,7 +97,7 @@ function preferencesPath(): string {
   return join(process.env.XDG_CONFIG_HOME || join(homedir(), ".config"), "quorate", "crm.conf");
 }
 
-function readSaved(): Values {
+function readPreferencesFile(): PreferenceValues {
   try {
     return Object.fromEntries(readFileSync(preferencesPath(), "utf8").split("\n").flatMap(parseLine));
   } catch {
@@ -112,8 +114,8 @@ function parseLine(line: string): [PreferenceName, string][] {
   }
 }
 
-function writeSaved(values: Values): void {
-  saved = values;
+function writePreferencesFile(values: PreferenceValues): void {
+  savedPreferences = values;
   mkdirSync(dirname(preferencesPath()), { recursive: true, mode: 0o700 });
   writeFileSync(
     preferencesPath(),

@@ -41,12 +41,12 @@ export const RA: Commands = {
     run: async ({ args, session }) => {
       const agent = await resolveAgent(args[0] ?? "");
       const { readAgentMetadata } = await import("../../agents/metadata-run.js");
-      const answer = await readAgentMetadata(agent);
-      if (answer.kind !== "metadata") {
-        const reason = answer.kind === "unreadable" ? answer.reason : "it is not installed on this node";
+      const result = await readAgentMetadata(agent);
+      if (result.kind !== "metadata") {
+        const reason = result.kind === "unreadable" ? result.reason : "it is not installed on this node";
         throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${reason}`);
       }
-      session.print(formatAgentInfo(agent, answer.metadata));
+      session.print(formatAgentInfo(agent, result.metadata));
       return ExitCode.ok;
     },
   },
@@ -81,12 +81,12 @@ async function resolveAgent(text: string): Promise<AgentName> {
   const agent = parseAgent(text);
   if (!agent) throw usageError(`invalid agent name '${text}': expected [CLASS:[PROVIDER:]]TYPE`);
   if (agent.class === "systemd" || isInstalled(agent)) return agent;
-  const all = installedAgents();
-  const sameType = text.includes(":") ? undefined : all.find(({ type }) => type === text);
+  const installed = installedAgents();
+  const sameType = text.includes(":") ? undefined : installed.find(({ type }) => type === text);
   if (sameType) return sameType;
   const nearest = nearestName(
     agent.type,
-    all.map(({ type }) => type),
+    installed.map(({ type }) => type),
   );
   throw noSuchObject(
     `${formatAgent(agent)} is not installed on this node${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`,
@@ -124,13 +124,13 @@ function formatParameter({
   longDescription,
 }: AgentParameter): string[] {
   const kind = defaultValue ? `${type}, [${defaultValue}]` : type;
-  const first = `${name}${required ? "*" : ""} (${kind}): ${shortDescription}`.trimEnd();
-  return [first, ...(longDescription ? wrapText(longDescription, "    ") : []), ""];
+  const heading = `${name}${required ? "*" : ""} (${kind}): ${shortDescription}`.trimEnd();
+  return [heading, ...(longDescription ? wrapText(longDescription, "    ") : []), ""];
 }
 
 function formatAction({ name, timeout, interval }: AgentMetadata["actions"][number]): string {
-  const times = [timeout ? ` timeout=${timeout}` : "", interval ? ` interval=${interval}` : ""].join("");
-  return `    ${name.padEnd(13)}${times}`.trimEnd();
+  const timing = [timeout ? ` timeout=${timeout}` : "", interval ? ` interval=${interval}` : ""].join("");
+  return `    ${name.padEnd(13)}${timing}`.trimEnd();
 }
 
 // ---- validate ----

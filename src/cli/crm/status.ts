@@ -38,8 +38,8 @@ const FORMATS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
 
 /** Equivalent to `crm_mon -nrft`. crmsh also adds tickets, which are not supported. */
 function withFullDetail(options: DisplayOptions): DisplayOptions {
-  const shown = withSections(options, ["failcounts", "operations"]);
-  return { ...shown, groupByNode: true, inactive: true, timing: true };
+  const withHistory = withSections(options, ["failcounts", "operations"]);
+  return { ...withHistory, groupByNode: true, inactive: true, timing: true };
 }
 
 export interface StatusArguments {
@@ -50,21 +50,21 @@ export interface StatusArguments {
 export function parseStatusArguments(args: readonly string[]): StatusArguments {
   const keywords = args.map(parseKeyword);
   const form = keywords.find((meaning) => typeof meaning === "string") ?? "text";
-  const start = form === "xml" ? FULL_DISPLAY : { ...DEFAULT_DISPLAY, inactive: args.length === 0 };
+  const initialDisplay = form === "xml" ? FULL_DISPLAY : { ...DEFAULT_DISPLAY, inactive: args.length === 0 };
   const display = keywords.reduce<DisplayOptions>(
     (current, change) => (typeof change === "string" ? current : change(current)),
-    start,
+    initialDisplay,
   );
   return { display, form };
 }
 
 function parseKeyword(word: string): DisplayChange | StatusForm {
-  const all = new Map<string, DisplayChange | StatusForm | "tickets">([
+  const meanings = new Map<string, DisplayChange | StatusForm | "tickets">([
     ...KEYWORDS,
     ...FORMATS,
     ["tickets", "tickets"],
   ]);
-  const match = matchWord(word, all);
+  const match = matchWord(word, meanings);
   if (match.kind === "ambiguous")
     throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
   if (match.kind === "unknown") {

@@ -97,7 +97,11 @@ const METRICS: readonly Metric[] = [
   {
     name: "resource_managed",
     help: "Whether a resource is managed",
-    samples: (status) => byResource(status).map(([resource, all]) => [{ resource }, all.every((one) => one.managed)]),
+    samples: (status) =>
+      groupByResource(status).map(([resource, instances]) => [
+        { resource },
+        instances.every((instance) => instance.managed),
+      ]),
   },
   {
     name: "resource_fail_count",
@@ -169,12 +173,12 @@ export async function renderMetrics(status: StatusModel | undefined): Promise<st
 }
 
 function addMetric(registry: Registry, { name, help, samples }: Metric, status: StatusModel): void {
-  const all = samples(status);
-  const [first] = all;
+  const metricSamples = samples(status);
+  const [first] = metricSamples;
   // prom-client would report 0 for a gauge without samples.
   if (!first) return;
-  const one = createGauge(registry, name, help, Object.keys(first[0]));
-  for (const [labels, value] of all) one.set(labels, Number(value));
+  const gauge = createGauge(registry, name, help, Object.keys(first[0]));
+  for (const [labels, value] of metricSamples) gauge.set(labels, Number(value));
 }
 
 function createGauge(registry: Registry, name: string, help: string, labelNames: string[]): Gauge {
@@ -183,26 +187,26 @@ function createGauge(registry: Registry, name: string, help: string, labelNames:
 
 type InstanceOnNode = InstanceView["on"][number];
 
-function countPerNode(status: StatusModel, counts: (activity: InstanceOnNode) => boolean): Sample[] {
-  const instances = new Map(byResource(status));
+function countPerNode(status: StatusModel, isCounted: (activity: InstanceOnNode) => boolean): Sample[] {
+  const instances = new Map(groupByResource(status));
   return resourceNodePairs(status).map(([resource, node]) => {
     const activities =
       instances.get(resource)?.flatMap(({ on }) => on.filter((activity) => activity.node === node)) ?? [];
-    return [{ resource, node }, activities.filter(counts).length];
+    return [{ resource, node }, activities.filter(isCounted).length];
   });
 }
 
 function resourceNodePairs(status: StatusModel): [resource: string, node: string][] {
-  return byResource(status).flatMap(([resource]) =>
+  return groupByResource(status).flatMap(([resource]) =>
     status.view.nodes.map(({ name }): [string, string] => [resource, name]),
   );
 }
 
 /** Groups instances by resource name. The instances of an anonymous clone share one name. */
-function byResource({ view }: StatusModel): [resource: string, instances: readonly InstanceView[]][] {
-  const found = new Map<string, InstanceView[]>();
+function groupByResource({ view }: StatusModel): [resource: string, instances: readonly InstanceView[]][] {
+  const instancesById = new Map<string, InstanceView[]>();
   for (const instance of view.resources.flatMap(instanceViews)) {
-    found.set(instance.historyId, [...(found.get(instance.historyId) ?? []), instance]);
+    instancesById.set(instance.historyId, [...(instancesById.get(instance.historyId) ?? []), instance]);
   }
-  return [...found];
+  return [...instancesById];
 }

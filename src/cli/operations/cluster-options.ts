@@ -15,19 +15,22 @@ export function applyOptionChanges(
   changes: ValueChanges,
 ): Configuration {
   const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const change = <P extends string, S extends string>(
-    plain: P,
-    sets: S,
+  const changedField = <P extends string, S extends string>(
+    valuesKey: P,
+    setsKey: S,
     values: Values,
-    old?: readonly AttributeSet[],
-  ) => (old ? { [sets]: applySetChanges(old, changes) } : { [plain]: applyValueChanges(values, changes) });
+    existingSets?: readonly AttributeSet[],
+  ) =>
+    existingSets
+      ? { [setsKey]: applySetChanges(existingSets, changes) }
+      : { [valuesKey]: applyValueChanges(values, changes) };
   switch (keyword) {
     case "property":
       return applyPropertyChanges(configuration, changes);
     case "rsc_defaults":
-      return { ...configuration, ...change("rscDefaults", "rscDefaultSets", rscDefaults, rscDefaultSets) };
+      return { ...configuration, ...changedField("rscDefaults", "rscDefaultSets", rscDefaults, rscDefaultSets) };
     case "op_defaults":
-      return { ...configuration, ...change("opDefaults", "opDefaultSets", opDefaults, opDefaultSets) };
+      return { ...configuration, ...changedField("opDefaults", "opDefaultSets", opDefaults, opDefaultSets) };
   }
 }
 

@@ -23,10 +23,16 @@ export function changedResources(configuration: Configuration, base: Configurati
   return { ...configuration, resources };
 }
 
-/** Runs each agent that is named, once, for its description of itself. `whole`: what it is a part of. */
-export async function findAgentIssues(configuration: Configuration, whole = configuration): Promise<readonly Issue[]> {
+/**
+ * Checks the resources of `configuration` against their agents' metadata. If `configuration` holds only some of the
+ * resources, `fullConfiguration` is the complete one.
+ */
+export async function findAgentIssues(
+  configuration: Configuration,
+  fullConfiguration = configuration,
+): Promise<readonly Issue[]> {
   if (configuration.resources.length === 0) return [];
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
   const { cachedAgentMetadata } = await import("../../agents/metadata-cache.js");
-  return checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), whole);
+  return checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration);
 }

@@ -9,9 +9,9 @@ export type TextFormat = "yaml" | "crm" | "xml";
 
 /** Detects the format from the first line that is not a comment: XML begins with `<`, YAML with a key and a colon. */
 export function detectFormat(text: string): TextFormat {
-  const first = text.split(/\r?\n/).find((candidate) => /^\s*[^\s#]/.test(candidate)) ?? "";
-  if (/^\ufeff?\s*</.test(first)) return "xml";
-  return /^\s*(---|%YAML|[{"']|[\w-]+:(\s|$))/.test(first) ? "yaml" : "crm";
+  const firstLine = text.split(/\r?\n/).find((candidate) => /^\s*[^\s#]/.test(candidate)) ?? "";
+  if (/^\ufeff?\s*</.test(firstLine)) return "xml";
+  return /^\s*(---|%YAML|[{"']|[\w-]+:(\s|$))/.test(firstLine) ? "yaml" : "crm";
 }
 
 /** Reads a file, or standard input for `-`. Throws CommandError (exit code 66) if it is unreadable or too large. */

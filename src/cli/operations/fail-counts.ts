@@ -13,8 +13,8 @@ export function resolveFailCountResource(state: ClusterState, id: string): strin
   const resourceId = requireResourceOrHistory(state, id);
   const resource = allResources(state.revision.configuration).find((each) => each.id === resourceId);
   if (!resource) return resourceId;
-  const [only, ...more] = primitivesOf(resource);
-  if (only && more.length === 0) return only.id;
+  const [firstPrimitive, ...otherPrimitives] = primitivesOf(resource);
+  if (firstPrimitive && otherPrimitives.length === 0) return firstPrimitive.id;
   const names = primitivesOf(resource).map((member) => member.id);
   throw usageError(`${resourceId} has no fail count of its own: specify one of ${names.join(", ")}`);
 }
@@ -29,9 +29,9 @@ export function failCount(state: ClusterState, resource: string, node: string, o
 /** Builds an operation key such as `monitor_10000`. Returns undefined, meaning all operations, if none is named. */
 export function failureOperationKey(operation: string | undefined, interval = "0"): string | undefined {
   if (operation === undefined) return undefined;
-  const ms = parseDuration(interval);
-  if (ms === undefined) throw usageError(`invalid interval '${interval}': use a duration such as 10s`);
-  return `${operation}_${ms}`;
+  const intervalMs = parseDuration(interval);
+  if (intervalMs === undefined) throw usageError(`invalid interval '${interval}': use a duration such as 10s`);
+  return `${operation}_${intervalMs}`;
 }
 
 /** Selects the history to clear. An absent field matches everything. */

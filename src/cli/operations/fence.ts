@@ -44,25 +44,25 @@ function isInProgress({ state, origin }: FencingRecord, dc: NodeName | undefined
   return state === "pending" || (state === "failed" && isFromFormerDc);
 }
 
-/** Returns the first result of `find` that is not undefined. A timeout error ends with `description`. */
+/** Returns the first result of `check` that is not undefined. A timeout error ends with `timeoutReason`. */
 export async function waitForState<T>(
   states: AsyncIterable<ClusterState>,
   timeoutMs: Millis,
-  description: string,
-  find: (state: ClusterState) => T | undefined,
+  timeoutReason: string,
+  check: (state: ClusterState) => T | undefined,
 ): Promise<T> {
   const deadline = performance.now() + timeoutMs;
   const iterator = states[Symbol.asyncIterator]();
   for (;;) {
     const next = await withTimeout(iterator.next(), deadline - performance.now());
-    if (next === "late")
-      throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${description}`);
+    if (next === "timed-out")
+      throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${timeoutReason}`);
     if (next.done)
       throw new CommandError(
         ExitCode.disconnected,
         "lost the connection to the daemon while waiting; check the result with `crm status`",
       );
-    const found = find(next.value);
-    if (found !== undefined) return found;
+    const result = check(next.value);
+    if (result !== undefined) return result;
   }
 }

@@ -15,23 +15,24 @@ import { requireResource } from "./object-names.js";
 import { findActiveNodes } from "./resource-location.js";
 import type { Session } from "./session.js";
 
-const ACTIVATING = ["start", "promote"];
+const ACTIVATING_OPERATIONS = ["start", "promote"];
 
 export interface ForcedOperation {
   readonly resource: string;
   /** The agent action, such as `start` or `monitor`. */
   readonly operation: string;
+  /** The depth of a monitor (OCF_CHECK_LEVEL). */
   readonly level?: string | undefined;
   /** A duration such as `30s`. */
   readonly timeout?: string | undefined;
 }
 
-export async function runForcedOperation(session: Session, forced: ForcedOperation): Promise<CommandOutput> {
-  const { operation, level } = forced;
+export async function runForcedOperation(session: Session, request: ForcedOperation): Promise<CommandOutput> {
+  const { operation, level } = request;
   const state = await session.state();
-  const { id, agent } = requirePrimitive(state, forced.resource);
-  if (ACTIVATING.includes(operation) && !session.options.force) refuseIfActive(state, id);
-  const timeoutMs = parseTimeout(forced.timeout);
+  const { id, agent } = requirePrimitive(state, request.resource);
+  if (ACTIVATING_OPERATIONS.includes(operation) && !session.options.force) refuseIfActive(state, id);
+  const timeoutMs = parseTimeoutMs(request.timeout);
   const { timedOut, rc, reason } = await session.runForcedOperation({
     kind: "force-operation",
     resource: id,
@@ -51,18 +52,19 @@ export async function runForcedOperation(session: Session, forced: ForcedOperati
 /** Throws CommandError if the resource does not exist, or is a group or clone. */
 export function requirePrimitive(state: ClusterState, name: string): Primitive {
   const id = requireResource(state, name);
-  const found = allResources(state.revision.configuration).find((each) => each.id === id);
-  if (found?.kind === "primitive") return found;
-  throw usageError(`${id} is a ${found?.kind}: name one of its primitives`);
+  const resource = allResources(state.revision.configuration).find((each) => each.id === id);
+  if (resource?.kind === "primitive") return resource;
+  throw usageError(`${id} is a ${resource?.kind}: name one of its primitives`);
 }
 
 /** Throws if the resource is active: on the local node for a clone, on any node otherwise. */
 function refuseIfActive(state: ClusterState, id: string): void {
   const activeNodes = findActiveNodes(id, state, Date.now());
   const isCloned = state.revision.configuration.resources.some(
-    (top) =>
-      top.kind === "clone" &&
-      (top.child.id === id || (top.child.kind === "group" && top.child.members.some((member) => member.id === id))),
+    (topLevel) =>
+      topLevel.kind === "clone" &&
+      (topLevel.child.id === id ||
+        (topLevel.child.kind === "group" && topLevel.child.members.some((member) => member.id === id))),
   );
   const conflicts = isCloned ? activeNodes.filter((node) => node === state.self) : activeNodes;
   if (conflicts.length === 0) return;
@@ -70,7 +72,7 @@ function refuseIfActive(state: ClusterState, id: string): void {
   throw new CommandError(ExitCode.unsafe, `${problem}; use --force to run the operation anyway`);
 }
 
-function parseTimeout(text: string | undefined): number | undefined {
+function parseTimeoutMs(text: string | undefined): number | undefined {
   const ms = text === undefined ? undefined : parseDuration(text);
   if (text !== undefined && !ms) throw usageError(`invalid --timeout '${text}': use a duration such as 30s`);
   return ms;

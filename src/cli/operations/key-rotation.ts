@@ -13,14 +13,14 @@ const OFFLINE_TIMEOUT_MS = 3000;
 
 /** Reports the outcome. Returns false if the old key is still valid; the cluster then finishes the rotation later. */
 export async function waitForRotation(session: Session): Promise<boolean> {
-  for (const start = performance.now(); ; await delay(POLL_MS)) {
+  for (const startMs = performance.now(); ; await delay(POLL_MS)) {
     // The request is committed, so losing the daemon now must not look like a refusal.
     const state = await session.liveState().catch((error: Error) => {
       session.warn(`cannot follow the key rotation (${error.message}); to check it, run: crm cluster health`);
     });
     if (!state) return false;
     if (!state.keyRotation) break;
-    if (performance.now() - start < (state.keyRotation.waitingFor.length > 0 ? OFFLINE_TIMEOUT_MS : TIMEOUT_MS))
+    if (performance.now() - startMs < (state.keyRotation.waitingFor.length > 0 ? OFFLINE_TIMEOUT_MS : TIMEOUT_MS))
       continue;
     for (const warning of keyRotationWarnings(state)) session.warn(warning);
     return false;

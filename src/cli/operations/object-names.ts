@@ -37,15 +37,15 @@ export function requireResourceOrHistory(state: ClusterState, id: string): Resou
 /** The IDs of all named objects in the configuration, including ACL users. */
 export function objectIds(configuration: Configuration): readonly string[] {
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], constraints } = configuration;
-  const others = [...templates, ...tags, ...constraints, ...alerts, ...aclRoles, ...aclTargets];
-  return [...allResources(configuration), ...others].map(({ id }) => id);
+  const nonResources = [...templates, ...tags, ...constraints, ...alerts, ...aclRoles, ...aclTargets];
+  return [...allResources(configuration), ...nonResources].map(({ id }) => id);
 }
 
-export function unknownObject(id: string, known: readonly string[]): CommandError {
-  return notFoundError(`object ${id || "''"} does not exist`, id, known);
+export function unknownObject(id: string, knownNames: readonly string[]): CommandError {
+  return notFoundError(`object ${id || "''"} does not exist`, id, knownNames);
 }
 
-function notFoundError(text: string, name: string, known: readonly string[]): CommandError {
-  const nearest = nearestName(name, known);
+function notFoundError(text: string, name: string, knownNames: readonly string[]): CommandError {
+  const nearest = nearestName(name, knownNames);
   return noSuchObject(nearest === undefined ? text : `${text} (did you mean "${nearest}"?)`);
 }

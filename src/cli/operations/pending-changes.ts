@@ -18,7 +18,7 @@ import { ExitCode } from "../common/exit-codes.js";
 const MAX_ATTEMPTS = 10;
 
 /** The part of a session that pending changes need. */
-interface Cluster {
+interface ClusterAccess {
   state(): Promise<ClusterState>;
   request(request: Request): Promise<string>;
 }
@@ -28,13 +28,14 @@ export class PendingChanges {
   private base: ClusterState | undefined;
   private configuration: Configuration | undefined;
   private readonly comments: string[] = [];
+  /** Whether the changes replace the whole configuration, which rules out merging. */
   private whole = false;
   /** The state in which a command found nothing to change. */
   private unchanged: ClusterState | undefined;
   /** Whether an earlier commit of these changes had an unknown outcome. */
   private inDoubt = false;
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: ClusterAccess) {}
 
   /** The cluster state with the pending changes applied. */
   async state(): Promise<ClusterState> {
@@ -49,17 +50,20 @@ export class PendingChanges {
   }
 
   /**
-   * Stages `configuration`, which was derived from `from`. `comment` is recorded in the configuration history. With
-   * `whole`, it replaces the configuration and is never merged with concurrent changes.
+   * Stages `configuration`, which was derived from `baseState`. `comment` is recorded in the configuration history.
+   * With `replaceAll`, it replaces the configuration and is never merged with concurrent changes.
    */
-  stage(from: ClusterState, configuration: Configuration, comment: string, whole = false): void {
-    this.base ??= from;
-    this.whole ||= whole;
+  stage(baseState: ClusterState, configuration: Configuration, comment: string, replaceAll = false): void {
+    this.base ??= baseState;
+    this.whole ||= replaceAll;
     this.configuration = configuration;
     this.comments.push(comment);
   }
 
-  /** Records that `state` already is as requested. It may be stale or uncommitted, so `commit` has it confirmed. */
+  /**
+   * Records that a command found nothing to change in `state`. That state may be stale or uncommitted, so `commit` asks
+   * the cluster to confirm it.
+   */
   confirmUnchanged(state: ClusterState): void {
     this.unchanged ??= state;
   }
@@ -108,23 +112,23 @@ export class PendingChanges {
         await this.rebase(configuration, base, error);
       }
     }
-    const read = this.base ?? this.unchanged;
-    if (read) await this.cluster.request(confirmationRequest(read));
+    const observedState = this.base ?? this.unchanged;
+    if (observedState) await this.cluster.request(confirmationRequest(observedState));
   }
 
   /** Rebases the changes onto the newest revision, or throws if that could overwrite another change. */
   private async rebase(ours: Configuration, base: ClusterState, conflict: CommandError): Promise<void> {
-    const now = await this.cluster.state();
-    if (compareVersions(now.revision.version, base.revision.version) === 0) throw conflict;
-    const isCurrent = (configuration: Configuration) => isDeepStrictEqual(now.revision.configuration, configuration);
+    const latest = await this.cluster.state();
+    if (compareVersions(latest.revision.version, base.revision.version) === 0) throw conflict;
+    const isCurrent = (configuration: Configuration) => isDeepStrictEqual(latest.revision.configuration, configuration);
     if (isCurrent(ours) || isCurrent(base.revision.configuration)) {
-      this.base = now;
+      this.base = latest;
       return;
     }
     if (this.whole) throw conflict;
-    const merged = threeWayMerge(base.revision.configuration, ours, now.revision.configuration);
+    const merged = threeWayMerge(base.revision.configuration, ours, latest.revision.configuration);
     if (merged.kind === "conflict") {
-      const { author, comment, version } = now.revision;
+      const { author, comment, version } = latest.revision;
       const paths = merged.paths.map(formatPath).join(", ");
       const lastChange = `${author} (${formatVersion(version)}: ${comment})`;
       throw new CommandError(
@@ -132,7 +136,7 @@ export class PendingChanges {
         `${paths} was changed concurrently; the latest change is by ${lastChange}`,
       );
     }
-    this.base = now;
+    this.base = latest;
     this.configuration = merged.configuration;
   }
 

@@ -15,7 +15,7 @@ import { statusText } from "../../status/text/status-text.js";
 import { statusXml } from "../../status/xml/status-xml.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 
-const REFRESH_MS = 5000;
+const DEFAULT_REFRESH_MS = 5000;
 
 export type StatusForm = "text" | "html" | "json" | "xml" | "simple" | "none";
 
@@ -47,7 +47,7 @@ export function renderStatus(state: ClusterState, now: number, request: StatusRe
 }
 
 function statusLines(model: StatusModel, request: StatusRequest): readonly string[] {
-  const { display, form, colour, page = DEFAULT_PAGE, refreshMs = REFRESH_MS } = request;
+  const { display, form, colour, page = DEFAULT_PAGE, refreshMs = DEFAULT_REFRESH_MS } = request;
   switch (form) {
     case "json":
       return [JSON.stringify(statusJson(model), undefined, 2)];
@@ -68,12 +68,15 @@ function checkFilters(model: StatusModel, options: DisplayOptions): void {
   const { layout, revision } = model.state;
   const tags = (revision.configuration.tags ?? []).map(({ id }) => id);
   if (onlyNode !== undefined && !model.view.nodes.some(({ name }) => isNodeShown(name, model, options)))
-    throw unknownName("node", onlyNode, [...sortedKeys(layout.nodes), ...tags]);
+    throw unknownNameError("node", onlyNode, [...sortedKeys(layout.nodes), ...tags]);
   if (onlyResource !== undefined && filterResources(model, { ...DEFAULT_DISPLAY, onlyResource }).length === 0)
-    throw unknownName("resource", onlyResource, [...allResources(revision.configuration).map(({ id }) => id), ...tags]);
+    throw unknownNameError("resource", onlyResource, [
+      ...allResources(revision.configuration).map(({ id }) => id),
+      ...tags,
+    ]);
 }
 
-function unknownName(kind: string, name: string, known: readonly string[]): CommandError {
+function unknownNameError(kind: string, name: string, known: readonly string[]): CommandError {
   const nearest = nearestName(name, known);
   return noSuchObject(`no ${kind} or tag named '${name}'${nearest ? ` (did you mean "${nearest}"?)` : ""}`);
 }

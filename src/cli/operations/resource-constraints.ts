@@ -37,7 +37,7 @@ export function listConstraints(state: ClusterState, id: string, recursive: bool
   const model = compile(input, settings, observe(input, settings));
   const resource = topLevelId(model, model.instancesOf(requireResource(state, id))) ?? id;
   const listing = { model, colocations: listColocations(model), recursive };
-  const { lines, xml } = concat([
+  const { lines, xml } = concatOutputs([
     colocationSection(listing, resource, "rsc", new Set()),
     locationSection(model, resource),
     colocationSection(listing, resource, "with-rsc", new Set()),
@@ -53,13 +53,13 @@ function topLevelId({ observation }: Model, [first]: readonly number[]): string 
 const ROLES = { promoted: "Promoted", unpromoted: "Unpromoted" } as const;
 
 function listColocations(model: Model): Colocation[] {
-  const found = new Map<string, Colocation>();
+  const colocationsByKey = new Map<string, Colocation>();
   for (const relation of model.problem.relations) {
     if (relation.kind !== "colocation" || relation.source.kind !== "constraint") continue;
     const { dependent, primary, source, score } = relation;
     const [rsc, withRsc] = [dependent, primary].map(({ variables }) => topLevelId(model, variables));
     if (rsc === undefined || withRsc === undefined) continue;
-    found.set(`${source.id} ${rsc} ${withRsc}`, {
+    colocationsByKey.set(`${source.id} ${rsc} ${withRsc}`, {
       id: source.id,
       rsc,
       "with-rsc": withRsc,
@@ -68,20 +68,20 @@ function listColocations(model: Model): Colocation[] {
       ...(primary.role && { "with-rsc-role": ROLES[primary.role] }),
     });
   }
-  return [...found.values()];
+  return [...colocationsByKey.values()];
 }
 
 function locationSection(model: Model, rsc: string): CommandOutput {
-  const found = new Map<string, Location>();
+  const locationsByKey = new Map<string, Location>();
   for (const instance of model.instancesOf(rsc)) {
     for (const { index, name: node } of model.settings.nodes) {
       for (const { source, score } of model.termsOf(instance, index, true)) {
-        if (source.kind !== "constraint" || found.has(`${source.id} ${node}`)) continue;
-        found.set(`${source.id} ${node}`, { node, rsc, id: source.id, score: formatScore(score) });
+        if (source.kind !== "constraint" || locationsByKey.has(`${source.id} ${node}`)) continue;
+        locationsByKey.set(`${source.id} ${node}`, { node, rsc, id: source.id, score: formatScore(score) });
       }
     }
   }
-  const items = [...found.values()].map((each) => ({
+  const items = [...locationsByKey.values()].map((each) => ({
     lines: [`Node ${each.node} (score=${each.score}, id=${each.id}, rsc=${rsc})`],
     xml: [element("rsc_location", each)],
   }));
@@ -96,14 +96,17 @@ function colocationSection(
   visited: Set<string>,
 ): CommandOutput {
   visited.add(resource);
-  const own = listing.colocations.filter((each) => each[side === "rsc" ? "with-rsc" : "rsc"] === resource);
-  const items = own.map((colocation) => {
-    const other = colocation[side];
+  const colocations = listing.colocations.filter((each) => each[side === "rsc" ? "with-rsc" : "rsc"] === resource);
+  const items = colocations.map((colocation) => {
+    const otherResource = colocation[side];
     const role = colocation[`${side}-role`];
-    const line = `${other} (score=${colocation.score}, ${role ? `role=${role}, ` : ""}id=${colocation.id})`;
-    const nested = listing.recursive && !visited.has(other) ? [colocationSection(listing, other, side, visited)] : [];
-    const details = [locationSection(listing.model, other), ...nested].map(asItem);
-    return concat([{ lines: [line], xml: [element("rsc_colocation", colocation)] }, ...details]);
+    const line = `${otherResource} (score=${colocation.score}, ${role ? `role=${role}, ` : ""}id=${colocation.id})`;
+    const nested =
+      listing.recursive && !visited.has(otherResource)
+        ? [colocationSection(listing, otherResource, side, visited)]
+        : [];
+    const details = [locationSection(listing.model, otherResource), ...nested].map(asListItem);
+    return concatOutputs([{ lines: [line], xml: [element("rsc_colocation", colocation)] }, ...details]);
   });
   return section(
     side === "rsc" ? `Resources colocated with ${resource}:` : `Resources ${resource} is colocated with:`,
@@ -112,13 +115,13 @@ function colocationSection(
 }
 
 function section(heading: string, items: readonly CommandOutput[]): CommandOutput {
-  return concat(items.length === 0 ? [] : [{ lines: [heading], xml: [] }, ...items.map(asItem)]);
+  return concatOutputs(items.length === 0 ? [] : [{ lines: [heading], xml: [] }, ...items.map(asListItem)]);
 }
 
-function asItem({ lines, xml }: CommandOutput): CommandOutput {
+function asListItem({ lines, xml }: CommandOutput): CommandOutput {
   return { lines: lines.map((line, index) => (index === 0 ? `  * ${line}` : `  ${line}`)), xml };
 }
 
-function concat(parts: readonly CommandOutput[]): CommandOutput {
+function concatOutputs(parts: readonly CommandOutput[]): CommandOutput {
   return { lines: parts.flatMap(({ lines }) => lines), xml: parts.flatMap(({ xml }) => xml) };
 }

@@ -16,9 +16,9 @@ export function locationLines(id: string, resource: ResourceView): string[] {
   return [...roles].map(([node, role]) => `resource ${id} is running on: ${node} ${role}`);
 }
 
-/** The nodes on which the resource is, or may be, active. */
+/** The nodes on which the resource is, or may be, active. `now` is in milliseconds since the epoch. */
 export function findActiveNodes(resource: string, state: ClusterState, now: number): NodeName[] {
-  const found = findResource(buildStatusModel(state, now).view.resources, resource);
-  const nodes = found ? instanceViews(found).flatMap((instance) => instance.on.map((on) => on.node)) : [];
+  const resourceView = findResource(buildStatusModel(state, now).view.resources, resource);
+  const nodes = resourceView ? instanceViews(resourceView).flatMap((instance) => instance.on.map((on) => on.node)) : [];
   return [...new Set(nodes)];
 }

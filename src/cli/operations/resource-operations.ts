@@ -31,12 +31,12 @@ export function listOperations(state: ClusterState, { resource, node, all }: Ope
   );
   const operations = observation.nodes
     .filter(({ name }) => nodeName === undefined || name === nodeName)
-    .flatMap((on) => {
-      const histories = states.find(({ name }) => name === on.name)?.histories ?? [];
+    .flatMap((observedNode) => {
+      const histories = states.find(({ name }) => name === observedNode.name)?.histories ?? [];
       const records = new Map(histories.map((history) => [history.resource, history.operations]));
       return instances
-        .filter((instance) => (instance.node ?? on.index) === on.index)
-        .flatMap((instance) => operationsOn(instance, on, records.get(instance.historyId) ?? [], all));
+        .filter((instance) => (instance.node ?? observedNode.index) === observedNode.index)
+        .flatMap((instance) => operationsOn(instance, observedNode, records.get(instance.historyId) ?? [], all));
     });
   return { lines: operations.map(formatOperation), xml: [element("operations", {}, operations.map(operationElement))] };
 }
@@ -55,14 +55,14 @@ function operationsOn(
   instance: ObservedInstance,
   node: ObservedNode,
   records: readonly OperationHistory[],
-  all: boolean,
+  wholeHistory: boolean,
 ): ListedOperation[] {
-  if (!all && !instance.active.some((activity) => activity.node === node.index)) return [];
+  if (!wholeHistory && !instance.active.some((activity) => activity.node === node.index)) return [];
   const sorted = [...records].sort((a, b) => a.callId - b.callId);
-  const start = all
+  const lastStartIndex = wholeHistory
     ? 0
     : sorted.findLastIndex(({ operation }) => operation === "start" || operation === "migrate_from");
-  return sorted.slice(Math.max(start, 0)).map((operation) => ({ instance, node, operation }));
+  return sorted.slice(Math.max(lastStartIndex, 0)).map((operation) => ({ instance, node, operation }));
 }
 
 function formatOperation({ instance, node, operation }: ListedOperation): string {

@@ -15,7 +15,7 @@ import type { Session } from "./session.js";
 export type ValueKind = "param" | "meta" | "utilization";
 
 /** For each kind: the edit that changes it, its fields in a resource, and its element name in a CIB. */
-const KINDS = {
+const FIELDS_BY_KIND = {
   param: { edit: "resource-params", values: "params", sets: "paramSets", set: "instance_attributes" },
   meta: { edit: "resource-meta", values: "meta", sets: "metaSets", set: "meta_attributes" },
   utilization: { edit: "resource-utilization", values: "utilization", sets: "utilizationSets", set: "utilization" },
@@ -38,7 +38,7 @@ function effectiveValues(state: ClusterState, kind: ValueKind, id: string): Valu
   if (kind === "meta") return resource?.meta ?? {};
   if (resource?.kind !== "primitive") return {};
   if (kind === "param") return node ? resource.parametersOn(node) : {};
-  return Object.fromEntries(Object.entries(resource.utilization).map(([name, number]) => [name, String(number)]));
+  return Object.fromEntries(Object.entries(resource.utilization).map(([name, amount]) => [name, String(amount)]));
 }
 
 export interface ValueChange {
@@ -61,10 +61,10 @@ export async function changeValue(session: Session, change: ValueChange, comment
     return [];
   }
   await session.request(valueRequest({ ...change, id }, withoutSecret(comment, change)));
-  const set = makeXmlId(id, KINDS[kind].set);
-  const option = `'${id}' option: id=${makeXmlId(set, name)}`;
+  const setId = makeXmlId(id, FIELDS_BY_KIND[kind].set);
+  const option = `'${id}' option: id=${makeXmlId(setId, name)}`;
   if (value === undefined) return [`Deleted ${option} name=${name}`];
-  return [`Set ${option} set=${set} name=${name} value=${isSecretName(name) ? OBSCURED : value}`];
+  return [`Set ${option} set=${setId} name=${name} value=${isSecretName(name) ? OBSCURED : value}`];
 }
 
 /** Masks a secret value, because the configuration history is readable by unprivileged users. */
@@ -73,18 +73,19 @@ function withoutSecret(comment: string, { name, value }: ValueChange): string {
 }
 
 function findParentCloneId({ revision }: ClusterState, id: string): string | undefined {
-  return revision.configuration.resources.find((top) => top.kind === "clone" && top.child.id === id)?.id;
+  return revision.configuration.resources.find((topLevel) => topLevel.kind === "clone" && topLevel.child.id === id)?.id;
 }
 
 function isConfigured({ revision }: ClusterState, { kind, id, name }: ValueChange): boolean {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
-  const { values, sets } = KINDS[kind];
-  const written: Partial<Record<typeof values, Values> & Record<typeof sets, readonly AttributeSet[]>> = resource ?? {};
-  const all = [written[values] ?? {}, ...(written[sets] ?? []).map((set) => set.values)];
-  return all.some((each) => Object.hasOwn(each, name));
+  const { values, sets } = FIELDS_BY_KIND[kind];
+  const configured: Partial<Record<typeof values, Values> & Record<typeof sets, readonly AttributeSet[]>> =
+    resource ?? {};
+  const valueSets = [configured[values] ?? {}, ...(configured[sets] ?? []).map((set) => set.values)];
+  return valueSets.some((each) => Object.hasOwn(each, name));
 }
 
 function valueRequest({ kind, id, name, value }: ValueChange, comment: string): Request {
   const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
-  return { kind: "edit", edit: { kind: KINDS[kind].edit, resource: id, ...change }, comment };
+  return { kind: "edit", edit: { kind: FIELDS_BY_KIND[kind].edit, resource: id, ...change }, comment };
 }

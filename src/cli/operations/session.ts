@@ -38,7 +38,7 @@ export interface CommonOptions {
 
 export type { Environment };
 
-/** A session with the command line that is being run in it, which is recorded in the configuration history. */
+/** A session and the command line being run. The command line is recorded in the configuration history. */
 export interface CommandContext {
   readonly session: Session;
   readonly line: string;
@@ -80,7 +80,7 @@ export class Session {
   }
 
   /** Starts the next command of a shell, which reuses the connection. */
-  begin(options: CommonOptions): void {
+  beginCommand(options: CommonOptions): void {
     this.commandOptions = options;
     this.changed = false;
   }
@@ -150,18 +150,18 @@ export class Session {
   }
 
   /**
-   * Runs one command. The exit codes of refusals promise that nothing was applied, so a failure that follows a
-   * committed write is reported as an unknown outcome. Failures and timeouts of the actions that the write caused keep
-   * their codes.
+   * Runs one command. The exit code of a refused request guarantees that nothing was applied, so an error after a
+   * committed write is reported as an unknown outcome instead. If a resulting cluster action fails or times out, its
+   * exit code is kept.
    */
   async runCommand<T>(command: () => Promise<T>): Promise<T> {
     try {
       return await command();
     } catch (error) {
       const { exitCode, message } = asCommandError(error);
-      const isAboutAction =
+      const isActionFailure =
         !(error instanceof RequestError) && (exitCode === ExitCode.error || exitCode === ExitCode.timeout);
-      if (!this.changed || isAboutAction || exitCode === ExitCode.outcomeUnknown) throw error;
+      if (!this.changed || isActionFailure || exitCode === ExitCode.outcomeUnknown) throw error;
       throw new RequestError("outcome-unknown", `the command failed after it had committed a change: ${message}`);
     }
   }
@@ -181,8 +181,8 @@ export class Session {
     throw new CommandError(ExitCode.error, `expected join tokens from the daemon, but got a ${response.kind} response`);
   }
 
-  /** A random join token that is not yet recorded in the cluster. */
-  async invite(): Promise<string> {
+  /** Asks the daemon to generate a join token. The token is not yet recorded in the cluster. */
+  async generateJoinToken(): Promise<string> {
     const response = await this.callClient((client) => client.generateToken());
     return response.kind === "done" ? response.message : "";
   }
@@ -224,7 +224,7 @@ export class Session {
   }
 
   private async exchange(request: Request): Promise<Response> {
-    const start = performance.now();
+    const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
     if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
       await this.liveState().catch(() => undefined);
@@ -232,15 +232,15 @@ export class Session {
     if (response.kind === "refused") throw new RequestError(response.code, response.message);
     if (response.kind === "state") this.lastVersion = response.state.revision.version;
     if (this.options.debug) {
-      const ms = (performance.now() - start).toFixed(1);
-      this.terminal.printError(`DEBUG: ${request.kind}: ${response.kind} after ${ms} ms`);
+      const elapsedMs = (performance.now() - startMs).toFixed(1);
+      this.terminal.printError(`DEBUG: ${request.kind}: ${response.kind} after ${elapsedMs} ms`);
     }
     return this.filter(response);
   }
 
-  private async callClient(ask: (client: ClusterClient) => Promise<Response>): Promise<Response> {
+  private async callClient(send: (client: ClusterClient) => Promise<Response>): Promise<Response> {
     const response = await this.connect()
-      .then(ask)
+      .then(send)
       .catch((error: unknown) => {
         throw connectionError(error);
       });

@@ -21,7 +21,7 @@ import { formatProblem } from "../../formats/common/problem.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 
-const PREFIX = "shadow.";
+const SHADOW_PREFIX = "shadow.";
 const STATUS_PREFIX = "status.";
 
 export class ShadowCib {
@@ -31,7 +31,7 @@ export class ShadowCib {
   }
 
   get path(): string {
-    return join(shadowDirectory(), `${PREFIX}${this.name}`);
+    return join(shadowDirectory(), `${SHADOW_PREFIX}${this.name}`);
   }
 
   private get statusPath(): string {
@@ -44,7 +44,7 @@ export class ShadowCib {
     const { configuration: parsed, attributes, problems } = readCib(await this.text(), this.path, { notes: false });
     if (problems.length > 0) throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
     const { xmlNotes } = live.revision.configuration;
-    const restored = restoreIds(withoutPlainNodes(parsed), live.revision.configuration);
+    const restored = restoreIds(withoutEmptyNodes(parsed), live.revision.configuration);
     const configuration = { ...restored, ...(xmlNotes ? { xmlNotes } : {}) };
     const version = { epoch: Number(attributes.epoch ?? 0), number: Number(attributes.num_updates ?? 0) };
     return { ...live, ...(await this.readSavedStatus()), revision: { ...live.revision, configuration, version } };
@@ -62,12 +62,12 @@ export class ShadowCib {
     }
   }
 
-  /** Creates or overwrites the shadow CIB. With `status`, also saves the current status. */
-  async create(configuration: Configuration, live: ClusterState, status = false): Promise<void> {
+  /** Creates or overwrites the shadow CIB. With `withStatus`, also saves the current status. */
+  async create(configuration: Configuration, live: ClusterState, withStatus = false): Promise<void> {
     await this.write(configuration, live.revision.version, live);
     const { status: clusterStatus, quorate, quorumNote, view, dc } = live;
     const savedStatus = { status: clusterStatus, quorate, quorumNote, view, dc };
-    if (status) await writePrivate(this.statusPath, JSON.stringify(savedStatus));
+    if (withStatus) await writePrivate(this.statusPath, JSON.stringify(savedStatus));
     else await rm(this.statusPath, { force: true });
   }
 
@@ -83,10 +83,10 @@ export class ShadowCib {
     });
   }
 
-  /** `from` is the version of the live configuration from which the shadow was copied. */
-  async write(configuration: Configuration, from: RevisionVersion, { layout }: ClusterState): Promise<void> {
+  /** `baseVersion` is the version of the live configuration from which the shadow was copied. */
+  async write(configuration: Configuration, baseVersion: RevisionVersion, { layout }: ClusterState): Promise<void> {
     const { printCib } = await import("../../formats/cib-xml/printer.js");
-    const text = printCib(configuration, { nodeIds: nodeIdsByName(layout), version: from });
+    const text = printCib(configuration, { nodeIds: nodeIdsByName(layout), version: baseVersion });
     try {
       await mkdir(shadowDirectory(), { recursive: true, mode: 0o700 });
       await writePrivate(this.path, text);
@@ -118,7 +118,7 @@ export class ShadowCib {
 }
 
 /** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */
-function withoutPlainNodes(configuration: Configuration): Configuration {
+function withoutEmptyNodes(configuration: Configuration): Configuration {
   const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: {} }));
   return { ...configuration, nodes: Object.fromEntries(nodes) };
 }
@@ -140,5 +140,5 @@ function shadowDirectory(): string {
 
 export async function shadowNames(): Promise<readonly string[]> {
   const files = await readdir(shadowDirectory()).catch(() => []);
-  return files.flatMap((file) => (file.startsWith(PREFIX) ? [file.slice(PREFIX.length)] : [])).sort();
+  return files.flatMap((file) => (file.startsWith(SHADOW_PREFIX) ? [file.slice(SHADOW_PREFIX.length)] : [])).sort();
 }

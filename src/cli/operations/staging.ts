@@ -23,19 +23,23 @@ export async function validateAndStage(
   after: Configuration,
   replaceAll = false,
 ): Promise<number> {
-  const issues = await newIssues(before, after, !call.session.options.force);
+  const issues = await findNewIssues(before, after, !call.session.options.force);
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(problemText).join("\n"));
   return stageChange(call, before, after, issues.map(problemText), replaceAll);
 }
 
 /** Omits issues that existed before, so that they do not block an unrelated change. */
-async function newIssues(before: ClusterState, after: Configuration, checkAgents: boolean): Promise<readonly Issue[]> {
+async function findNewIssues(
+  before: ClusterState,
+  after: Configuration,
+  checkAgents: boolean,
+): Promise<readonly Issue[]> {
   const { configuration } = before.revision;
-  const fromAgents = checkAgents ? await findAgentIssues(changedResources(after, configuration), after) : [];
-  const old = fromAgents.length > 0 ? await findAgentIssues(configuration) : [];
-  const existingIssues = new Set([...findIssues(configuration, before), ...old].map(problemText));
-  return [...findIssues(after, before), ...fromAgents].filter((issue) => !existingIssues.has(problemText(issue)));
+  const agentIssues = checkAgents ? await findAgentIssues(changedResources(after, configuration), after) : [];
+  const existingAgentIssues = agentIssues.length > 0 ? await findAgentIssues(configuration) : [];
+  const existingIssues = new Set([...findIssues(configuration, before), ...existingAgentIssues].map(problemText));
+  return [...findIssues(after, before), ...agentIssues].filter((issue) => !existingIssues.has(problemText(issue)));
 }
 
 /** Stages a configuration that has already been validated, and prints its warnings. */

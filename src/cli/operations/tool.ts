@@ -62,8 +62,8 @@ export async function runTool(
 }
 
 function withCommonOptions(tool: Tool): ProgramSpec {
-  const defined = Object.values(tool.options).flat().map(optionName);
-  const common = COMMON_OPTIONS.filter((spec) => !defined.includes(optionName(spec)));
+  const toolOptionNames = Object.values(tool.options).flat().map(optionName);
+  const common = COMMON_OPTIONS.filter((spec) => !toolOptionNames.includes(optionName(spec)));
   return { ...tool, options: { ...tool.options, "Common options": common } };
 }
 
@@ -75,30 +75,30 @@ async function runAndPrint(
 ): Promise<number> {
   const { terminal } = caller;
   const asXml = wantsXml(options);
-  const request = [tool.name, ...argv].join(" ");
+  const commandLine = [tool.name, ...argv].join(" ");
   try {
     refuseUnsupportedOptions(tool, options);
     const result = await runInSession(tool, options, caller);
     if (typeof result === "number") return result;
-    if (asXml) terminal.print(await formatXml(request, result.xml, result.exitCode ?? ExitCode.ok));
+    if (asXml) terminal.print(await formatXml(commandLine, result.xml, result.exitCode ?? ExitCode.ok));
     else for (const text of result.lines) terminal.print(text);
     return result.exitCode ?? ExitCode.ok;
   } catch (error) {
     const failure = asCommandError(error);
     if (!asXml) throw failure;
-    terminal.print(await formatXml(request, [], failure.exitCode, failure.message));
+    terminal.print(await formatXml(commandLine, [], failure.exitCode, failure.message));
     return failure.exitCode;
   }
 }
 
 async function formatXml(
-  request: string,
+  commandLine: string,
   content: CommandOutput["xml"],
   code: number,
   error?: string,
 ): Promise<string> {
   const { resultXml } = await import("../../status/xml/envelope.js");
-  return resultXml(request, content, { code, message: exitCodeText(code), error });
+  return resultXml(commandLine, content, { code, message: exitCodeText(code), error });
 }
 
 async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {

@@ -42,41 +42,42 @@ export async function waitUntilIdle(session: Session): Promise<void> {
 }
 
 /**
- * Watches the cluster until `busy` has returned undefined for QUIET_MS, and returns the last state. `busy` is called
- * once per state, in order. Throws CommandError (exit code 124) after five minutes.
+ * Watches the cluster until `describeWork` has returned undefined for QUIET_MS, and returns the last state.
+ * `describeWork` is called once per state, in order. Throws CommandError (exit code 124) after five minutes.
  */
 export async function waitUntilQuiet(
   session: Session,
-  busy: (state: ClusterState) => string | undefined,
+  describeWork: (state: ClusterState) => string | undefined,
 ): Promise<ClusterState> {
   const states = session.states()[Symbol.asyncIterator]();
   const deadline = performance.now() + TIMEOUT_MS;
-  let next = states.next();
-  let last: ClusterState | undefined;
-  let quietSince: number | undefined;
+  let nextState = states.next();
+  let lastState: ClusterState | undefined;
+  let idleSinceMs: number | undefined;
   let activity: string | undefined;
   for (;;) {
-    const until = quietSince === undefined ? deadline : quietSince + QUIET_MS;
-    const result = await withTimeout(next, until - performance.now());
-    if (result === "late" && last && quietSince !== undefined) return last;
-    if (result === "late")
+    const wakeAtMs = idleSinceMs === undefined ? deadline : idleSinceMs + QUIET_MS;
+    const result = await withTimeout(nextState, wakeAtMs - performance.now());
+    if (result === "timed-out" && lastState && idleSinceMs !== undefined) return lastState;
+    if (result === "timed-out")
       throw new CommandError(ExitCode.timeout, `timed out after ${TIMEOUT_MS / 1000}s: ${activity}`);
     if (result.done)
       throw new CommandError(
         ExitCode.disconnected,
         "lost the connection to the daemon while waiting; check the result with `crm status`",
       );
-    last = result.value;
-    activity = busy(last);
-    quietSince = activity === undefined ? (quietSince ?? performance.now()) : undefined;
-    next = states.next();
+    lastState = result.value;
+    activity = describeWork(lastState);
+    idleSinceMs = activity === undefined ? (idleSinceMs ?? performance.now()) : undefined;
+    nextState = states.next();
   }
 }
 
-export async function withTimeout<T>(promise: Promise<T>, ms: number): Promise<T | "late"> {
+/** Returns the result of `promise`, or "timed-out" if it has not settled within `timeoutMs`. */
+export async function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T | "timed-out"> {
   let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<"late">((resolve) => {
-    timer = setTimeout(() => resolve("late"), Math.max(0, ms));
+  const timeout = new Promise<"timed-out">((resolve) => {
+    timer = setTimeout(() => resolve("timed-out"), Math.max(0, timeoutMs));
   });
   try {
     return await Promise.race([promise, timeout]);

@@ -115,14 +115,14 @@ const STONITH_ADMIN: ProgramSpec = {
 export function readAdminOptions(argv: readonly string[]): AdminOptions {
   const options = parseOptions(STONITH_ADMIN, argv);
   refuseUnsupportedOptions(STONITH_ADMIN, options);
-  return { task: readTask(options), timeoutMs: readSeconds(options, "timeout", 120), quiet: options.has("quiet") };
+  return { task: readTask(options), timeoutMs: readSecondsAsMs(options, "timeout", 120), quiet: options.has("quiet") };
 }
 
 function readTask(options: ParsedOptions): AdminTask {
   const tag = options.get("tag");
   const fencing: FencingOptions = {
-    toleranceMs: readSeconds(options, "tolerance", 0),
-    delayMs: readSeconds(options, "delay", 0),
+    toleranceMs: readSecondsAsMs(options, "tolerance", 0),
+    delayMs: readSecondsAsMs(options, "delay", 0),
     ...(tag === undefined ? {} : { tag }),
   };
   const all = options.has("verbose") || options.has("device");
@@ -175,14 +175,14 @@ function readDevices(options: ParsedOptions): readonly string[] {
 function readParams(options: ParsedOptions): Readonly<Record<string, string>> {
   return Object.fromEntries(
     options.all("option").map((pair) => {
-      const at = pair.indexOf("=");
-      if (at < 1) throw usageError(`invalid parameter '${pair}': use NAME=VALUE`);
-      return [pair.slice(0, at), pair.slice(at + 1)];
+      const equalsIndex = pair.indexOf("=");
+      if (equalsIndex < 1) throw usageError(`invalid parameter '${pair}': use NAME=VALUE`);
+      return [pair.slice(0, equalsIndex), pair.slice(equalsIndex + 1)];
     }),
   );
 }
 
-function readSeconds(options: ParsedOptions, name: string, defaultSeconds: number): Millis {
+function readSecondsAsMs(options: ParsedOptions, name: string, defaultSeconds: number): Millis {
   const text = options.get(name) ?? String(defaultSeconds);
   if (!/^\d{1,6}$/.test(text)) throw usageError(`invalid --${name} '${text}': use a whole number of seconds`);
   return Number(text) * 1000;

@@ -16,15 +16,20 @@ export async function register(
   params: Readonly<Record<string, string>>,
 ): Promise<number> {
   const args = Object.entries(params).map(([name, value]) => `${name}=${value}`);
-  return configure(session, ["primitive", device, `stonith:${agent}`, ...(args.length > 0 ? ["params", ...args] : [])]);
+  return runConfigureCommand(session, [
+    "primitive",
+    device,
+    `stonith:${agent}`,
+    ...(args.length > 0 ? ["params", ...args] : []),
+  ]);
 }
 
 export async function deregister(session: Session, device: string): Promise<number> {
   requireDevice(await session.state(), device);
-  return configure(session, ["delete", device]);
+  return runConfigureCommand(session, ["delete", device]);
 }
 
-async function configure(session: Session, args: readonly string[]): Promise<number> {
+async function runConfigureCommand(session: Session, args: readonly string[]): Promise<number> {
   return runCrmLine(["configure", ...args], session);
 }
 
@@ -35,17 +40,17 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
   const { configuration } = state.revision;
   const level: FencingLevel = { ...parseTarget(target), index, devices };
   if (level.target !== "") requireNode(state, level.target);
-  const others = configuration.fencingTopology.filter((other) => {
+  const otherLevels = configuration.fencingTopology.filter((other) => {
     return other.index !== index || formatLevelTarget(other) !== formatLevelTarget(level);
   });
-  if (devices.length === 0 && others.length === configuration.fencingTopology.length) {
+  if (devices.length === 0 && otherLevels.length === configuration.fencingTopology.length) {
     throw noSuchObject(
       `there is no fencing level ${index} for ${formatLevelTarget(level)}; to list the levels, run: crm configure show type:fencing_topology`,
     );
   }
   const changed: Configuration = {
     ...configuration,
-    fencingTopology: devices.length > 0 ? [...others, level] : others,
+    fencingTopology: devices.length > 0 ? [...otherLevels, level] : otherLevels,
   };
   const comment =
     devices.length > 0
@@ -59,7 +64,7 @@ export async function changeLevel(session: Session, task: Extract<AdminTask, { k
 /** Parses a level's target: NODE, @PATTERN or NAME=VALUE. */
 function parseTarget(text: string): Pick<FencingLevel, "target" | "targetPattern" | "targetAttribute"> {
   if (text.startsWith("@")) return { target: "", targetPattern: text.slice(1) };
-  const at = text.indexOf("=");
-  if (at < 1) return { target: text };
-  return { target: "", targetAttribute: { name: text.slice(0, at), value: text.slice(at + 1) } };
+  const equalsIndex = text.indexOf("=");
+  if (equalsIndex < 1) return { target: text };
+  return { target: "", targetAttribute: { name: text.slice(0, equalsIndex), value: text.slice(equalsIndex + 1) } };
 }

@@ -37,7 +37,7 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
     case "registered":
       return printCountedList(session, deviceIds(await session.state()), "fence device", quiet);
     case "devices-for":
-      return devicesFor(session, task.node, quiet);
+      return printDevicesForNode(session, task.node, quiet);
     case "targets-of":
       return printCountedList(session, await listDeviceTargets(session, task.device), "fence target", quiet);
     case "metadata":
@@ -92,7 +92,7 @@ function deviceIds({ revision }: ClusterState): string[] {
   return fenceDevices(revision.configuration).map(({ id }) => id);
 }
 
-async function devicesFor(session: Session, name: string, quiet: boolean): Promise<number> {
+async function printDevicesForNode(session: Session, name: string, quiet: boolean): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, name);
   const devices: string[] = [];
@@ -112,16 +112,16 @@ async function listDeviceTargets(session: Session, device: string): Promise<stri
 /** Whether the device can fence the node, according to its parameters or its agent. False if the agent fails. */
 async function canFence(session: Session, state: ClusterState, id: string, node: string): Promise<boolean> {
   const device = requireDevice(state, id);
-  const reach = checkTarget(device, node);
-  if (reach.kind !== "ask") return reach.kind === "yes";
-  const request = { kind: "query-device", device: id, query: reach.action, node } as const;
+  const targetCheck = checkTarget(device, node);
+  if (targetCheck.kind !== "ask") return targetCheck.kind === "yes";
+  const request = { kind: "query-device", device: id, query: targetCheck.action, node } as const;
   const output = await session.request(request).catch((error: unknown) => {
     if (error instanceof CommandError && error.exitCode === ExitCode.error) return undefined;
     throw error;
   });
   if (output === undefined) return false;
   const result = { kind: "exited", rc: 0, output, exitReason: "", execMs: 0 } as const;
-  const answers: DeviceAnswers = withAnswer(undefined, reach.action, node, result);
+  const answers: DeviceAnswers = withAnswer(undefined, targetCheck.action, node, result);
   return checkTarget(device, node, answers).kind === "yes";
 }
 
@@ -163,8 +163,8 @@ async function printHistory(session: Session, name: string, all: boolean, quiet:
   const state = await session.state();
   const onlyNode = name === "*" ? undefined : requireNode(state, name);
   if (quiet) {
-    const times = state.status.fencing.filter(({ target }) => onlyNode === undefined || target === onlyNode);
-    session.print(times.map(({ time }) => String(Math.floor(time / 1000))));
+    const records = state.status.fencing.filter(({ target }) => onlyNode === undefined || target === onlyNode);
+    session.print(records.map(({ time }) => String(Math.floor(time / 1000))));
     return ExitCode.ok;
   }
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, all ? 3 : 2), ...(onlyNode && { onlyNode }) };
@@ -186,17 +186,17 @@ async function printLastFencing(session: Session, name: string, quiet: boolean):
 type FenceTask = Extract<AdminTask, { kind: "fence" }>;
 
 /** Fences without asking for confirmation, as Pacemaker's stonith_admin does. */
-async function fence(session: Session, task: FenceTask, limitMs: number): Promise<number> {
+async function fence(session: Session, task: FenceTask, timeoutMs: number): Promise<number> {
   const state = await session.state();
   const node = requireNode(state, task.node);
-  const recent = lastConfirmedFencing(state.status.fencing, node);
+  const lastFencing = lastConfirmedFencing(state.status.fencing, node);
   const { toleranceMs, delayMs, tag } = task.fencing;
-  if (task.action !== "on" && recent && Date.now() - recent.time < toleranceMs) return ExitCode.ok;
+  if (task.action !== "on" && lastFencing && Date.now() - lastFencing.time < toleranceMs) return ExitCode.ok;
   await setTimeout(delayMs);
   const record = await fenceNode(session, {
     node,
     action: task.action,
-    timeoutMs: limitMs,
+    timeoutMs,
     ...(tag === undefined ? {} : { tag }),
   });
   if (record.state === "succeeded") return ExitCode.ok;

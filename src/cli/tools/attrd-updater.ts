@@ -57,28 +57,28 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
   if (!name) throw usageError("no attribute name given: add --name NAME");
   if (command === "query") return query(options, name, session);
   const value = command === "delete" ? undefined : options.get(command);
-  await changeAttribute(session, await targetNode(options, session), name, "reboot", value, readDelay(options));
+  await changeAttribute(session, await targetNode(options, session), name, "reboot", value, readDelayMs(options));
   return ExitCode.ok;
 }
 
-function readDelay(options: ParsedOptions): number {
+function readDelayMs(options: ParsedOptions): number {
   const text = options.get("delay");
   if (text === undefined) return 0;
-  const ms = parseDuration(text);
-  if (ms === undefined) throw usageError(`invalid --delay '${text}': use a duration such as 5s or 500ms`);
-  return ms;
+  const delayMs = parseDuration(text);
+  if (delayMs === undefined) throw usageError(`invalid --delay '${text}': use a duration such as 5s or 500ms`);
+  return delayMs;
 }
 
 async function query(options: ParsedOptions, name: string, session: Session): Promise<CommandOutput> {
   const state = await session.state();
   const nodes = options.has("all") ? sortedKeys(state.layout.nodes) : [options.get("node") ?? state.self];
-  const found = nodes.flatMap((host) => {
+  const attributes = nodes.flatMap((host) => {
     const value = readAttribute(state, host, name, "reboot");
     return value === undefined ? [] : [{ name, host, value }];
   });
-  if (found.length === 0) throw noSuchObject(`attribute ${name} not found`);
+  if (attributes.length === 0) throw noSuchObject(`attribute ${name} not found`);
   return {
-    lines: found.map(({ host, value }) => `name="${name}" host="${host}" value="${value}"`),
-    xml: found.map((attribute) => element("attribute", attribute)),
+    lines: attributes.map(({ host, value }) => `name="${name}" host="${host}" value="${value}"`),
+    xml: attributes.map((attribute) => element("attribute", attribute)),
   };
 }

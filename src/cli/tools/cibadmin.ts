@@ -115,16 +115,16 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
       "update-user": author,
     },
   );
-  const found = findSection(cib, options.get("scope"));
-  const shown = options.has("no-children") ? { ...found, children: [] } : found;
-  return { ...textOutput(printXml(shown)), xml: [shown] };
+  const section = findSection(cib, options.get("scope"));
+  const printed = options.has("no-children") ? { ...section, children: [] } : section;
+  return { ...textOutput(printXml(printed)), xml: [printed] };
 }
 
 function findSection(cib: XmlElement, name: string | undefined): XmlElement {
   if (name === undefined || name === "cib") return cib;
   const configuration = childOf(cib, "configuration");
-  const found = [childOf(cib, name), childOf(configuration, name)].find((each) => each !== undefined);
-  if (found && SECTIONS.includes(name)) return found;
+  const section = [childOf(cib, name), childOf(configuration, name)].find((each) => each !== undefined);
+  if (section && SECTIONS.includes(name)) return section;
   const nearest = nearestName(name, SECTIONS);
   throw usageError(
     `unknown section '${name}'${nearest === undefined ? `: use one of ${SECTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`}`,

@@ -8,7 +8,7 @@ import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool } from "../operations/tool.js";
 
-const NOT_QUORATE = 2;
+const NOT_QUORATE_EXIT_CODE = 2;
 
 const QUORUMTOOL: Tool = {
   name: "corosync-quorumtool",
@@ -46,21 +46,21 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   const state = await session.state();
   const parsable = options.has("parsable");
   session.print(command === "list" ? memberLines(state, parsable) : quorumToolLines(state, Date.now(), parsable));
-  return command === "list" || state.quorate ? ExitCode.ok : NOT_QUORATE;
+  return command === "list" || state.quorate ? ExitCode.ok : NOT_QUORATE_EXIT_CODE;
 }
 
 /** Prints the quorum status whenever it changes, until the connection is lost. */
 async function monitor(session: Session): Promise<number> {
-  let lastKey = "";
+  let lastFingerprint = "";
   for await (const state of session.states()) {
-    const key = changeKey(state);
-    if (key !== lastKey) session.print([...quorumToolLines(state, Date.now()), ""]);
-    lastKey = key;
+    const fingerprint = statusFingerprint(state);
+    if (fingerprint !== lastFingerprint) session.print([...quorumToolLines(state, Date.now()), ""]);
+    lastFingerprint = fingerprint;
   }
   return ExitCode.disconnected;
 }
 
 /** A key that changes whenever the output would, apart from its date. */
-function changeKey({ view, quorate, quorumNote, layout }: ClusterState): string {
+function statusFingerprint({ view, quorate, quorumNote, layout }: ClusterState): string {
   return JSON.stringify([memberNames(view), quorate, quorumNote, nodesById(layout), layout]);
 }

@@ -96,7 +96,11 @@ function readTarget(options: ParsedOptions, environment: Environment): Attribute
   const lifetime = options.get("lifetime");
   const resource = options.get("promotion");
   if (resource !== undefined) {
-    return { kind: "node", name: scoreName(resource, environment), lifetime: readLifetime(lifetime ?? "reboot") };
+    return {
+      kind: "node",
+      name: promotionScoreAttribute(resource, environment),
+      lifetime: readLifetime(lifetime ?? "reboot"),
+    };
   }
   const name = options.get("name") || options.get("pattern");
   if (!name) throw usageError("no attribute name given: add --name NAME, or --promotion");
@@ -116,7 +120,7 @@ function readTarget(options: ParsedOptions, environment: Environment): Attribute
   return { kind: "pattern", name, pattern, lifetime: effectiveLifetime };
 }
 
-function scoreName(resource: string, environment: Environment): string {
+function promotionScoreAttribute(resource: string, environment: Environment): string {
   const name = resource || environment.OCF_RESOURCE_INSTANCE;
   if (!name) throw usageError("no resource given: outside an agent, use --promotion RSC (crm_master: --resource RSC)");
   return `master-${name}`;
@@ -128,17 +132,17 @@ async function query(options: ParsedOptions, target: AttributeTarget, session: S
   const state = await session.state();
   const node = options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? state.self;
   const names = target.kind === "pattern" ? namesMatching(state, node, target) : [target.name];
-  const found = names.flatMap((name) => {
+  const attributes = names.flatMap((name) => {
     const value = currentValue(state, node, target, name) || options.get("default");
     return value === undefined ? [] : [{ name, value }];
   });
-  if (found.length === 0) throw noSuchObject(`attribute ${target.name} not found`);
+  if (attributes.length === 0) throw noSuchObject(`attribute ${target.name} not found`);
   const scope = scopeName(target);
   return {
-    lines: found.map(({ name, value }) =>
+    lines: attributes.map(({ name, value }) =>
       options.has("quiet") ? value : `scope=${scope}  name=${name} value=${value}`,
     ),
-    xml: found.map((attribute) => element("attribute", { ...attribute, scope })),
+    xml: attributes.map((attribute) => element("attribute", { ...attribute, scope })),
   };
 }
 
@@ -204,18 +208,18 @@ async function changeTarget(
   session: Session,
 ): Promise<void> {
   const { name } = target;
-  const edited = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
+  const valueChanges = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
   const comment = `crm_attribute ${name}`;
   switch (target.kind) {
     case "option": {
       const { set: propertySet } = target;
-      const edit = { kind: "property", ...edited, ...(propertySet && { propertySet }) } as const;
+      const edit = { kind: "property", ...valueChanges, ...(propertySet && { propertySet }) } as const;
       await session.request({ kind: "edit", edit, comment });
       return;
     }
     case "capacity": {
       const node = await targetNode(options, session);
-      await session.request({ kind: "edit", edit: { kind: "node-utilization", node, ...edited }, comment });
+      await session.request({ kind: "edit", edit: { kind: "node-utilization", node, ...valueChanges }, comment });
       return;
     }
     case "default": {
@@ -223,7 +227,7 @@ async function changeTarget(
       const { validateAndStage } = await import("../operations/staging.js");
       const state = await session.pendingChanges.state();
       // As in `crm configure`, an empty value restores the default.
-      const changes = value ? edited : { set: {}, remove: [name] };
+      const changes = value ? valueChanges : { set: {}, remove: [name] };
       await validateAndStage(
         { session, line: comment },
         state,
@@ -236,7 +240,7 @@ async function changeTarget(
       const state = await session.state();
       const names = namesMatching(state, node, target);
       if (names.length === 0 && target.lifetime === "forever") session.pendingChanges.confirmUnchanged(state);
-      for (const each of names) await changeAttribute(session, node, each, target.lifetime, value);
+      for (const attributeName of names) await changeAttribute(session, node, attributeName, target.lifetime, value);
       return;
     }
     case "node":

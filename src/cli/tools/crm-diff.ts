@@ -35,16 +35,16 @@ export function crmDiff(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions): Promise<CommandOutput> {
-  const before = await read(options, "original");
-  const lines = diffConfigurations(before, await read(options, "new"));
+  const before = await readInputCib(options, "original");
+  const lines = diffConfigurations(before, await readInputCib(options, "new"));
   return { lines, xml: [], exitCode: lines.length === 0 ? ExitCode.ok : ExitCode.error };
 }
 
-async function read(options: ParsedOptions, which: "original" | "new"): Promise<Configuration> {
-  const file = options.get(which);
-  const text = options.get(`${which}-string`) ?? (file === undefined ? undefined : await readText(file));
-  if (text === undefined) throw usageError(`two CIBs are required: add --${which} FILE`);
-  const { configuration, problems } = readCib(text, file ?? `--${which}-string`);
+async function readInputCib(options: ParsedOptions, optionName: "original" | "new"): Promise<Configuration> {
+  const file = options.get(optionName);
+  const text = options.get(`${optionName}-string`) ?? (file === undefined ? undefined : await readText(file));
+  if (text === undefined) throw usageError(`two CIBs are required: add --${optionName} FILE`);
+  const { configuration, problems } = readCib(text, file ?? `--${optionName}-string`);
   if (problems.length === 0) return configuration;
   throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
 }

@@ -36,12 +36,12 @@ interface CodeInfo {
 
 function describeCodes(options: ParsedOptions, codes: readonly string[]): CommandOutput {
   const { known, describe: describeCode } = selectTable(options);
-  const all = options.has("list") || codes.length === 0;
-  const infos = (all ? known : codes.map(readCode)).map(describeCode);
+  const listAll = options.has("list") || codes.length === 0;
+  const infos = (listAll ? known : codes.map(readCode)).map(describeCode);
   const xml = infos.map(({ code, name, text }) =>
     element("result-code", { code: String(code), ...(options.has("name") ? { name } : {}), description: text }),
   );
-  return { lines: infos.map((info) => formatCode(info, options.has("name"), all)), xml };
+  return { lines: infos.map((info) => formatCode(info, options.has("name"), listAll)), xml };
 }
 
 interface CodeTable {
@@ -51,35 +51,35 @@ interface CodeTable {
 
 function selectTable(options: ParsedOptions): CodeTable {
   if (options.has("exit") && options.has("rc")) throw usageError("--exit and --rc cannot be combined");
-  if (options.has("exit")) return { known: KNOWN_EXIT_CODES, describe: exitCode };
-  if (!options.has("rc")) return { known: systemErrors(), describe: systemError };
+  if (options.has("exit")) return { known: KNOWN_EXIT_CODES, describe: describeExitCode };
+  if (!options.has("rc")) return { known: systemErrorNumbers(), describe: describeSystemError };
   const pacemakerCodes = Object.keys(RETURN_CODES).map(Number);
-  return { known: [...pacemakerCodes, ...systemErrors()].sort((a, b) => a - b), describe: returnCode };
+  return { known: [...pacemakerCodes, ...systemErrorNumbers()].sort((a, b) => a - b), describe: describeReturnCode };
 }
 
-function formatCode({ code, name, text }: CodeInfo, named: boolean, listed: boolean): string {
-  if (listed) return `${String(code).padStart(5)}: ${named ? `${name.padEnd(26)}  ` : ""}${text}`;
-  return named ? `${name} - ${text}` : text;
+function formatCode({ code, name, text }: CodeInfo, withName: boolean, asListRow: boolean): string {
+  if (asListRow) return `${String(code).padStart(5)}: ${withName ? `${name.padEnd(26)}  ` : ""}${text}`;
+  return withName ? `${name} - ${text}` : text;
 }
 
-function exitCode(code: number): CodeInfo {
+function describeExitCode(code: number): CodeInfo {
   return { code, name: exitCodeName(code), text: exitCodeText(code) };
 }
 
 /** Positive return codes are system error numbers. */
-function returnCode(code: number): CodeInfo {
+function describeReturnCode(code: number): CodeInfo {
   const [name, text] = RETURN_CODES[code] ?? ["Unknown", "Error"];
-  return code > 0 ? systemError(code) : { code, name, text };
+  return code > 0 ? describeSystemError(code) : { code, name, text };
 }
 
 /** Accepts both signs. */
-function systemError(code: number): CodeInfo {
+function describeSystemError(code: number): CodeInfo {
   const [name, text] = getSystemErrorMap().get(-Math.abs(code)) ?? ["Unknown", "unknown error"];
   return { code, name, text: text.charAt(0).toUpperCase() + text.slice(1) };
 }
 
 /** Omits libuv's own error numbers, which are above 1000. */
-function systemErrors(): readonly number[] {
+function systemErrorNumbers(): readonly number[] {
   return [...getSystemErrorMap().keys()]
     .map((code) => -code)
     .filter((code) => code < 1000)

@@ -44,11 +44,11 @@ export function crmShadow(argv: readonly string[]): Promise<number> {
   return runTool(CRM_SHADOW, argv);
 }
 
-const ACTIVE = ["which", "display", "diff", "file", "edit"] as const;
-const NAMED = ["create", "create-empty", "commit", "delete", "reset", "switch"] as const;
+const ACTIVE_SHADOW_COMMANDS = ["which", "display", "diff", "file", "edit"] as const;
+const NAMED_SHADOW_COMMANDS = ["create", "create-empty", "commit", "delete", "reset", "switch"] as const;
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
-  const command = selectCommand(options, [...ACTIVE, ...NAMED]);
+  const command = selectCommand(options, [...ACTIVE_SHADOW_COMMANDS, ...NAMED_SHADOW_COMMANDS]);
   if (command === undefined) throw usageError("no command given; see crm_shadow --help");
   const name = options.get(command) ?? "";
   switch (command) {
@@ -59,21 +59,21 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
     case "display":
       return textOutput([(await activeShadow(session).text()).trimEnd()]);
     case "diff":
-      return crm(session, "cib", "diff", activeShadow(session).name);
+      return runCrm(session, "cib", "diff", activeShadow(session).name);
     case "edit":
       activeShadow(session);
-      return crm(session, "configure", "edit");
+      return runCrm(session, "configure", "edit");
     case "create":
     case "create-empty": {
       const mode = command === "create-empty" ? ["empty"] : [];
-      const code = await crm(session, "cib", "new", name, ...mode);
-      return code === ExitCode.ok ? activateShadow(name, options, session) : code;
+      const exitCode = await runCrm(session, "cib", "new", name, ...mode);
+      return exitCode === ExitCode.ok ? activateShadow(name, options, session) : exitCode;
     }
     case "switch":
       await new ShadowCib(name).text();
       return activateShadow(name, options, session);
     default:
-      return crm(session, "cib", command, name);
+      return runCrm(session, "cib", command, name);
   }
 }
 
@@ -86,7 +86,7 @@ function textOutput(lines: readonly string[]): CommandOutput {
   return { lines, xml: [] };
 }
 
-async function crm(session: Session, ...args: readonly string[]): Promise<number> {
+async function runCrm(session: Session, ...args: readonly string[]): Promise<number> {
   return runCrmLine(args, session);
 }
 

@@ -40,20 +40,22 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
   const state = await session.state();
   const node = requireNode(state, await targetNode(options, session));
   if (command === "query") {
-    const found = lifetimes.find((lifetime) => readAttribute(state, node, "standby", lifetime) !== undefined);
-    const value = (found && readAttribute(state, node, "standby", found)) ?? "off";
-    const scope = found === "forever" ? "nodes" : "status";
+    const effectiveLifetime = lifetimes.find(
+      (lifetime) => readAttribute(state, node, "standby", lifetime) !== undefined,
+    );
+    const value = (effectiveLifetime && readAttribute(state, node, "standby", effectiveLifetime)) ?? "off";
+    const scope = effectiveLifetime === "forever" ? "nodes" : "status";
     return {
       lines: [options.has("quiet") ? value : `scope=${scope}  name=standby value=${value}`],
       xml: [element("attribute", { name: "standby", value, scope })],
     };
   }
-  const isOn = command === "update" && readUpdate(options.get("update") ?? "");
-  const line = `crm_standby of ${node}`;
+  const entersStandby = command === "update" && parseStandbyValue(options.get("update") ?? "");
+  const comment = `crm_standby of ${node}`;
   const lifetime = options.get("lifetime");
-  if (isOn) await session.request(standbyRequest(node, lifetime === "reboot", line));
+  if (entersStandby) await session.request(standbyRequest(node, lifetime === "reboot", comment));
   else if (lifetime !== undefined) await changeAttribute(session, node, "standby", readLifetime(lifetime), undefined);
-  else for (const request of removeAttributeRequests(state, node, "standby", line)) await session.request(request);
+  else for (const request of removeAttributeRequests(state, node, "standby", comment)) await session.request(request);
   return ExitCode.ok;
 }
 
@@ -63,7 +65,7 @@ function selectedLifetimes(options: ParsedOptions): readonly Lifetime[] {
   return lifetime === undefined ? ["reboot", "forever"] : [readLifetime(lifetime)];
 }
 
-function readUpdate(text: string): boolean {
+function parseStandbyValue(text: string): boolean {
   const value = parseBoolean(text);
   if (value === undefined) throw usageError(`invalid --update '${text}': use on or off`);
   return value;

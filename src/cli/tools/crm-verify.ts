@@ -35,7 +35,7 @@ export function crmVerify(argv: readonly string[]): Promise<number> {
   return runTool(CRM_VERIFY, argv);
 }
 
-interface Verification {
+interface VerificationResult {
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
   /** Whether the input is not a CIB at all. */
@@ -57,7 +57,7 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
   return { lines: [], xml: [] };
 }
 
-async function check(options: ParsedOptions, session: Session): Promise<Verification> {
+async function check(options: ParsedOptions, session: Session): Promise<VerificationResult> {
   switch (selectCommand(options, ["live-check", "xml-file", "xml-text", "xml-pipe"])) {
     case "live-check":
       return checkLive(session);
@@ -72,10 +72,11 @@ async function check(options: ParsedOptions, session: Session): Promise<Verifica
   }
 }
 
-async function checkLive(session: Session): Promise<Verification> {
+async function checkLive(session: Session): Promise<VerificationResult> {
   const state = await session.state();
   const issues = findIssues(state.revision.configuration, state);
-  const ofKind = (kind: "error" | "warning") => issues.filter(({ severity }) => severity === kind).map(formatIssue);
+  const formatIssuesWith = (kind: "error" | "warning") =>
+    issues.filter(({ severity }) => severity === kind).map(formatIssue);
   const text = async () => {
     const [{ printCib }, { nodeIdsByName }] = await Promise.all([
       import("../../formats/cib-xml/printer.js"),
@@ -83,11 +84,11 @@ async function checkLive(session: Session): Promise<Verification> {
     ]);
     return printCib(state.revision.configuration, { nodeIds: nodeIdsByName(state.layout) });
   };
-  return { errors: ofKind("error"), warnings: ofKind("warning"), text };
+  return { errors: formatIssuesWith("error"), warnings: formatIssuesWith("warning"), text };
 }
 
 /** Validates a CIB against its own node list. */
-async function checkText(text: string, file: string): Promise<Verification> {
+async function checkText(text: string, file: string): Promise<VerificationResult> {
   const [{ readCib }, { parseCibXml }] = await Promise.all([
     import("../../formats/cib-xml/reader.js"),
     import("../../formats/cib-xml/parser.js"),
@@ -99,7 +100,7 @@ async function checkText(text: string, file: string): Promise<Verification> {
   return { ...formatResult(result), text: async () => text };
 }
 
-function formatResult(result: ConfigurationResult): Omit<Verification, "text"> {
+function formatResult(result: ConfigurationResult): Omit<VerificationResult, "text"> {
   if (result.kind === "ok") return { errors: [], warnings: sortedProblems(result.warnings).map(formatProblem) };
   const errors = sortedProblems(result.problems).map(formatProblem);
   return { errors, warnings: [], ...(result.wrongFormat ? { isNotCib: true } : {}) };

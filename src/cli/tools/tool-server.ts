@@ -51,14 +51,14 @@ function serve(connection: Socket): void {
 }
 
 async function handleRequest(request: string, connection: Socket): Promise<void> {
-  const sendFrame = (kind: string, text: string) => {
+  const sendFrame = (frameType: string, text: string) => {
     const body = Buffer.from(text);
-    const head = Buffer.alloc(5, kind);
-    head.writeUInt32BE(body.length);
-    if (connection.writable) connection.write(Buffer.concat([head, body]));
+    const header = Buffer.alloc(5, frameType);
+    header.writeUInt32BE(body.length);
+    if (connection.writable) connection.write(Buffer.concat([header, body]));
   };
-  const [name = "", count, ...strings] = request.split("\0");
-  const options = strings.slice(Number(count)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
+  const [name = "", argumentCount, ...strings] = request.split("\0");
+  const variables = strings.slice(Number(argumentCount)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   const terminal: Terminal = {
     isTty: false,
     print: (line) => sendFrame("1", `${line}\n`),
@@ -66,8 +66,8 @@ async function handleRequest(request: string, connection: Socket): Promise<void>
     prompt: async () => undefined,
   };
   const run = TOOLS.get(name);
-  const caller = { terminal, environment: Object.fromEntries(options) };
-  const exitCode = run ? await run(strings.slice(0, Number(count)), caller) : ExitCode.unimplemented;
+  const caller = { terminal, environment: Object.fromEntries(variables) };
+  const exitCode = run ? await run(strings.slice(0, Number(argumentCount)), caller) : ExitCode.unimplemented;
   sendFrame("x", String(exitCode));
   connection.end();
 }

@@ -45,26 +45,26 @@ async function crashTest(call: Invocation): Promise<number> {
   const selectedTests = [killCorosync || killPacemakerd, killSbd, fenceNode, splitBrainIptables].filter(Boolean);
   if (selectedTests.length !== 1)
     throw usageError("specify exactly one of --kill-corosync, --kill-sbd, --fence-node NODE, --split-brain-iptables");
-  if (options.f === true) session.begin({ ...session.options, yes: true });
+  if (options.f === true) session.beginCommand({ ...session.options, yes: true });
   if (fenceNode !== undefined) return (FENCE.test as Command).run({ ...call, args: [String(fenceNode)], options: {} });
   const state = await session.liveState();
   if (killSbd) return killSbdDaemon(call, state);
-  return splitBrainIptables ? splitBrain(call, state) : killDaemon(call, state);
+  return splitBrainIptables ? testSplitBrain(call, state) : killDaemon(call, state);
 }
 
 async function killDaemon({ session, options }: Invocation, { self }: ClusterState): Promise<number> {
   const notice = `If ${self} is fenced, this session ends. Run \`crm history log\` on another node to see the outcome.`;
   if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return reportDeclined(session);
   do {
-    const startedAt = performance.now();
+    const startMs = performance.now();
     await crashDaemon();
     session.info(`killed quorated on ${self}`);
     while (!(await isMember(session))) {
-      if (performance.now() - startedAt > TIMEOUT_MS)
+      if (performance.now() - startMs > TIMEOUT_MS)
         throw timeoutError(`quorated was not restarted and ${self} was not fenced`);
       await delay(POLL_MS);
     }
-    session.print([`${self}: rejoined after ${secondsSince(startedAt)} s without being fenced`]);
+    session.print([`${self}: rejoined after ${secondsSince(startMs)} s without being fenced`]);
   } while (options.killLoop === true);
   return ExitCode.ok;
 }
@@ -93,36 +93,37 @@ async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): P
   if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return reportDeclined(session);
   for (const pid of pids) process.kill(pid, "SIGKILL");
   session.info(`killed sbd on ${self}`);
-  for (const startedAt = performance.now(); performance.now() - startedAt < TIMEOUT_MS; ) await delay(POLL_MS);
+  for (const startMs = performance.now(); performance.now() - startMs < TIMEOUT_MS; ) await delay(POLL_MS);
   throw timeoutError(`the watchdog (SBD_WATCHDOG_DEV in /etc/default/sbd) did not reboot ${self}`);
 }
 
-async function splitBrain({ session }: Invocation, state: ClusterState): Promise<number> {
+async function testSplitBrain({ session }: Invocation, state: ClusterState): Promise<number> {
   const { self, layout, status } = state;
-  const others = sortedKeys(layout.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
-  if (others.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
+  const peers = sortedKeys(layout.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
+  if (peers.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
   const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
-  const question = `Do you want to isolate ${self} from ${others.join(" ")}`;
+  const question = `Do you want to isolate ${self} from ${peers.join(" ")}`;
   if (!(await session.confirm(question, [notice]))) return reportDeclined(session);
-  const earlierIds = new Set(status.fencing.map(({ id }) => id));
-  const startedAt = performance.now();
+  const earlierFencingIds = new Set(status.fencing.map(({ id }) => id));
+  const startMs = performance.now();
   const reconnect = await isolateFrom(
-    others.flatMap((node) => layout.nodes[node]?.addresses ?? []),
+    peers.flatMap((node) => layout.nodes[node]?.addresses ?? []),
     TIMEOUT_MS,
   );
-  session.info(`blocked traffic between ${self} and ${others.join(" ")}`);
+  session.info(`blocked traffic between ${self} and ${peers.join(" ")}`);
   try {
     const fencing = await waitForState(
       session.states(),
       TIMEOUT_MS,
       "neither side has been fenced",
-      ({ status: now }) =>
-        now.fencing.find(
-          ({ id, target, state: result }) => !earlierIds.has(id) && others.includes(target) && result === "succeeded",
+      ({ status: currentStatus }) =>
+        currentStatus.fencing.find(
+          ({ id, target, state: result }) =>
+            !earlierFencingIds.has(id) && peers.includes(target) && result === "succeeded",
         ),
     );
     session.print([
-      `${fencing.target}: fenced by ${fencing.device} after ${secondsSince(startedAt)} s; ${self} survived`,
+      `${fencing.target}: fenced by ${fencing.device} after ${secondsSince(startMs)} s; ${self} survived`,
     ]);
     return ExitCode.ok;
   } finally {
@@ -149,6 +150,6 @@ function timeoutError(message: string): CommandError {
   return new CommandError(ExitCode.timeout, `${message} within ${TIMEOUT_MS / 1000} s`);
 }
 
-function secondsSince(startedAt: number): string {
-  return ((performance.now() - startedAt) / 1000).toFixed(1);
+function secondsSince(startMs: number): string {
+  return ((performance.now() - startMs) / 1000).toFixed(1);
 }

@@ -52,9 +52,11 @@ export const DAEMON_COMMANDS: Commands = {
     summary: "Check for common misconfigurations: clocks, links, versions, fencing, key file and disk space.",
     run: async ({ session }) => {
       const checks = checkHealth(await session.state(), await readLocalHealth());
-      for (const { subject, problems, okText: fine } of checks) {
+      for (const { subject, problems, okText } of checks) {
         const lines =
-          problems.length > 0 ? problems.map((problem) => `BAD  ${subject}: ${problem}`) : [`ok   ${subject}: ${fine}`];
+          problems.length > 0
+            ? problems.map((problem) => `BAD  ${subject}: ${problem}`)
+            : [`ok   ${subject}: ${okText}`];
         session.print(lines);
       }
       return checks.every(({ problems }) => problems.length === 0) ? ExitCode.ok : ExitCode.error;
@@ -66,9 +68,9 @@ export const DAEMON_COMMANDS: Commands = {
     run: async ({ args: [seconds], session }) => {
       const timeoutMs = seconds === undefined ? STARTUP_TIMEOUT_MS : Number(seconds) * 1000;
       if (!(timeoutMs >= 0 && timeoutMs < 2 ** 31)) throw usageError(`'${seconds}' is not a valid number of seconds`);
-      const startedAt = performance.now();
+      const startMs = performance.now();
       await waitForDaemon(timeoutMs, localService().log);
-      await waitUntilMember(session, timeoutMs - (performance.now() - startedAt));
+      await waitUntilMember(session, timeoutMs - (performance.now() - startMs));
       return ExitCode.ok;
     },
   },
@@ -90,9 +92,9 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
       }
       const { includesSelf, others } = await resolveTargetNodes(session, call.options.all === true ? [] : args);
       if (includesSelf) await action(call, localService());
-      return forEachNode(session, others, async (other) => {
-        const result = await runOnNode(other, `crm cluster ${verb}`);
-        for (const line of splitLines(result.stderr)) session.terminal.printError(`${other.node}: ${line}`);
+      return forEachNode(session, others, async (remoteNode) => {
+        const result = await runOnNode(remoteNode, `crm cluster ${verb}`);
+        for (const line of splitLines(result.stderr)) session.terminal.printError(`${remoteNode.node}: ${line}`);
         return result.code === 0;
       });
     },

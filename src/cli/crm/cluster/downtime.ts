@@ -4,25 +4,27 @@ import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/name
 import { type ClusterView, type InstanceView, instanceViews } from "../../../core/scheduler/current.js";
 
 export class DowntimeTracker {
+  /** The start of each ongoing outage in milliseconds, by service. */
   private readonly downSince = new Map<string, number>();
+  /** The longest completed outage, by service. */
   private readonly longest: Record<string, Millis> = {};
 
-  /** `available` holds the services that are up at `now`, which is in milliseconds on any monotonic clock. */
+  /** `available` holds the services that are up at `nowMs`, a time on any monotonic clock. */
   constructor(
     private readonly services: readonly string[],
     available: ReadonlySet<string>,
-    now: number,
+    nowMs: number,
   ) {
-    this.observe(available, now);
+    this.observe(available, nowMs);
   }
 
-  observe(available: ReadonlySet<string>, now: number): void {
+  observe(available: ReadonlySet<string>, nowMs: number): void {
     for (const service of this.services) {
-      const since = this.downSince.get(service);
-      if (!available.has(service)) this.downSince.set(service, since ?? now);
-      else if (since !== undefined) {
+      const downSinceMs = this.downSince.get(service);
+      if (!available.has(service)) this.downSince.set(service, downSinceMs ?? nowMs);
+      else if (downSinceMs !== undefined) {
         this.downSince.delete(service);
-        this.longest[service] = Math.max(this.longest[service] ?? 0, now - since);
+        this.longest[service] = Math.max(this.longest[service] ?? 0, nowMs - downSinceMs);
       }
     }
   }
@@ -38,7 +40,7 @@ export class DowntimeTracker {
   }
 }
 
-/** The history ids of the primitives that are available on some node. One instance of a clone is enough. */
+/** The resource IDs (`historyId`) of the primitives that are available on some node. One clone instance is enough. */
 export function availableServices(view: ClusterView): ReadonlySet<string> {
   return new Set(
     serviceInstances(view)
@@ -47,7 +49,7 @@ export function availableServices(view: ClusterView): ReadonlySet<string> {
   );
 }
 
-/** The history ids of the primitives that are active on `node`, sorted. Fence devices are not services. */
+/** The resource IDs (`historyId`) of the primitives that are active on `node`, sorted. Omits fence devices. */
 export function servicesOn(view: ClusterView, node: NodeName): readonly string[] {
   const onNode = serviceInstances(view).filter(({ on }) => on.some((location) => location.node === node));
   return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));

@@ -33,14 +33,14 @@ async function drill({ args, session, line }: Invocation): Promise<number> {
     return reportDeclined(session);
   const allRunning = await runPhases(session, services, [
     { description: `putting ${node} in standby`, request: standbyRequest(node, true, line) },
-    { description: `bringing ${node} back online`, request: { ...NO_STANDBY, node } },
+    { description: `bringing ${node} back online`, request: { ...CLEAR_STANDBY_REQUEST, node } },
   ]);
   return allRunning ? ExitCode.ok : ExitCode.error;
 }
 
-const NO_STANDBY = { kind: "set-status-attributes", set: {}, remove: ["standby"] } as const;
+const CLEAR_STANDBY_REQUEST = { kind: "set-status-attributes", set: {}, remove: ["standby"] } as const;
 
-interface Phase {
+interface DrillPhase {
   readonly description: string;
   readonly request: Request;
 }
@@ -49,7 +49,7 @@ interface Phase {
 async function runPhases(
   session: Session,
   services: readonly string[],
-  phases: readonly [Phase, Phase],
+  phases: readonly [DrillPhase, DrillPhase],
 ): Promise<boolean> {
   const [enterStandby, leaveStandby] = phases;
   try {
@@ -66,7 +66,7 @@ async function runPhases(
 async function runPhase(
   session: Session,
   services: readonly string[],
-  { description, request }: Phase,
+  { description, request }: DrillPhase,
 ): Promise<boolean> {
   const downtime = new DowntimeTracker(
     services,
@@ -101,8 +101,8 @@ async function interruptible(waiting: Promise<unknown>): Promise<void> {
 function busiestNode(state: ClusterState): NodeName {
   const view = clusterView(state);
   const [first = state.self, ...others] = sortedKeys(state.layout.nodes);
-  const count = (node: NodeName) => servicesOn(view, node).length;
-  return others.reduce((best, node) => (count(node) > count(best) ? node : best), first);
+  const serviceCount = (node: NodeName) => servicesOn(view, node).length;
+  return others.reduce((busiest, node) => (serviceCount(node) > serviceCount(busiest) ? node : busiest), first);
 }
 
 function checkReady(state: ClusterState, node: NodeName, services: readonly string[]): void {

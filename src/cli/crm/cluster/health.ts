@@ -1,8 +1,8 @@
 /**
  * `crm cluster health`: checks for common misconfigurations.
  *
- * The checks are pure functions of the cluster state and of facts about the local machine. The key file, disk and time
- * service are checked on the local node only.
+ * The checks are pure functions of the cluster state and of `LocalHealth`. The key file, disk and time service are
+ * checked on the local node only.
  */
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
@@ -71,8 +71,8 @@ function checkNodes({ layout, status, quorate, quorumNote, faults = [] }: Cluste
 }
 
 function checkLinks({ links, status }: ClusterState): readonly string[] {
-  const down = links.filter(({ peer, up }) => !up && status.nodes[peer]?.state === "member");
-  return down.map(
+  const downLinks = links.filter(({ peer, up }) => !up && status.nodes[peer]?.state === "member");
+  return downLinks.map(
     ({ peer, link, address }) => `link ${link} to ${peer} (${address}) is down; check the cable, switch and firewall`,
   );
 }
@@ -90,9 +90,9 @@ function checkClocks({ peers, self }: ClusterState, { clockSynchronized }: Local
 }
 
 function checkVersions({ peers, version, self }: ClusterState): readonly string[] {
-  const others = peers.filter((machine) => machine.version !== version);
-  return others.map(
-    (other) => `${other.node} runs ${other.version} but ${self} runs ${version}; upgrade the nodes one at a time`,
+  const mismatchedPeers = peers.filter((peer) => peer.version !== version);
+  return mismatchedPeers.map(
+    (peer) => `${peer.node} runs ${peer.version} but ${self} runs ${version}; upgrade the nodes one at a time`,
   );
 }
 

@@ -91,21 +91,21 @@ async function init(call: Invocation): Promise<number> {
   if (stage !== undefined) throw notSupported(`the stage ${stage}`, STAGE_ADVICE);
   if (options.qnetdHostname !== undefined)
     throw usageError(`add the witness after all nodes have joined: ${ADD_WITNESS_COMMAND}`);
-  const existing = readNodeConfig();
-  refuseOtherCluster(existing, options.name === undefined ? undefined : String(options.name));
-  refuseOtherWatchdog(existing, options.watchdog);
-  if (existing) refuseWithoutKey(existing);
-  const config = existing ?? (await newConfig(options));
+  const existingConfig = readNodeConfig();
+  refuseOtherCluster(existingConfig, options.name === undefined ? undefined : String(options.name));
+  refuseOtherWatchdog(existingConfig, options.watchdog);
+  if (existingConfig) refuseWithoutKey(existingConfig);
+  const config = existingConfig ?? (await newConfig(options));
   const [node, member] = Object.entries(config.membership.nodes)[0] ?? [];
   const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${member?.addresses.join(", ")})`;
   const dryRun = options.dryRun === true;
-  if (!existing && !dryRun && !(await session.confirm(question))) return reportDeclined(session);
-  const admin = options.adminIp === undefined ? undefined : parseHostAddress(String(options.adminIp));
+  if (!existingConfig && !dryRun && !(await session.confirm(question))) return reportDeclined(session);
+  const adminIp = options.adminIp === undefined ? undefined : parseHostAddress(String(options.adminIp));
   const steps = [
     keyStep(generateKey),
     configStep(() => printQuorateYaml(config)),
     startStep(),
-    configurationStep(session, config.cluster, admin, line),
+    configurationStep(session, config.cluster, adminIp, line),
   ];
   const log: ProgressLog = options.quiet === true ? () => undefined : (text) => session.info(text);
   await runSteps(log, steps, dryRun);
@@ -122,7 +122,7 @@ function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): v
   }
 }
 
-async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, NewKeys>> {
+async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, InitialConfigKey>> {
   const cluster = parseClusterName(String(options.name ?? DEFAULT_NAME));
   const addresses = await chooseAddresses((options.interface as string[] | undefined) ?? []);
   const membership: MembershipConfig = {
@@ -140,7 +140,7 @@ async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pi
   };
 }
 
-type NewKeys = "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "watchdog";
+type InitialConfigKey = "cluster" | "tokenMs" | "port" | "linkMode" | "membership" | "watchdog";
 
 function parseHostAddress(text: string): string {
   const address = parseIpAddress(text);
@@ -149,16 +149,16 @@ function parseHostAddress(text: string): string {
 }
 
 /** Writes the initial configuration, unless the cluster already has one. */
-function configurationStep(session: Session, name: string, admin: string | undefined, comment: string): SetupStep {
-  const configuration = { ...initialConfiguration(admin), properties: { "cluster-name": name } };
+function configurationStep(session: Session, name: string, adminIp: string | undefined, comment: string): SetupStep {
+  const configuration = { ...initialConfiguration(adminIp), properties: { "cluster-name": name } };
   const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);
-  const virtualIp = admin === undefined ? "" : `, and the virtual IP ${admin}`;
+  const virtualIp = adminIp === undefined ? "" : `, and the virtual IP ${adminIp}`;
   return {
     description: `write the initial configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${virtualIp}`,
     isDone: async () => {
       if (!(await isDaemonReachable()) || (await waitUntilMember(session)).revision.time === 0) return false;
-      const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${admin}`;
-      if (admin !== undefined)
+      const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${adminIp}`;
+      if (adminIp !== undefined)
         throw new CommandError(
           ExitCode.alreadySo,
           `the cluster is already configured; to add the address, run: ${command}`,

@@ -41,7 +41,7 @@ import { type ProgressLog, runSteps } from "./steps.js";
 
 const RETRY_TIMEOUT_MS: Millis = 30_000;
 /** Repeating a join is harmless, even if its outcome is unknown. */
-const RETRYABLE: readonly RefusalCode[] = ["try-again", "not-connected", "outcome-unknown"];
+const RETRYABLE_CODES: readonly RefusalCode[] = ["try-again", "not-connected", "outcome-unknown"];
 const RETRY_INTERVAL_MS: Millis = 500;
 
 export const JOIN: Command = {
@@ -66,14 +66,14 @@ export const JOIN: Command = {
 };
 
 /** The comment for the configuration history. It omits the token, because many users can read the history. */
-const COMMENT = "crm cluster join";
+const HISTORY_COMMENT = "crm cluster join";
 
 async function join(call: Invocation): Promise<number> {
   const { options, session } = call;
-  const token = parseToken(await tokenText(call));
-  const existing = readNodeConfig();
-  refuseOtherCluster(existing, token.cluster);
-  refuseOtherWatchdog(existing, options.watchdog);
+  const token = parseToken(await readTokenText(call));
+  const existingConfig = readNodeConfig();
+  refuseOtherCluster(existingConfig, token.cluster);
+  refuseOtherWatchdog(existingConfig, options.watchdog);
   const interfaces = options.interface as string[] | undefined;
   const addresses = interfaces
     ? await chooseAddresses(interfaces)
@@ -100,12 +100,15 @@ async function join(call: Invocation): Promise<number> {
   await runSteps(log, steps, dryRun);
   if (dryRun) return ExitCode.ok;
   const { layout } = await waitUntilMember(session);
-  const names = Object.keys(layout.nodes);
-  const set = quorumForSize(layout);
-  if (set) await session.request(membershipChangeRequest({ kind: "quorum", set, remove: [] }, COMMENT, false));
-  if (set) log("enabled two_node: either node can continue alone after fencing the other");
+  const nodeNames = Object.keys(layout.nodes);
+  const quorumSettings = quorumForSize(layout);
+  if (quorumSettings)
+    await session.request(
+      membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, HISTORY_COMMENT, false),
+    );
+  if (quorumSettings) log("enabled two_node: either node can continue alone after fencing the other");
   log(
-    `${joiner.node} joined ${token.cluster}; the other nodes are ${names.filter((name) => name !== joiner.node).join(" ")}`,
+    `${joiner.node} joined ${token.cluster}; the other nodes are ${nodeNames.filter((name) => name !== joiner.node).join(" ")}`,
   );
   return ExitCode.ok;
 }
@@ -122,25 +125,29 @@ async function fetchToken(host: string): Promise<string> {
   );
 }
 
-async function tokenText({ args: [word], options: { clusterNode, tokenFile }, session }: Invocation): Promise<string> {
-  if (clusterNode !== undefined && word !== undefined) throw notSupported(`the stage ${word}`, STAGE_ADVICE);
+async function readTokenText({
+  args: [argument],
+  options: { clusterNode, tokenFile },
+  session,
+}: Invocation): Promise<string> {
+  if (clusterNode !== undefined && argument !== undefined) throw notSupported(`the stage ${argument}`, STAGE_ADVICE);
   if (tokenFile !== undefined) {
-    if ((word ?? clusterNode) !== undefined)
+    if ((argument ?? clusterNode) !== undefined)
       throw usageError("--token-file cannot be combined with a token or with -c");
     return readText(String(tokenFile));
   }
   if (clusterNode !== undefined) return fetchToken(String(clusterNode));
-  if (word !== undefined && word !== "-") return word;
+  if (argument !== undefined && argument !== "-") return argument;
   if (session.terminal.isTty) return (await session.terminal.prompt("Join token: ")) ?? "";
-  if (word === "-") return readText(word);
+  if (argument === "-") return readText(argument);
   throw usageError(`specify a join token, - for standard input, or --token-file; ${NEW_TOKEN_HINT}`);
 }
 
 /** Accepts the token alone, or the whole line that `crm cluster token` prints. */
 function parseToken(text: string): JoinToken {
-  const word = text.trim().replace(/^crm cluster join\s+/, "");
-  if (word === "") throw usageError(`no join token was given: ${NEW_TOKEN_HINT}`);
-  const token = parseJoinToken(word);
+  const encodedToken = text.trim().replace(/^crm cluster join\s+/, "");
+  if (encodedToken === "") throw usageError(`no join token was given: ${NEW_TOKEN_HINT}`);
+  const token = parseJoinToken(encodedToken);
   if (!token) throw usageError(`the join token is invalid or incomplete: copy all of it, or ${NEW_TOKEN_HINT}`);
   return token;
 }
@@ -154,14 +161,14 @@ async function hasJoined(session: Session): Promise<boolean> {
 async function requestWithRetry(token: JoinToken, joiner: JoiningNode): Promise<JoinWelcome> {
   let outcomeUnknown = false;
   for (const deadline = performance.now() + RETRY_TIMEOUT_MS; ; ) {
-    const answer = await requestJoin(token, joiner).catch((error: Error) => {
+    const response = await requestJoin(token, joiner).catch((error: Error) => {
       if (outcomeUnknown) throw new RequestError("outcome-unknown", error.message);
       return rethrowAsCommandError(error);
     });
-    if (answer.kind === "welcome") return answer;
-    outcomeUnknown ||= answer.code === "outcome-unknown";
-    if (!RETRYABLE.includes(answer.code) || performance.now() > deadline) {
-      throw new RequestError(outcomeUnknown ? "outcome-unknown" : answer.code, answer.message);
+    if (response.kind === "welcome") return response;
+    outcomeUnknown ||= response.code === "outcome-unknown";
+    if (!RETRYABLE_CODES.includes(response.code) || performance.now() > deadline) {
+      throw new RequestError(outcomeUnknown ? "outcome-unknown" : response.code, response.message);
     }
     await new Promise((resolve) => setTimeout(resolve, RETRY_INTERVAL_MS));
   }

@@ -11,7 +11,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 /** An arbitrary external address, used only to look up the source address of the default route. No packet is sent. */
 const EXTERNAL_TARGET = { addresses: ["192.0.2.1"], port: 9 };
 
-interface OwnAddress {
+interface InterfaceAddress {
   readonly device: string;
   readonly address: string;
 }
@@ -29,35 +29,37 @@ export function machineName(): NodeName {
  * machine's only address, or else the source address of the default route.
  */
 export async function chooseAddresses(interfaces: readonly string[]): Promise<readonly string[]> {
-  const own = ownAddresses();
-  if (interfaces.length > 0) return interfaces.map((word) => resolveInterface(word, own));
-  const [only, ...more] = own;
-  if (only && more.length === 0) return [only.address];
+  const localAddresses = listLocalAddresses();
+  if (interfaces.length > 0) return interfaces.map((nameOrAddress) => resolveInterface(nameOrAddress, localAddresses));
+  const [firstAddress, ...otherAddresses] = localAddresses;
+  if (firstAddress && otherAddresses.length === 0) return [firstAddress.address];
   const defaultRouteAddresses = await findSourceAddresses(EXTERNAL_TARGET).catch(() => []);
   if (defaultRouteAddresses.length > 0) return defaultRouteAddresses;
-  const found = own.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
+  const available = localAddresses.map(({ device, address }) => `${device} (${address})`).join(", ") || "none";
   throw new CommandError(
     ExitCode.error,
-    `cannot choose an address for the cluster link; specify one with -i (available: ${found})`,
+    `cannot choose an address for the cluster link; specify one with -i (available: ${available})`,
   );
 }
 
-function resolveInterface(word: string, own: readonly OwnAddress[]): string {
-  const found = own.find(({ device, address }) => word === device || word === address);
-  if (found) return found.address;
-  const names = own.flatMap(({ device, address }) => [device, address]);
-  const nearest = nearestName(word, names);
+function resolveInterface(nameOrAddress: string, localAddresses: readonly InterfaceAddress[]): string {
+  const match = localAddresses.find(({ device, address }) => nameOrAddress === device || nameOrAddress === address);
+  if (match) return match.address;
+  const names = localAddresses.flatMap(({ device, address }) => [device, address]);
+  const nearest = nearestName(nameOrAddress, names);
   throw usageError(
-    `'${word}' is not an interface or address of this machine${nearest ? ` (did you mean "${nearest}"?)` : `, available: ${names.join(" ")}`}`,
+    `'${nameOrAddress}' is not an interface or address of this machine${nearest ? ` (did you mean "${nearest}"?)` : `, available: ${names.join(" ")}`}`,
   );
 }
 
 /** Lists the usable addresses, IPv4 first. Link-local addresses are excluded, because they need a scope. */
-function ownAddresses(): readonly OwnAddress[] {
-  const all = Object.entries(networkInterfaces()).flatMap(([device, each = []]) => {
-    return each.filter(({ internal }) => !internal).map(({ address, family }) => ({ device, address, family }));
+function listLocalAddresses(): readonly InterfaceAddress[] {
+  const external = Object.entries(networkInterfaces()).flatMap(([device, deviceAddresses = []]) => {
+    return deviceAddresses
+      .filter(({ internal }) => !internal)
+      .map(({ address, family }) => ({ device, address, family }));
   });
-  const usable = all.filter(({ address }) => {
+  const usable = external.filter(({ address }) => {
     const parsed = parseIpAddress(address);
     return parsed !== undefined && isHostAddress(parsed) && !/^fe[89ab]|^169\.254\./i.test(address);
   });

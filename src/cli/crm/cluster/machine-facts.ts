@@ -1,4 +1,4 @@
-/** Collects the facts about the local machine that `crm cluster health` checks. */
+/** Reads the local inputs of `crm cluster health`: quorate.yaml, key file, free disk space and clock status. */
 import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";

@@ -24,7 +24,7 @@ export function addNodeEdit(args: readonly string[]): MembershipEdit {
   };
 }
 
-/** Throws a usage error that calls the value `label`. */
+/** Parses a non-negative integer. `label` names the value in the usage error. */
 export function parseWholeNumber(label: string, text: string): number {
   if (/^\d{1,10}$/.test(text)) return Number(text);
   throw usageError(`${label} must be a whole number, not '${text}'`);
@@ -34,15 +34,15 @@ export function parseWholeNumber(label: string, text: string): number {
 export function parseQuorumSettings(args: readonly string[]): Values {
   if (args.length === 0) throw usageError("specify the options to set: set NAME VALUE");
   const values: Record<string, string> = {};
-  let rest = args;
-  while (rest.length > 0) {
-    const [word = "", ...more] = rest;
-    const at = word.indexOf("=");
-    const name = checkQuorumOption(at < 0 ? word : word.slice(0, at));
-    const value = at < 0 ? more[0] : word.slice(at + 1);
+  let remaining = args;
+  while (remaining.length > 0) {
+    const [argument = "", ...following] = remaining;
+    const equalsIndex = argument.indexOf("=");
+    const name = checkQuorumOption(equalsIndex < 0 ? argument : argument.slice(0, equalsIndex));
+    const value = equalsIndex < 0 ? following[0] : argument.slice(equalsIndex + 1);
     if (value === undefined) throw usageError(`the value of ${name} is missing: set NAME VALUE`);
     values[name] = value;
-    rest = at < 0 ? more.slice(1) : more;
+    remaining = equalsIndex < 0 ? following.slice(1) : following;
   }
   return values;
 }

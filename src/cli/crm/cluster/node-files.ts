@@ -59,18 +59,18 @@ export function refuseOtherWatchdog(existing: QuorateConfig | undefined, device:
   throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; ${remedy}`);
 }
 
-/** The step that writes quorate.yaml. `text` is called only when the step runs. */
-export function configStep(text: () => string): SetupStep {
+/** The step that writes quorate.yaml. `getText` is called only when the step runs. */
+export function configStep(getText: () => string): SetupStep {
   const description = `write the node configuration to ${configFile}`;
   return {
     description,
     isDone: () => existsSync(configFile),
-    run: async () => createAtomically(configFile, text(), 0o644),
+    run: async () => createAtomically(configFile, getText(), 0o644),
   };
 }
 
-export function keyStep(key: () => Uint8Array): SetupStep {
-  const run = async () => createAtomically(keyFile, `${Buffer.from(key()).toString("hex")}\n`, 0o600);
+export function keyStep(getKey: () => Uint8Array): SetupStep {
+  const run = async () => createAtomically(keyFile, `${Buffer.from(getKey()).toString("hex")}\n`, 0o600);
   return { description: `write the cluster key to ${keyFile}`, isDone: () => existsSync(keyFile), run };
 }
 
@@ -91,9 +91,9 @@ export function generateKey(): Uint8Array {
 /** Removes a key file that holds an earlier key of this cluster. Throws CommandError if it holds an unrelated key. */
 export async function removeOutdatedKey({ key, knownKeyIds }: JoinWelcome): Promise<void> {
   if (!existsSync(keyFile)) return;
-  const existing = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
-  if (existing.equals(key)) return;
-  if (!knownKeyIds.includes(keyId(existing))) {
+  const existingKey = Buffer.from(readFileSync(keyFile, "latin1").trim(), "hex");
+  if (existingKey.equals(key)) return;
+  if (!knownKeyIds.includes(keyId(existingKey))) {
     throw new CommandError(
       ExitCode.alreadySo,
       `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,

@@ -39,14 +39,14 @@ export const REMOTE_COMMANDS: Commands = {
 };
 
 async function runOnNodes({ args, session }: Invocation): Promise<number> {
-  const [line = "", ...nodeNames] = args;
+  const [shellCommand = "", ...nodeNames] = args;
   const { self, includesSelf, others } = await resolveTargetNodes(session, nodeNames);
-  const all = [
-    ...(includesSelf ? [{ node: self, result: runProcess("/bin/sh", ["-c", line]) }] : []),
-    ...others.map((other) => ({ node: other.node, result: runOnNode(other, line) })),
+  const executions = [
+    ...(includesSelf ? [{ node: self, result: runProcess("/bin/sh", ["-c", shellCommand]) }] : []),
+    ...others.map((remoteNode) => ({ node: remoteNode.node, result: runOnNode(remoteNode, shellCommand) })),
   ];
   let exitCode: number = ExitCode.ok;
-  for (const { node, result } of all) {
+  for (const { node, result } of executions) {
     const { code, stdout, stderr } = await result;
     session.info(`[${node}]${code === 0 ? "" : `: exit code ${code}`}`);
     session.print(splitLines(stdout.toString()));
@@ -60,17 +60,17 @@ async function runOnNodes({ args, session }: Invocation): Promise<number> {
 async function copy({ args, session }: Invocation): Promise<number> {
   const [name = "", ...nodeNames] = args;
   const file = resolve(name);
-  const content = read(file);
+  const content = readLocalFile(file);
   if (!session.options.force) await validateFileWithAgents(file, session);
   const mode = (statSync(file).mode & 0o7777).toString(8);
   // Staged in a new private directory, where no other user can plant a link.
-  const install = `cat >new && chmod ${mode} new && mv -fT new ${shellQuote(file)}`;
-  const line = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${install}`;
+  const installCommand = `cat >new && chmod ${mode} new && mv -fT new ${shellQuote(file)}`;
+  const shellCommand = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${installCommand}`;
   const { others } = await resolveTargetNodes(session, nodeNames);
-  return forEachNode(session, others, async (other) => {
-    const result = await runOnNode(other, line, content);
-    if (result.code !== 0) throw remoteError(other, result);
-    session.info(`copied ${file} to ${other.node}`);
+  return forEachNode(session, others, async (remoteNode) => {
+    const result = await runOnNode(remoteNode, shellCommand, content);
+    if (result.code !== 0) throw remoteError(remoteNode, result);
+    session.info(`copied ${file} to ${remoteNode.node}`);
     return true;
   });
 }
@@ -90,15 +90,16 @@ async function validateFileWithAgents(file: string, session: Session): Promise<v
 async function diff({ args, session, options }: Invocation): Promise<number> {
   const [name = "", ...nodeNames] = args;
   const file = resolve(name);
-  const content = read(file);
+  const content = readLocalFile(file);
   const { self, others } = await resolveTargetNodes(session, nodeNames);
-  return forEachNode(session, others, async (other) => {
-    const result = await runOnNode(other, `cat ${shellQuote(file)}`);
-    if (result.code !== 0) throw remoteError(other, result);
-    const same = result.stdout.equals(content);
-    if (same || options.checksum === true) session.print([`${other.node}: ${same ? "identical" : "DIFFERENT"}`]);
-    else session.print(await unifiedDiff(file, [self, other.node], result.stdout));
-    return same;
+  return forEachNode(session, others, async (remoteNode) => {
+    const result = await runOnNode(remoteNode, `cat ${shellQuote(file)}`);
+    if (result.code !== 0) throw remoteError(remoteNode, result);
+    const isIdentical = result.stdout.equals(content);
+    if (isIdentical || options.checksum === true)
+      session.print([`${remoteNode.node}: ${isIdentical ? "identical" : "DIFFERENT"}`]);
+    else session.print(await unifiedDiff(file, [self, remoteNode.node], result.stdout));
+    return isIdentical;
   });
 }
 
@@ -115,7 +116,7 @@ function remoteError({ node, address }: RemoteNode, { code, stderr }: ProcessRes
   return new CommandError(ExitCode.error, `${node}: ${stderr.trim() || `exit code ${code}`} (ssh ${address})`);
 }
 
-function read(file: string): Buffer {
+function readLocalFile(file: string): Buffer {
   try {
     return readFileSync(file);
   } catch (error) {

@@ -26,11 +26,11 @@ export const RENAME: Command = {
 async function rename({ args, session, line }: Invocation): Promise<number> {
   const name = parseClusterName(args[0] ?? "");
   const state = await session.state();
-  const before = clusterName(state);
-  if (name === before) throw new CommandError(ExitCode.alreadySo, `the cluster is already named ${name}`);
+  const oldName = clusterName(state);
+  if (name === oldName) throw new CommandError(ExitCode.alreadySo, `the cluster is already named ${name}`);
   const edit = { kind: "property", set: { "cluster-name": name }, remove: [] } as const;
   await session.request({ kind: "edit", edit, comment: line });
-  session.info(`renamed the cluster from ${before} to ${name}`);
+  session.info(`renamed the cluster from ${oldName} to ${name}`);
   session.info(
     `no restart is needed; keep \`cluster: ${state.cluster}\` in quorate.yaml, because the nodes identify each other by it`,
   );

@@ -32,20 +32,20 @@ export interface Service {
 const UNIT = "quorated.service";
 const STARTUP_TIMEOUT_MS: Millis = 30_000;
 const POLL_MS: Millis = 50;
-const LOG = join(DEFAULT_PATHS.runDir, "quorated.log");
-const run = promisify(execFile);
+const LOG_FILE = join(DEFAULT_PATHS.runDir, "quorated.log");
+const execFileAsync = promisify(execFile);
 
 export function localService(): Service {
-  return existsSync("/run/systemd/system") ? SYSTEMD : BACKGROUND;
+  return existsSync("/run/systemd/system") ? SYSTEMD_SERVICE : BACKGROUND_SERVICE;
 }
 
-const SYSTEMD: Service = {
+const SYSTEMD_SERVICE: Service = {
   description: `as ${UNIT}`,
   canEnable: true,
   log: `journalctl -u ${UNIT}`,
   start: async () => {
     await systemctl("start");
-    await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD.log);
+    await waitForDaemon(STARTUP_TIMEOUT_MS, SYSTEMD_SERVICE.log);
   },
   stop: () => systemctl("stop"),
   enable: (enabled) => systemctl(enabled ? "enable" : "disable"),
@@ -55,32 +55,35 @@ const SYSTEMD: Service = {
  * Runs `systemctl VERB` on the unit. If no package has installed the unit, links the one shipped with Quorate first.
  */
 async function systemctl(verb: string): Promise<void> {
-  const isKnown = await run("systemctl", ["cat", UNIT]).then(
+  const isInstalled = await execFileAsync("systemctl", ["cat", UNIT]).then(
     () => true,
     () => false,
   );
-  if (!isKnown) await checkExit(run("systemctl", ["link", QUORATED_UNIT]));
-  await checkExit(run("systemctl", [verb, UNIT]));
+  if (!isInstalled) await checkExit(execFileAsync("systemctl", ["link", QUORATED_UNIT]));
+  await checkExit(execFileAsync("systemctl", [verb, UNIT]));
 }
 
-const BACKGROUND: Service = {
-  description: `in the background (systemd is not running); log: ${LOG}`,
+const BACKGROUND_SERVICE: Service = {
+  description: `in the background (systemd is not running); log: ${LOG_FILE}`,
   canEnable: false,
-  log: LOG,
+  log: LOG_FILE,
   start: async () => {
     mkdirSync(DEFAULT_PATHS.runDir, { recursive: true, mode: 0o755 });
-    const log = openSync(LOG, "a", 0o600);
+    const log = openSync(LOG_FILE, "a", 0o600);
     const logOffset = fstatSync(log).size;
     const daemon = spawn(process.execPath, [QUORATED], { detached: true, stdio: ["ignore", log, log], cwd: "/" });
     closeSync(log);
     const exited = once(daemon, "exit").then(([code]) => {
-      const output = readFileSync(LOG).subarray(logOffset).toString().trim();
-      throw new CommandError(ExitCode.error, output || `quorated exited during startup with code ${code}; see ${LOG}`);
+      const output = readFileSync(LOG_FILE).subarray(logOffset).toString().trim();
+      throw new CommandError(
+        ExitCode.error,
+        output || `quorated exited during startup with code ${code}; see ${LOG_FILE}`,
+      );
     });
-    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG)]);
+    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE)]);
     daemon.unref();
   },
-  stop: () => checkExit(run(process.execPath, [QUORATED, "--stop"])),
+  stop: () => checkExit(execFileAsync(process.execPath, [QUORATED, "--stop"])),
   enable: async () => {
     throw new CommandError(
       ExitCode.error,
@@ -91,11 +94,11 @@ const BACKGROUND: Service = {
 
 /** Kills the daemon as if it had crashed. Its supervisor may restart it. */
 export function crashDaemon(): Promise<void> {
-  return checkExit(run(process.execPath, [QUORATED, "--crash"]));
+  return checkExit(execFileAsync(process.execPath, [QUORATED, "--crash"]));
 }
 
-async function checkExit(running: Promise<unknown>): Promise<void> {
-  await running.catch(({ stderr, message }: Error & { readonly stderr?: string }) => {
+async function checkExit(execution: Promise<unknown>): Promise<void> {
+  await execution.catch(({ stderr, message }: Error & { readonly stderr?: string }) => {
     throw new CommandError(ExitCode.error, stderr?.trim() || message);
   });
 }

@@ -32,18 +32,18 @@ export interface ProcessResult {
   readonly stderr: string;
 }
 
-const OPTIONS = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=5"];
+const SSH_OPTIONS = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=5"];
 /** The exit code of ssh for its own errors. Any other code comes from the remote command. */
-const SSH_ERROR = 255;
+const SSH_ERROR_EXIT_CODE = 255;
 /** Remedies for the errors that batch mode reports instead of prompting. */
-const ADVICE: readonly (readonly [said: string, advice: string])[] = [
+const SSH_ERROR_ADVICE: readonly (readonly [errorText: string, advice: string])[] = [
   ["Host key verification failed", "to verify and accept the host key, run: ssh"],
   ["Permission denied", "to log in without a password, run: ssh-copy-id"],
 ];
 
 /** Resolves node names to addresses. An empty list selects all nodes. Throws CommandError for an unknown name. */
 export async function resolveTargetNodes(session: Session, names: readonly string[]): Promise<TargetNodes> {
-  const { self, addresses } = await nodeList(session);
+  const { self, addresses } = await readNodeAddresses(session);
   const unknown = names.find((node) => !addresses.has(node));
   if (unknown !== undefined)
     throw noSuchObject(`unknown node '${unknown}'; the nodes are ${[...addresses.keys()].join(" ")}`);
@@ -53,29 +53,35 @@ export async function resolveTargetNodes(session: Session, names: readonly strin
 }
 
 /** Reads the node list from the daemon, or from quorate.yaml if the daemon is not running. */
-async function nodeList(session: Session) {
-  const source = (await session.liveState().catch(() => undefined)) ?? localConfig();
-  const listed = Object.entries(source.layout.nodes).map(
+async function readNodeAddresses(session: Session) {
+  const source = (await session.liveState().catch(() => undefined)) ?? readLocalMembership();
+  const addressEntries = Object.entries(source.layout.nodes).map(
     ([node, { addresses }]) => [node, addresses[0] ?? node] as const,
   );
-  return { self: source.self, addresses: new Map(listed) };
+  return { self: source.self, addresses: new Map(addressEntries) };
 }
 
-function localConfig() {
+function readLocalMembership() {
   const config = readNodeConfig();
   if (config) return { self: config.node ?? machineName(), layout: config.membership };
   throw new CommandError(ExitCode.noInput, "this machine is not a cluster node; run the command on a cluster node");
 }
 
 /** Runs a shell command on another node. */
-export function runOnNode({ node, address }: RemoteNode, line: string, input?: Buffer): Promise<ProcessResult> {
-  return runOverSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], line, input);
+export function runOnNode({ node, address }: RemoteNode, shellCommand: string, input?: Buffer): Promise<ProcessResult> {
+  return runOverSsh(["-o", `HostName=${address}`, "-o", `HostKeyAlias=${node}`, node], shellCommand, input);
 }
 
 /** Runs a shell command over ssh. `destination` holds the ssh arguments that select the host. */
-export async function runOverSsh(destination: readonly string[], line: string, input?: Buffer): Promise<ProcessResult> {
-  const result = await runProcess("ssh", [...OPTIONS, ...destination, line], input);
-  const [, advice] = (result.code === SSH_ERROR && ADVICE.find(([pattern]) => result.stderr.includes(pattern))) || [];
+export async function runOverSsh(
+  destination: readonly string[],
+  shellCommand: string,
+  input?: Buffer,
+): Promise<ProcessResult> {
+  const result = await runProcess("ssh", [...SSH_OPTIONS, ...destination, shellCommand], input);
+  const [, advice] =
+    (result.code === SSH_ERROR_EXIT_CODE && SSH_ERROR_ADVICE.find(([pattern]) => result.stderr.includes(pattern))) ||
+    [];
   return advice === undefined
     ? result
     : { ...result, stderr: `${result.stderr.trimEnd()}\n${advice} ${destination.join(" ")}\n` };
@@ -85,10 +91,10 @@ export async function runOverSsh(destination: readonly string[], line: string, i
 export function runProcess(program: string, args: readonly string[], input?: Buffer): Promise<ProcessResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
-    const out: Buffer[] = [];
-    const errors: Buffer[] = [];
-    child.stdout.on("data", (chunk: Buffer) => out.push(chunk));
-    child.stderr.on("data", (chunk: Buffer) => errors.push(chunk));
+    const stdoutChunks: Buffer[] = [];
+    const stderrChunks: Buffer[] = [];
+    child.stdout.on("data", (chunk: Buffer) => stdoutChunks.push(chunk));
+    child.stderr.on("data", (chunk: Buffer) => stderrChunks.push(chunk));
     child.stdin.on("error", () => undefined);
     child.stdin.end(input);
     child.once("error", (error: NodeJS.ErrnoException) => {
@@ -99,7 +105,11 @@ export function runProcess(program: string, args: readonly string[], input?: Buf
       reject(new CommandError(ExitCode.noInput, `cannot run ${program}${remedy}`));
     });
     child.once("close", (code, signal) => {
-      resolve({ code: code ?? (signal ? 1 : 0), stdout: Buffer.concat(out), stderr: Buffer.concat(errors).toString() });
+      resolve({
+        code: code ?? (signal ? 1 : 0),
+        stdout: Buffer.concat(stdoutChunks),
+        stderr: Buffer.concat(stderrChunks).toString(),
+      });
     });
   });
 }
@@ -107,13 +117,13 @@ export function runProcess(program: string, args: readonly string[], input?: Buf
 /** Runs `action` for each node in turn, reporting failures without stopping. Returns the exit code. */
 export async function forEachNode(
   session: Session,
-  others: readonly RemoteNode[],
-  action: (other: RemoteNode) => Promise<boolean>,
+  remoteNodes: readonly RemoteNode[],
+  action: (remoteNode: RemoteNode) => Promise<boolean>,
 ): Promise<number> {
   let succeeded = true;
-  for (const other of others) {
+  for (const remoteNode of remoteNodes) {
     succeeded =
-      (await action(other).catch((error: unknown) => {
+      (await action(remoteNode).catch((error: unknown) => {
         if (!(error instanceof CommandError)) throw error;
         session.terminal.printError(`ERROR: ${error.message}`);
         return false;

@@ -37,8 +37,8 @@ async function tokenCommand({ args: [action = "create", id], options, session }:
 
 /** Records a new token in the cluster, and prints the command that uses it. */
 export async function createToken(session: Session, maxUses: number, ttlMs = DEFAULT_TOKEN_TTL_MS): Promise<void> {
-  const text = await session.invite();
-  const secret = parseJoinToken(text)?.secret;
+  const encodedToken = await session.generateJoinToken();
+  const secret = parseJoinToken(encodedToken)?.secret;
   if (!secret) throw new CommandError(ExitCode.error, "the daemon returned a malformed join token");
   const id = keyId(secret);
   await session.request({
@@ -46,7 +46,7 @@ export async function createToken(session: Session, maxUses: number, ttlMs = DEF
     change: { kind: "create-token", id, secret: Buffer.from(secret).toString("hex"), ttlMs, maxUses },
     comment: `create join token ${id} (uses: ${maxUses}, lifetime: ${formatDuration(ttlMs)})`,
   });
-  session.print([`crm cluster join ${text}`]);
+  session.print([`crm cluster join ${encodedToken}`]);
 }
 
 async function listTokens(session: Session): Promise<void> {
@@ -57,10 +57,10 @@ async function listTokens(session: Session): Promise<void> {
   else session.print(formatTable([["ID", "CREATED BY", "EXPIRES", "USES", "USED BY"], ...rows]));
 }
 
-/** `word` is an id or a whole token. */
-async function revokeToken(session: Session, word: string | undefined, all: boolean): Promise<void> {
-  const secret = parseJoinToken(word ?? "")?.secret;
-  const id = secret ? keyId(secret) : word;
+/** Revokes one token or, with `all`, every token. */
+async function revokeToken(session: Session, idOrToken: string | undefined, all: boolean): Promise<void> {
+  const secret = parseJoinToken(idOrToken ?? "")?.secret;
+  const id = secret ? keyId(secret) : idOrToken;
   // Anything else could be part of a token, which must not reach the journal.
   if (all ? id !== undefined : !/^[0-9a-f]{12}$/.test(id ?? "")) {
     throw usageError("specify either an id from `crm cluster token list`, or --all");

@@ -28,17 +28,17 @@ export async function addWitness({ options, session, line }: Invocation): Promis
   });
   const { cluster } = await session.state();
   session.info(`run these commands on ${host} as root:`);
-  session.print(witnessSetupCommands(cluster, await witnessKey()));
+  session.print(witnessSetupCommands(cluster, await fetchWitnessKey()));
   if (!(await session.confirm(`Is quorate-witness now running on ${host}`))) {
     session.info("the witness was not added; run this command again once it is running");
     return ExitCode.error;
   }
-  const given = Object.entries(QUORUM_OPTION_NAMES).filter(([option]) => options[option] !== undefined);
-  const settings = Object.fromEntries(given.map(([option, name]) => [name, String(options[option])]));
+  const givenOptions = Object.entries(QUORUM_OPTION_NAMES).filter(([option]) => options[option] !== undefined);
+  const settings = Object.fromEntries(givenOptions.map(([option, name]) => [name, String(options[option])]));
   // two_node applies only to two nodes without a third vote.
-  const set = { two_node: "false", wait_for_all: "false", witness: address, ...settings };
+  const quorumSettings = { two_node: "false", wait_for_all: "false", witness: address, ...settings };
   const message = await session.request(
-    membershipChangeRequest({ kind: "quorum", set, remove: [] }, line, session.options.force),
+    membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, line, session.options.force),
   );
   session.info(message || `added the witness on ${host}; to see its votes, run: crm corosync status qdevice`);
   return ExitCode.ok;
@@ -65,7 +65,7 @@ function witnessSetupCommands(cluster: string, key: string): readonly string[] {
 }
 
 /** Asks quorated for the witness key, so that only the daemon knows how it is derived. */
-async function witnessKey(): Promise<string> {
+async function fetchWitnessKey(): Promise<string> {
   const query = promisify(execFile)(process.execPath, [QUORATED, "--witness-key"]);
   return query.then(
     ({ stdout }) => stdout.trim(),

@@ -13,8 +13,8 @@ export type WordMatch<T> =
 export function matchWord<T>(word: string, spellings: ReadonlyMap<string, T>): WordMatch<T> {
   const exact = spellings.get(word);
   if (exact !== undefined) return { kind: "found", value: exact };
-  for (const fits of [isPrefix, isSubsequence]) {
-    const match = uniqueMatch([...spellings].filter(([spelling]) => word !== "" && fits(word, spelling)));
+  for (const abbreviates of [isPrefix, isSubsequence]) {
+    const match = uniqueMatch([...spellings].filter(([spelling]) => word !== "" && abbreviates(word, spelling)));
     if (match) return match;
   }
   const nearest = nearestName(word, spellings.keys());
@@ -34,7 +34,7 @@ function isPrefix(word: string, spelling: string): boolean {
 }
 
 function isSubsequence(word: string, spelling: string): boolean {
-  let found = 0;
-  for (const letter of spelling) if (letter === word[found]) found += 1;
-  return word[0] === spelling[0] && found === word.length;
+  let matchedLength = 0;
+  for (const letter of spelling) if (letter === word[matchedLength]) matchedLength += 1;
+  return word[0] === spelling[0] && matchedLength === word.length;
 }

@@ -80,6 +80,6 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
 };
 
 /** Maps every name and alias to its canonical name. */
-export function spellings(words: AliasTable): ReadonlyMap<string, string> {
-  return new Map(Object.entries(words).flatMap(([name, aliases]) => [name, ...aliases].map((word) => [word, name])));
+export function spellings(table: AliasTable): ReadonlyMap<string, string> {
+  return new Map(Object.entries(table).flatMap(([name, aliases]) => [name, ...aliases].map((word) => [word, name])));
 }

@@ -84,7 +84,7 @@ async function runCommand(
     session.print([commandHelp(fullName, command).trimEnd()]);
     return ExitCode.ok;
   }
-  session.begin(effectiveOptions(mergeOptions(context.options, parsed.common)));
+  session.beginCommand(effectiveOptions(mergeOptions(context.options, parsed.common)));
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
   const line = session.options.comment ?? joinMasked([fullName, ...rest]);

@@ -68,7 +68,9 @@ const HELP_WIDTH = 100;
 
 /** Formats a name and its wrapped description. A name that is too long for the left column gets its own line. */
 function formatRow(name: string, description: string): string {
-  const left = `  ${name}`;
-  const right = wrapText(description, INDENT, HELP_WIDTH).join("\n");
-  return left.length < INDENT.length ? left + right.slice(left.length) : `${left}\n${right}`;
+  const nameColumn = `  ${name}`;
+  const descriptionColumn = wrapText(description, INDENT, HELP_WIDTH).join("\n");
+  return nameColumn.length < INDENT.length
+    ? nameColumn + descriptionColumn.slice(nameColumn.length)
+    : `${nameColumn}\n${descriptionColumn}`;
 }

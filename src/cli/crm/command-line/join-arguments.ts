@@ -14,13 +14,13 @@ function quoteArgument(word: string): string {
 
 /** Masks passwords, because everyone who can read the configuration can read its history. */
 export function joinMasked(words: readonly string[]): string {
-  return words.map((word, index) => (namesSecret(words[index - 1]) ? OBSCURED : maskSecret(word))).join(" ");
+  return words.map((word, index) => (isSecretNameArgument(words[index - 1]) ? OBSCURED : maskSecret(word))).join(" ");
 }
 
 /**
  * Whether the previous word names a secret, as in `param fence-lb1 set password XYZ` or `set fence-lb1.password XYZ`.
  */
-function namesSecret(previousWord = ""): boolean {
+function isSecretNameArgument(previousWord = ""): boolean {
   return isSecretName(previousWord.split(".").at(-1) ?? "") && !previousWord.includes("=");
 }
 

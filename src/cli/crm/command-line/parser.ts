@@ -12,7 +12,7 @@ import { notSupported, usageError } from "../../common/command-error.js";
 import { createParser, runParser } from "../../common/command-line.js";
 import type { CommonOptions } from "../../operations/session.js";
 import type { Command, CommandOption } from "../command.js";
-import { DISPLAYS, overridePreferences, preference } from "../preferences.js";
+import { DISPLAY_STYLES, overridePreferences, preference } from "../preferences.js";
 import { matchWord } from "./abbreviations.js";
 import { type AliasTable, LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "./command-table.js";
 
@@ -21,7 +21,7 @@ export interface CommonFlags extends Omit<CommonOptions, "colour"> {
   readonly display?: string;
 }
 
-export interface GlobalLine {
+export interface TopLevelArguments {
   readonly options: CommonFlags;
   readonly words: readonly string[];
   /** The script to read commands from. */
@@ -73,7 +73,7 @@ const UNSUPPORTED_OPTIONS: Readonly<Record<string, string>> = {
   "--scriptdir <dir>": "adapt a file from examples/ and load it with `crm configure load update FILE`",
 };
 
-export function parseGlobalLine(argv: readonly string[]): GlobalLine {
+export function parseTopLevelArguments(argv: readonly string[]): TopLevelArguments {
   for (const word of argv) refuseControlCharacters(word);
   const parser = createParser("crm").argument("[words...]").passThroughOptions();
   addOptions(parser, [...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);
@@ -99,19 +99,19 @@ export function parseGlobalLine(argv: readonly string[]): GlobalLine {
   return parsed.help ? { ...base, show: "help" } : base;
 }
 
-/** Resolves `words` to a command or a shell action. `at` is the current level, or undefined at the top. */
-export function findTarget(words: readonly string[], at?: string): LineTarget {
+/** Resolves `words` to a command or a shell action. `currentLevel` is undefined at the top level. */
+export function findTarget(words: readonly string[], currentLevel?: string): LineTarget {
   const [first, ...rest] = words;
-  if (first === undefined) return { kind: "go", ...(at && { level: at }) };
-  const commands = at === undefined ? undefined : LEVELS[at];
-  if (at === undefined || !commands) return findAtTopLevel(first, rest);
+  if (first === undefined) return { kind: "go", ...(currentLevel && { level: currentLevel }) };
+  const commands = currentLevel === undefined ? undefined : LEVELS[currentLevel];
+  if (currentLevel === undefined || !commands) return findAtTopLevel(first, rest);
   const isGlobalWord = (word: string) => GLOBAL_WORDS.has(word) && !spellings(commands).has(word);
-  if (!isGlobalWord(first)) return findInLevel(at, commands, words);
-  if (GLOBAL_WORDS.get(first) !== "help") return findAtTopLevel(first, rest, at);
-  return { kind: "help", words: isGlobalWord(rest[0] ?? "") ? rest : [at, ...rest] };
+  if (!isGlobalWord(first)) return findInLevel(currentLevel, commands, words);
+  if (GLOBAL_WORDS.get(first) !== "help") return findAtTopLevel(first, rest, currentLevel);
+  return { kind: "help", words: isGlobalWord(rest[0] ?? "") ? rest : [currentLevel, ...rest] };
 }
 
-function findAtTopLevel(first: string, rest: readonly string[], at?: string): LineTarget {
+function findAtTopLevel(first: string, rest: readonly string[], currentLevel?: string): LineTarget {
   const name = resolveWord("", first, GLOBAL_WORDS);
   switch (name) {
     case "help":
@@ -123,7 +123,7 @@ function findAtTopLevel(first: string, rest: readonly string[], at?: string): Li
     case "up":
       return { kind: "go" };
     case "cd":
-      return followPath(rest[0] ?? "..", at);
+      return resolveCdPath(rest[0] ?? "..", currentLevel);
   }
   const level = LEVELS[name];
   if (!level) return { kind: "command", name, rest };
@@ -131,9 +131,9 @@ function findAtTopLevel(first: string, rest: readonly string[], at?: string): Li
 }
 
 /** Resolves a `cd` path such as `..`, `../node` or `/`. Levels do not nest, so only the last component matters. */
-function followPath(path: string, at?: string): LineTarget {
+function resolveCdPath(path: string, currentLevel?: string): LineTarget {
   const last = path.split("/").at(-1) ?? "";
-  if (last === "." && at !== undefined) return { kind: "go", level: at };
+  if (last === "." && currentLevel !== undefined) return { kind: "go", level: currentLevel };
   if (["", ".", ".."].includes(last)) return { kind: "go" };
   return { kind: "go", level: resolveWord("", last, spellings(levelAliasTable())) };
 }
@@ -155,10 +155,10 @@ export function findHelpTopic(words: readonly string[]): HelpTopic {
   }
 }
 
-function findInLevel(level: string, words: AliasTable, input: readonly string[]): LineTarget {
+function findInLevel(level: string, commands: AliasTable, input: readonly string[]): LineTarget {
   const [first = "", ...rest] = input;
   if (["-h", "--help", "help"].includes(first)) return { kind: "help", words: [level, ...rest] };
-  return { kind: "command", level, name: resolveWord(level, first, spellings(words)), rest };
+  return { kind: "command", level, name: resolveWord(level, first, spellings(commands)), rest };
 }
 
 function levelAliasTable(): AliasTable {
@@ -170,12 +170,12 @@ const GLOBAL_WORDS = spellings({ ...TOP_COMMANDS, ...levelAliasTable(), ...SHELL
 
 function resolveWord(level: string, word: string, knownWords: ReadonlyMap<string, string>): string {
   const match = matchWord(word, knownWords);
-  const where = level ? ` of \`crm ${level}\`` : "";
+  const levelSuffix = level ? ` of \`crm ${level}\`` : "";
   switch (match.kind) {
     case "found":
       return match.value;
     case "ambiguous":
-      throw usageError(`ambiguous command '${word}'${where}: it could be ${match.candidates.join(", ")}`);
+      throw usageError(`ambiguous command '${word}'${levelSuffix}: it could be ${match.candidates.join(", ")}`);
     case "unknown": {
       const levels = level ? [] : levelsWithCommand(word);
       const hint =
@@ -184,7 +184,7 @@ function resolveWord(level: string, word: string, knownWords: ReadonlyMap<string
           : match.nearest
             ? ` (did you mean "${match.nearest}"?)`
             : `, known: ${[...new Set(knownWords.values())].join(" ")}`;
-      throw usageError(`unknown command '${word}'${where}${hint}`);
+      throw usageError(`unknown command '${word}'${levelSuffix}${hint}`);
     }
   }
 }
@@ -242,8 +242,8 @@ export function optionNames(command: Command): readonly string[] {
 function commandParser(name: string, command: Command): Parser {
   const parser = createParser(name).description(command.summary).allowExcessArguments(false);
   if (command.arguments) parser.arguments(command.arguments);
-  const own = command.options ?? [];
-  addOptions(parser, [...own, ...commonOptionsFor(own)]);
+  const commandOptions = command.options ?? [];
+  addOptions(parser, [...commandOptions, ...commonOptionsFor(commandOptions)]);
   return parser;
 }
 
@@ -255,16 +255,16 @@ function addOptions(parser: Parser, options: readonly CommandOption[]): void {
 }
 
 /** Collects a repeated option. Each occurrence takes one value, because the next word may be an argument. */
-function collectRepeated(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
+function collectRepeated(value: string, previousValues: readonly string[] = []): readonly string[] {
+  return [...previousValues, value];
 }
 
 /** The common options, without the short forms that the command uses itself (`crm cluster init -n NAME`). */
-function commonOptionsFor(own: readonly CommandOption[]): readonly CommandOption[] {
-  const letters = own.map(({ flags }) => /^-\w, /.exec(flags)?.[0]);
+function commonOptionsFor(commandOptions: readonly CommandOption[]): readonly CommandOption[] {
+  const shortFlags = commandOptions.map(({ flags }) => /^-\w, /.exec(flags)?.[0]);
   return COMMON_OPTIONS.map(({ flags, summary }) => {
-    const taken = letters.find((letter) => letter !== undefined && flags.startsWith(letter));
-    return { flags: taken === undefined ? flags : flags.slice(taken.length), summary };
+    const conflictingFlag = shortFlags.find((letter) => letter !== undefined && flags.startsWith(letter));
+    return { flags: conflictingFlag === undefined ? flags : flags.slice(conflictingFlag.length), summary };
   });
 }
 
@@ -281,8 +281,8 @@ function readCommonOptions(parsed: Readonly<Record<string, unknown>>): CommonFla
 }
 
 function parseDisplay(display: string): string {
-  if (DISPLAYS.includes(display)) return display;
-  if (display === "uppercase") throw notSupported("the display style uppercase", `use ${DISPLAYS.join(", ")}`);
+  if (DISPLAY_STYLES.includes(display)) return display;
+  if (display === "uppercase") throw notSupported("the display style uppercase", `use ${DISPLAY_STYLES.join(", ")}`);
   throw usageError(`unknown display style '${display}': use plain, color or color-always`);
 }
 
@@ -314,8 +314,8 @@ export function effectiveOptions(
 
 /** Rejects control characters, which would reach other users' terminals through names and comments. */
 export function refuseControlCharacters(word: string): void {
-  const at = [...word].findIndex((letter) => isControl(letter.codePointAt(0) ?? 0));
-  if (at >= 0) throw usageError(`control character at position ${at + 1} of ${JSON.stringify(word)}`);
+  const index = [...word].findIndex((letter) => isControl(letter.codePointAt(0) ?? 0));
+  if (index >= 0) throw usageError(`control character at position ${index + 1} of ${JSON.stringify(word)}`);
 }
 
 function isControl(code: number): boolean {

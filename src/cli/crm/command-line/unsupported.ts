@@ -3,14 +3,14 @@ import { CommandError, MULTI_SITE_ADVICE, notSupported } from "../../common/comm
 import { ExitCode } from "../../common/exit-codes.js";
 import { commandName } from "../command.js";
 
-const EXAMPLES = "adapt a file from examples/ and load it with `crm configure load update FILE`";
-const REPLICATED = "the configuration is replicated to all nodes automatically";
+const EXAMPLES_ADVICE = "adapt a file from examples/ and load it with `crm configure load update FILE`";
+const REPLICATION_ADVICE = "the configuration is replicated to all nodes automatically";
 
 /** Keyed by level, or by level and command. */
 const ALTERNATIVES: Readonly<Record<string, string>> = {
   site: MULTI_SITE_ADVICE,
-  script: EXAMPLES,
-  template: EXAMPLES,
+  script: EXAMPLES_ADVICE,
+  template: EXAMPLES_ADVICE,
   assist:
     "use `crm configure rsc_template` for shared settings, or `crm configure colocation ID 100: A B` for a weak bond",
   "configure bundle": "run the container with ocf:heartbeat:podman, ocf:heartbeat:docker or a systemd unit",
@@ -19,15 +19,15 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
   "configure filter": "run `crm configure save FILE`, edit the file, then run `crm configure load replace FILE`",
   "configure graph": "use `crm_simulate -L -R -D FILE` to write the transition graph",
   "configure rsctest": "use `crm configure validate-all RSC` to validate a resource without starting it",
-  "configure template": EXAMPLES,
+  "configure template": EXAMPLES_ADVICE,
   "configure xml": "use `crm configure load xml update FILE`",
   "cluster geo_init": MULTI_SITE_ADVICE,
   "cluster geo_join": MULTI_SITE_ADVICE,
   "cluster geo_init_arbitrator": "use quorate-witness as the arbitrator",
   "corosync edit": "use `crm corosync set PATH VALUE`",
-  "corosync diff": REPLICATED,
-  "corosync push": REPLICATED,
-  "corosync pull": REPLICATED,
+  "corosync diff": REPLICATION_ADVICE,
+  "corosync push": REPLICATION_ADVICE,
+  "corosync pull": REPLICATION_ADVICE,
   "corosync log": "use `crm history log`, or `journalctl -u quorated` for the daemon's log",
   "corosync add-node": "use `crm cluster add NODE ADDRESSES`",
   "corosync del-node": "use `crm node delete NODE`",

@@ -19,7 +19,8 @@ import { diff, rollback } from "./revisions.js";
 import { set } from "./set.js";
 import { save, show } from "./show.js";
 
-const BODY = "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME timeout=TIME...]...";
+const RESOURCE_SETTINGS_SYNTAX =
+  "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME timeout=TIME...]...";
 
 const SIMULATE: Command = {
   arguments: "[details...]",
@@ -28,10 +29,14 @@ const SIMULATE: Command = {
 };
 
 export const CONFIGURE: Commands = {
-  primitive: definitionCommand("primitive", `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`, "Define a resource"),
+  primitive: definitionCommand(
+    "primitive",
+    `ID [CLASS:[PROVIDER:]]TYPE ${RESOURCE_SETTINGS_SYNTAX}`,
+    "Define a resource",
+  ),
   rsc_template: definitionCommand(
     "rsc_template",
-    `ID [CLASS:[PROVIDER:]]TYPE ${BODY}`,
+    `ID [CLASS:[PROVIDER:]]TYPE ${RESOURCE_SETTINGS_SYNTAX}`,
     "Define a template with settings that primitives can share",
   ),
   group: definitionCommand(
@@ -207,8 +212,8 @@ async function verify({ session }: Invocation): Promise<number> {
 
 /** `force` and `replace` are accepted for crmsh compatibility and ignored: a concurrent change is never overwritten. */
 async function commit({ args, session }: Invocation): Promise<number> {
-  const surplus = args.find((word) => word !== "force" && word !== "replace");
-  if (surplus !== undefined) throw usageError(`expected: commit [force] [replace], not '${surplus}'`);
+  const unexpected = args.find((word) => word !== "force" && word !== "replace");
+  if (unexpected !== undefined) throw usageError(`expected: commit [force] [replace], not '${unexpected}'`);
   const { hasChanges } = session.pendingChanges;
   await session.pendingChanges.commit();
   if (!hasChanges) session.info("there is nothing to commit");

@@ -23,15 +23,15 @@ export async function edit(call: Invocation): Promise<number> {
   const { args, session } = call;
   const state = await session.pendingChanges.state();
   const ids = selectObjects(args, state, await session.pendingChanges.before());
-  const before = await configurationText(args, session, "hidden");
+  const originalText = await configurationText(args, session, "masked");
   const directory = await mkdtemp(join(tmpdir(), "crm-"));
   const file = join(directory, "configuration.crm");
-  await writeFile(file, before, { mode: 0o600 });
+  await writeFile(file, originalText, { mode: 0o600 });
   for (;;) {
     await runEditor(file);
     const text = await readFile(file, "utf8");
     try {
-      const exitCode = text === before ? reportUnchanged(session) : await stageEdited(call, state, text, ids);
+      const exitCode = text === originalText ? reportUnchanged(session) : await stageEdited(call, state, text, ids);
       await rm(directory, { recursive: true });
       return exitCode;
     } catch (error) {
@@ -74,11 +74,11 @@ async function stageEdited(
   const sections = sectionIds(wholeConfiguration).filter((id) => ids.includes(id));
   const base = withConfiguration(state, removeObjects(wholeConfiguration, sections).configuration);
   const { configuration, warnings } = await readConfiguration(text, base, { ...readOptions, method: "update" });
-  const defined = definedIds(text);
-  const removed = ids.filter((id) => !defined.includes(id) && !sections.includes(id));
+  const idsInText = definedIds(text);
+  const removedIds = ids.filter((id) => !idsInText.includes(id) && !sections.includes(id));
   const edited = withConfiguration(state, configuration);
   const remaining =
-    removed.length > 0 ? planRemoval(removed, edited, call.session.options.force).configuration : configuration;
+    removedIds.length > 0 ? planRemoval(removedIds, edited, call.session.options.force).configuration : configuration;
   return stageChange(call, state, remaining, warnings);
 }
 

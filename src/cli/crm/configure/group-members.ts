@@ -15,31 +15,35 @@ export async function modifyGroup(call: Invocation): Promise<number> {
 }
 
 function modifiedGroup(state: ClusterState, args: readonly string[]): Configuration {
-  const [id = "", action = "", member = "", where, neighbour, ...surplus] = args;
+  const [id = "", action = "", member = "", position, neighbour, ...extraArgs] = args;
   const { configuration } = state.revision;
-  const all = allResources(configuration);
-  const group = all.find((each) => each.id === requireResource(state, id));
+  const resources = allResources(configuration);
+  const group = resources.find((each) => each.id === requireResource(state, id));
   if (group?.kind !== "group") throw usageError(`${id} is a ${group?.kind}, not a group`);
-  const resource = all.find((each) => each.id === requireResource(state, member));
-  if (action === "remove" && where === undefined) return withoutMember(configuration, group, member);
+  const resource = resources.find((each) => each.id === requireResource(state, member));
+  if (action === "remove" && position === undefined) return withoutMember(configuration, group, member);
   const hasValidPosition =
-    where === undefined || ((where === "after" || where === "before") && neighbour !== undefined);
-  if (action !== "add" || !hasValidPosition || surplus.length > 0)
+    position === undefined || ((position === "after" || position === "before") && neighbour !== undefined);
+  if (action !== "add" || !hasValidPosition || extraArgs.length > 0)
     throw usageError("expected: modgroup ID add RSC [after|before RSC], or modgroup ID remove RSC");
   if (resource?.kind !== "primitive")
     throw usageError(`${member} is a ${resource?.kind}; a group can contain only primitives`);
   if (!configuration.resources.includes(resource) && !group.members.includes(resource))
     throw usageError(`${member} belongs to another group or clone; remove it from there first`);
   const members = group.members.filter((each) => each !== resource);
-  const at =
-    neighbour === undefined ? members.length : memberIndex(group, members, neighbour) + (where === "after" ? 1 : 0);
-  const rest = { ...configuration, resources: configuration.resources.filter((each) => each !== resource) };
-  return withMembers(rest, id, [...members.slice(0, at), resource, ...members.slice(at)]);
+  const memberPosition =
+    neighbour === undefined ? members.length : memberIndex(group, members, neighbour) + (position === "after" ? 1 : 0);
+  const withoutResource = { ...configuration, resources: configuration.resources.filter((each) => each !== resource) };
+  return withMembers(withoutResource, id, [
+    ...members.slice(0, memberPosition),
+    resource,
+    ...members.slice(memberPosition),
+  ]);
 }
 
 function memberIndex(group: Group, members: readonly Primitive[], neighbour: string): number {
-  const at = members.findIndex(({ id }) => id === neighbour);
-  if (at >= 0) return at;
+  const memberPosition = members.findIndex(({ id }) => id === neighbour);
+  if (memberPosition >= 0) return memberPosition;
   const nearest = nearestName(
     neighbour,
     members.map(({ id }) => id),
@@ -51,15 +55,18 @@ function memberIndex(group: Group, members: readonly Primitive[], neighbour: str
 
 /** The removed member becomes a top-level resource. */
 function withoutMember(configuration: Configuration, group: Group, id: string): Configuration {
-  const at = memberIndex(group, group.members, id);
+  const memberPosition = memberIndex(group, group.members, id);
   if (group.members.length === 1)
     throw usageError(`${id} is the only member of ${group.id}; run \`crm configure delete ${group.id}\` instead`);
   const remaining = withMembers(
     configuration,
     group.id,
-    group.members.filter((_, index) => index !== at),
+    group.members.filter((_, index) => index !== memberPosition),
   );
-  return { ...remaining, resources: [...remaining.resources, ...group.members.slice(at, at + 1)] };
+  return {
+    ...remaining,
+    resources: [...remaining.resources, ...group.members.slice(memberPosition, memberPosition + 1)],
+  };
 }
 
 function withMembers(configuration: Configuration, id: string, members: readonly Primitive[]): Configuration {

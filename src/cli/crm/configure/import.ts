@@ -23,7 +23,7 @@ import { loadText } from "./load.js";
 import { readConfiguration } from "./reader.js";
 
 export async function importFiles(call: Invocation): Promise<number> {
-  const files = await Promise.all(call.args.map(readNamedFile));
+  const files = await Promise.all(call.args.map(readInputFile));
   const [first] = files;
   const text = first?.text ?? "";
   if (/^\s*(totem|nodelist)\s*\{/m.test(text)) return importMembership(call, files);
@@ -35,28 +35,28 @@ export async function importFiles(call: Invocation): Promise<number> {
   return importConfiguration(call, files);
 }
 
-interface NamedFile {
+interface InputFile {
   readonly node?: string;
   readonly file: string;
   readonly text: string;
 }
 
 /** `NODE=FILE` or `FILE`. */
-async function readNamedFile(word: string): Promise<NamedFile> {
-  const [, node, rest] = /^([^=/]+)=(.+)$/.exec(word) ?? [];
-  const file = rest ?? word;
+async function readInputFile(argument: string): Promise<InputFile> {
+  const [, node, path] = /^([^=/]+)=(.+)$/.exec(argument) ?? [];
+  const file = path ?? argument;
   if (node !== undefined && !isNodeName(node))
-    throw usageError(`'${node}' in '${word}' is not a valid node name; use a host name, as in lb1=FILE`);
+    throw usageError(`'${node}' in '${argument}' is not a valid node name; use a host name, as in lb1=FILE`);
   return { ...(node === undefined ? {} : { node }), file: file === "-" ? "stdin" : file, text: await readText(file) };
 }
 
 // ---- keepalived ----
 
-async function importKeepalivedFiles(call: Invocation, files: readonly NamedFile[]): Promise<number> {
+async function importKeepalivedFiles(call: Invocation, files: readonly InputFile[]): Promise<number> {
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
-  const { configuration, membership, sources, problems, notes } = importKeepalived(machineFiles(files), {
+  const { configuration, membership, sources, problems, notes } = importKeepalived(assignFilesToNodes(files), {
     include: readIncludedFiles,
     readScript,
     alertAgents: ALERT_AGENTS,
@@ -84,7 +84,7 @@ async function membershipComment(membership: MembershipConfig): Promise<readonly
 }
 
 /** A single file without a node name is assumed to belong to this machine. */
-function machineFiles(files: readonly NamedFile[]): readonly NodeFile[] {
+function assignFilesToNodes(files: readonly InputFile[]): readonly NodeFile[] {
   const names = files.flatMap(({ node }) => node ?? []);
   if (new Set(names).size < names.length)
     throw usageError("the same node is specified for two files; specify one NODE=FILE per node");
@@ -97,10 +97,10 @@ function machineFiles(files: readonly NamedFile[]): readonly NodeFile[] {
 
 // ---- corosync ----
 
-const COROSYNC_APPLIED =
+const COROSYNC_APPLIED_MESSAGE =
   "Wrote the node configuration. Copy /etc/quorate/quorate.yaml and /etc/quorate/key to the other nodes, then run `crm cluster start` on each node.";
 
-async function importMembership(call: Invocation, files: readonly NamedFile[]): Promise<number> {
+async function importMembership(call: Invocation, files: readonly InputFile[]): Promise<number> {
   const { session } = call;
   const { file, text } = singleFile(files);
   const { importCorosync } = await import("../../../formats/corosync/corosync-conf.js");
@@ -113,7 +113,7 @@ async function importMembership(call: Invocation, files: readonly NamedFile[]): 
   if (call.options.apply) {
     const { createNodeFiles } = await import("../cluster/node-files.js");
     await createNodeFiles(imported.text);
-    session.print([COROSYNC_APPLIED]);
+    session.print([COROSYNC_APPLIED_MESSAGE]);
     return ExitCode.ok;
   }
   session.print(imported.text.trimEnd().split("\n"));
@@ -121,19 +121,19 @@ async function importMembership(call: Invocation, files: readonly NamedFile[]): 
 }
 
 async function resolveAddresses(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const found = await Promise.all(
+  const addressEntries = await Promise.all(
     names.map(async (name) => {
       const address = await lookup(name).catch(() => undefined);
       return address ? [[name, address.address] as const] : [];
     }),
   );
-  return new Map(found.flat());
+  return new Map(addressEntries.flat());
 }
 
 // ---- crm syntax and CIB XML ----
 
 /** Fails with all problems or, with --force, skips the objects that have problems. */
-async function importConfiguration(call: Invocation, files: readonly NamedFile[]): Promise<number> {
+async function importConfiguration(call: Invocation, files: readonly InputFile[]): Promise<number> {
   const { session } = call;
   const { text, file } = singleFile(files);
   const { force } = session.options;
@@ -154,7 +154,7 @@ async function importConfiguration(call: Invocation, files: readonly NamedFile[]
   return ExitCode.ok;
 }
 
-function singleFile(files: readonly NamedFile[]): NamedFile {
+function singleFile(files: readonly InputFile[]): InputFile {
   const [first, second] = files;
   if (!first || second) throw usageError("specify one file; only a keepalived import takes several (one per node)");
   return first;

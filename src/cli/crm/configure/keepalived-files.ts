@@ -6,25 +6,27 @@ import type { TextFile } from "../../../formats/keepalived/statements.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 
-/** Reads the files that match a glob (`*`, `?`, `[...]`), sorted by name. The glob is relative to the file `from`. */
-export function readIncludedFiles(pattern: string, from: string): readonly TextFile[] {
-  return expandGlob(resolve(dirname(from), pattern)).flatMap((file) => {
+/** Reads the files that match a glob (`*`, `?`, `[...]`), sorted by name. The glob is relative to `configFile`. */
+export function readIncludedFiles(pattern: string, configFile: string): readonly TextFile[] {
+  return expandGlob(resolve(dirname(configFile), pattern)).flatMap((file) => {
     const text = readTextFile(file);
     return text === undefined ? [] : [{ file, text }];
   });
 }
 
 function expandGlob(pattern: string): readonly string[] {
-  const [first = "", ...parts] = pattern.split("/");
-  return parts.reduce(
-    (folders: readonly string[], part) =>
-      folders.flatMap((folder) => (/[*?[]/.test(part) ? matchingEntries(folder, part) : [`${folder}/${part}`])),
+  const [first = "", ...components] = pattern.split("/");
+  return components.reduce(
+    (folders: readonly string[], component) =>
+      folders.flatMap((folder) =>
+        /[*?[]/.test(component) ? matchingEntries(folder, component) : [`${folder}/${component}`],
+      ),
     [first],
   );
 }
 
-function matchingEntries(folder: string, part: string): readonly string[] {
-  const escaped = part.replace(/[.+^${}()|\\]/g, "\\$&");
+function matchingEntries(folder: string, component: string): readonly string[] {
+  const escaped = component.replace(/[.+^${}()|\\]/g, "\\$&");
   const namePattern = compilePattern(`^${escaped.replace(/\[!/g, "[^").replace(/\*/g, ".*").replace(/\?/g, ".")}$`);
   try {
     return readdirSync(folder || "/")
@@ -37,12 +39,13 @@ function matchingEntries(folder: string, part: string): readonly string[] {
 }
 
 /**
- * Reads the script that `command` runs. Looks next to `from` first, since the files may be copies from another machine.
+ * Reads the script that `command` runs. Looks next to `configFile` first, since the files may have been copied from
+ * another machine.
  */
-export function readScript(command: string, from: string): string | undefined {
+export function readScript(command: string, configFile: string): string | undefined {
   const [, path] = /^\s*(?:(?:ba)?sh\s+)?(\/\S+)/.exec(command) ?? [];
   if (path === undefined) return undefined;
-  const localCopy = join(dirname(from), path.replace(/^\/etc\/keepalived\//, ""));
+  const localCopy = join(dirname(configFile), path.replace(/^\/etc\/keepalived\//, ""));
   const text = readTextFile(localCopy) ?? readTextFile(path);
   return text?.startsWith("#!") ? text : undefined;
 }

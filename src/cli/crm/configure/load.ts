@@ -10,8 +10,8 @@ import { LOAD_METHODS, type LoadMethod, type ReadOptions, readConfiguration } fr
 
 export async function load(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const [method = "", file, ...surplus] = args[0] === "xml" ? args.slice(1) : args;
-  if (file === undefined || surplus.length > 0) throw usageError("expected: load [xml] replace | update | push FILE");
+  const [method = "", file, ...extraArgs] = args[0] === "xml" ? args.slice(1) : args;
+  if (file === undefined || extraArgs.length > 0) throw usageError("expected: load [xml] replace | update | push FILE");
   if (/^\w+:\/\//.test(file)) throw notSupported(`loading from ${file.replace(/:.*/, "")}://`);
   return loadFile(call, {
     file,

@@ -21,7 +21,7 @@ import {
 import { applySetChanges } from "../../../core/cib/options/changes.js";
 
 export function mergeConfiguration(base: Configuration, update: Configuration): Configuration {
-  const targets = new Set(update.fencingTopology.map(formatLevelTarget));
+  const updatedFencingTargets = new Set(update.fencingTopology.map(formatLevelTarget));
   const properties = mergeOptions([base.properties, base.propertySets], [update.properties, update.propertySets]);
   const rscDefaults = mergeOptions(
     [base.rscDefaults, base.rscDefaultSets],
@@ -42,7 +42,7 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
     resources: update.resources.reduce(withResource, base.resources),
     constraints: replaceById(base.constraints, update.constraints),
     fencingTopology: [
-      ...base.fencingTopology.filter((level) => !targets.has(formatLevelTarget(level))),
+      ...base.fencingTopology.filter((level) => !updatedFencingTargets.has(formatLevelTarget(level))),
       ...update.fencingTopology,
     ],
     ...(properties.sets ? { propertySets: properties.sets } : {}),
@@ -67,8 +67,8 @@ interface MergedOptions {
 /** Plain options are merged individually into the base, or into its sets. Sets replace those with the same id. */
 function mergeOptions([plain = {}, sets]: ValuesAndSets, [newPlain = {}, newSets]: ValuesAndSets): MergedOptions {
   if (newSets) {
-    const before = sets ?? (Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }] : []);
-    return { plain: {}, sets: replaceById(before, newSets) };
+    const baseSets = sets ?? (Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }] : []);
+    return { plain: {}, sets: replaceById(baseSets, newSets) };
   }
   if (sets) return { plain: {}, sets: applySetChanges(sets, { set: newPlain, remove: [] }) };
   return { plain: { ...plain, ...newPlain } };
@@ -83,7 +83,7 @@ function mergeNodes(base: Configuration["nodes"], update: Configuration["nodes"]
 function mergeNode(base: NodeConfig | undefined, update: NodeConfig): NodeConfig {
   if (!base) return update;
   const attributes = mergeOptions([base.attributes, base.attributeSets], [update.attributes, update.attributeSets]);
-  const capacities = mergeOptions(
+  const utilization = mergeOptions(
     [base.utilization, base.utilizationSets],
     [update.utilization, update.utilizationSets],
   );
@@ -92,12 +92,15 @@ function mergeNode(base: NodeConfig | undefined, update: NodeConfig): NodeConfig
     ...update,
     attributes: attributes.plain,
     ...(attributes.sets ? { attributeSets: attributes.sets } : {}),
-    ...(base.utilization || update.utilization ? { utilization: capacities.plain } : {}),
-    ...(capacities.sets ? { utilizationSets: capacities.sets } : {}),
+    ...(base.utilization || update.utilization ? { utilization: utilization.plain } : {}),
+    ...(utilization.sets ? { utilizationSets: utilization.sets } : {}),
   };
 }
 
-/** Notes on whole sections are kept from the base. Notes on individual elements are taken from the update. */
+/**
+ * Merges the XML details that are kept for round trips (`XmlNote`). The update wins for individual elements, and the
+ * base for whole sections.
+ */
 function mergeNotes(base: readonly XmlNote[], update: readonly XmlNote[]): readonly XmlNote[] {
   const notes = new Map(base.map((note) => [note.path, note]));
   for (const note of update) if (!notes.has(note.path) || note.path.split("/").length > 2) notes.set(note.path, note);
@@ -105,9 +108,12 @@ function mergeNotes(base: readonly XmlNote[], update: readonly XmlNote[]): reado
 }
 
 function replaceById<T extends { readonly id: string }>(base: readonly T[], update: readonly T[]): T[] {
-  const newer = new Map(update.map((entry) => [entry.id, entry]));
-  const known = new Set(base.map((entry) => entry.id));
-  return [...base.map((entry) => newer.get(entry.id) ?? entry), ...update.filter((entry) => !known.has(entry.id))];
+  const updatesById = new Map(update.map((entry) => [entry.id, entry]));
+  const baseIds = new Set(base.map((entry) => entry.id));
+  return [
+    ...base.map((entry) => updatesById.get(entry.id) ?? entry),
+    ...update.filter((entry) => !baseIds.has(entry.id)),
+  ];
 }
 
 function withResource(resources: readonly Resource[], added: Resource): readonly Resource[] {

@@ -32,8 +32,8 @@ async function define(keyword: string, call: Invocation): Promise<number> {
   const before = state.revision.configuration;
   const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
   const id = (call.args[0] ?? "").replace(/:$/, "");
-  const isTaken = objectIds(before).includes(id) && !isDeepStrictEqual(configuration, before);
-  if (isTaken && !call.session.options.force) {
+  const wouldOverwrite = objectIds(before).includes(id) && !isDeepStrictEqual(configuration, before);
+  if (wouldOverwrite && !call.session.options.force) {
     const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
     throw new CommandError(ExitCode.alreadySo, `${id} already exists; ${advice}`);
   }

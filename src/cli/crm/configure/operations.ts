@@ -17,12 +17,12 @@ export async function addMonitor(call: Invocation): Promise<number> {
   const [interval = "", timeout] = timing.split(":");
   const state = await call.session.pendingChanges.state();
   const { configuration } = state.revision;
-  knownPrimitive(state, id);
+  requireConfiguredPrimitive(state, id);
   const options = { ...(timeout === undefined ? {} : { timeout }), ...(role === undefined ? {} : { role }) };
-  const ms = requireDuration(interval);
+  const durationMs = requireDuration(interval);
   const after = withPrimitive(configuration, id, (primitive) => ({
     ...primitive,
-    operations: withOperation(primitive.operations, "monitor", ms, options),
+    operations: withOperation(primitive.operations, "monitor", durationMs, options),
   }));
   return validateAndStage(call, state, after);
 }
@@ -33,7 +33,7 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
   const state = await call.session.pendingChanges.state();
   let { configuration } = state.revision;
   for (const id of call.args) {
-    const { agent } = knownPrimitive(state, id);
+    const { agent } = requireConfiguredPrimitive(state, id);
     const result = await readAgentMetadata(agent);
     if (result.kind !== "metadata")
       throw noSuchObject(
@@ -48,7 +48,7 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
 /** Runs the agent's validate-all action on this node with the resource's parameters. */
 export async function validateAll({ args, session }: Invocation): Promise<number> {
   const state = await session.pendingChanges.state();
-  const primitive = knownPrimitive(state, args[0] ?? "");
+  const primitive = requireConfiguredPrimitive(state, args[0] ?? "");
   const { params } = plainOptions(primitive, state.revision.configuration);
   return (await import("../ra.js")).validateWithAgent(primitive.agent, params, session);
 }
@@ -59,29 +59,29 @@ interface RecommendedAction {
 }
 
 function withRecommendedTimeouts(primitive: Primitive, recommended: readonly RecommendedAction[]): Primitive {
-  const timeoutOf = (name: string) => recommended.find((action) => action.name === name)?.timeout;
+  const recommendedTimeout = (name: string) => recommended.find((action) => action.name === name)?.timeout;
   const missing = ["start", "stop"].filter((name) => !primitive.operations.some((each) => each.name === name));
-  const all = [...missing.map((name) => ({ name, interval: 0, options: {} })), ...primitive.operations];
-  const operations = all.flatMap((operation) => {
-    const timeout = timeoutOf(operation.name);
+  const candidates = [...missing.map((name) => ({ name, interval: 0, options: {} })), ...primitive.operations];
+  const operations = candidates.flatMap((operation) => {
+    const timeout = recommendedTimeout(operation.name);
     if (timeout !== undefined) return [withOption(operation, "timeout", timeout)];
     return primitive.operations.includes(operation) ? [operation] : [];
   });
   return { ...primitive, operations };
 }
 
-function knownPrimitive(state: ClusterState, id: string): Primitive {
+function requireConfiguredPrimitive(state: ClusterState, id: string): Primitive {
   requireResource(state, id);
-  const found = allResources(state.revision.configuration).find((each) => each.id === id);
-  if (found?.kind === "primitive") return found;
-  throw usageError(`${id} is a ${found?.kind}; only a primitive has an agent`);
+  const resource = allResources(state.revision.configuration).find((each) => each.id === id);
+  if (resource?.kind === "primitive") return resource;
+  throw usageError(`${id} is a ${resource?.kind}; only a primitive has an agent`);
 }
 
 /** Returns milliseconds. Throws a usage error for an invalid duration. */
 export function requireDuration(text: string): number {
-  const ms = parseDuration(text);
-  if (ms === undefined) throw usageError(`'${text}' is not a valid duration; examples: 10s, 500ms`);
-  return ms;
+  const durationMs = parseDuration(text);
+  if (durationMs === undefined) throw usageError(`'${text}' is not a valid duration; examples: 10s, 500ms`);
+  return durationMs;
 }
 
 export function withOption(operation: OperationConfig, name: string, value: string): OperationConfig {

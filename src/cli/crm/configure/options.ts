@@ -56,10 +56,10 @@ export function parseSettings(settings: readonly string[]): ValueChanges {
   const set: Record<string, string> = {};
   const remove: string[] = [];
   for (const setting of settings) {
-    const at = setting.indexOf("=");
-    if (at <= 0) throw usageError(`invalid setting '${setting}': expected NAME=VALUE`);
-    const name = setting.slice(0, at);
-    const value = setting.slice(at + 1);
+    const equalsIndex = setting.indexOf("=");
+    if (equalsIndex <= 0) throw usageError(`invalid setting '${setting}': expected NAME=VALUE`);
+    const name = setting.slice(0, equalsIndex);
+    const value = setting.slice(equalsIndex + 1);
     if (Object.hasOwn(set, name) || remove.includes(name)) throw usageError(`${name} is set twice`);
     if (value === "") remove.push(name);
     else set[name] = value;
@@ -67,7 +67,7 @@ export function parseSettings(settings: readonly string[]): ValueChanges {
   return { set, remove };
 }
 
-export async function getProperty({ args, session, options: own }: Invocation): Promise<number> {
+export async function getProperty({ args, session, options: commandOptions }: Invocation): Promise<number> {
   const [name] = args;
   if (name === undefined) {
     session.print(CLUSTER_PROPERTIES.map((option) => option.name));
@@ -78,6 +78,6 @@ export async function getProperty({ args, session, options: own }: Invocation): 
     plainProperties((await session.pendingChanges.state()).revision.configuration),
     canonical,
   );
-  session.print([own.true ? String(parseBoolean(value ?? "") === true) : (value ?? "")]);
+  session.print([commandOptions.true ? String(parseBoolean(value ?? "") === true) : (value ?? "")]);
   return ExitCode.ok;
 }

@@ -46,7 +46,7 @@ export async function readConfiguration(
   { file, method, checkAgents, dropInvalid = false, format }: ReadOptions,
 ): Promise<ParsedConfiguration> {
   const base = state.revision.configuration;
-  const merge = method === "update" ? { merge: (read: Configuration) => mergeConfiguration(base, read) } : {};
+  const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
   const context = { nodeIds: nodeIdsByName(state.layout), base, dropInvalid, ...merge };
   const formatter = file === undefined ? problemText : formatProblem;
   const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? detectFormat(text), context);
@@ -61,10 +61,17 @@ export async function readConfiguration(
   return { configuration, warnings: sortedProblems(warnings).map(formatter), locate };
 }
 
-/** Keeps the options and node attributes of `base`, and takes all other objects from `read`. */
-function applyPush(base: Configuration, read: Configuration): Configuration {
-  const { templates: _1, tags: _2, alerts: _3, aclRoles: _4, aclTargets: _5, ...options } = base;
-  return mergeConfiguration({ ...options, resources: [], constraints: [], fencingTopology: [] }, read);
+/** Keeps the options and node attributes of `base`, and takes all other objects from `loaded`. */
+function applyPush(base: Configuration, loaded: Configuration): Configuration {
+  const {
+    templates: _templates,
+    tags: _tags,
+    alerts: _alerts,
+    aclRoles: _roles,
+    aclTargets: _users,
+    ...options
+  } = base;
+  return mergeConfiguration({ ...options, resources: [], constraints: [], fencingTopology: [] }, loaded);
 }
 
 async function parse(

@@ -28,14 +28,14 @@ export async function deleteObjects(call: Invocation): Promise<number> {
  */
 export function planRemoval(ids: readonly string[], state: ClusterState, force: boolean) {
   const { configuration } = state.revision;
-  const known = objectIds(configuration);
-  for (const id of ids) checkDeletion(id, [...known, ...sectionIds(configuration)], state);
+  const knownIds = objectIds(configuration);
+  for (const id of ids) checkDeletion(id, [...knownIds, ...sectionIds(configuration)], state);
   const { emptied, referring, configuration: afterRemoval } = removeObjects(configuration, ids);
   if (referring.length > 0 && !force) {
     const reason = `still used by ${referring.join(", ")}`;
     throw new CommandError(ExitCode.unsafe, `${ids.join(" ")}: ${reason}; delete those as well, or add --force`);
   }
-  const remaining = objectIds(afterRemoval);
+  const remainingIds = objectIds(afterRemoval);
   const primitives = allResources(configuration).filter(({ kind }) => kind === "primitive");
   return {
     configuration: afterRemoval,
@@ -43,17 +43,17 @@ export function planRemoval(ids: readonly string[], state: ClusterState, force: 
       ...emptied.map((id) => `also deleted ${id}, which became empty`),
       ...referring.map(
         (referrer) =>
-          `also ${remaining.includes(referrer.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${referrer}, which referred to it`,
+          `also ${remainingIds.includes(referrer.split(" ").at(-1) ?? "") ? "changed" : "deleted"} ${referrer}, which referred to it`,
       ),
     ],
-    stopped: primitives.flatMap(({ id }) => (remaining.includes(id) ? [] : [id])),
+    stopped: primitives.flatMap(({ id }) => (remainingIds.includes(id) ? [] : [id])),
   };
 }
 
-function checkDeletion(id: string, known: readonly string[], { layout }: ClusterState): void {
-  if (known.includes(id)) return;
+function checkDeletion(id: string, knownIds: readonly string[], { layout }: ClusterState): void {
+  if (knownIds.includes(id)) return;
   if (Object.hasOwn(layout.nodes, id)) throw usageError(`${id} is a node; to remove it, run: crm node delete ${id}`);
-  throw unknownObject(id, known);
+  throw unknownObject(id, knownIds);
 }
 
 /** Asks for confirmation on a terminal. Otherwise only warns that the resources will stop. */
@@ -83,18 +83,19 @@ function findRunning(ids: readonly string[], state: ClusterState): readonly (rea
 /** The cluster treats a renamed resource as a new one, so renaming a running resource restarts it. */
 export async function rename(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const [from = "", to = ""] = args;
+  const [oldId = "", newId = ""] = args;
   const state = await session.pendingChanges.state();
   const { configuration } = state.revision;
-  const known = objectIds(configuration);
-  if (!known.includes(from)) throw unknownObject(from, known);
-  if (known.includes(to)) throw new CommandError(ExitCode.alreadySo, `${to} already exists; choose another id`);
-  const [running] = findRunning([from], state);
+  const knownIds = objectIds(configuration);
+  if (!knownIds.includes(oldId)) throw unknownObject(oldId, knownIds);
+  if (knownIds.includes(newId))
+    throw new CommandError(ExitCode.alreadySo, `${newId} already exists; choose another id`);
+  const [running] = findRunning([oldId], state);
   if (running && !session.options.force) {
-    const reason = `${from} is running on ${running[1].join(" ")} and would be restarted as ${to}`;
+    const reason = `${oldId} is running on ${running[1].join(" ")} and would be restarted as ${newId}`;
     throw new CommandError(ExitCode.unsafe, `${reason}; stop it first, or add --force`);
   }
-  return validateAndStage(call, state, renameObject(configuration, from, to));
+  return validateAndStage(call, state, renameObject(configuration, oldId, newId));
 }
 
 export async function erase(call: Invocation): Promise<number> {

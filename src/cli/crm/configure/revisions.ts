@@ -10,10 +10,10 @@ import { formatChanges } from "./change-lines.js";
 /** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
 export async function diff({ args, session }: Invocation): Promise<number> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
-  const last = revisions.at(-1);
-  const [from, to] = args.map((word) => findByVersion(word, revisions));
-  const before = from ?? (last?.parent && findRevision(revisions, last.parent));
-  const after = to ?? last;
+  const current = revisions.at(-1);
+  const [from, to] = args.map((versionText) => findByVersion(versionText, revisions));
+  const before = from ?? (current?.parent && findRevision(revisions, current.parent));
+  const after = to ?? current;
   if (!before || !after)
     throw noSuchObject("there is no earlier revision to compare with; see `crm configure history`");
   const lines = formatChanges(before.configuration, after.configuration);
@@ -33,12 +33,17 @@ export async function rollback(call: Invocation): Promise<number> {
 }
 
 /** Finds a revision by its full version (`7.3`), or by its number alone (`3`) if that is unambiguous. */
-function findByVersion(word: string, revisions: readonly Revision[]): Revision {
-  if (!/^\d+(\.\d+)?$/.test(word)) throw usageError(`'${word}' is not a configuration version such as 7.3`);
-  const found = revisions.filter(({ version }) => formatVersion(version) === word || String(version.number) === word);
-  const [revision, ...more] = found;
-  const versions = (all: readonly Revision[]) => all.map(({ version }) => formatVersion(version)).join(", ");
-  if (!revision) throw noSuchObject(`revision ${word} not found; see \`crm configure history\``);
-  if (more.length > 0) throw usageError(`ambiguous version ${word}: it could be ${versions(found)}`);
+function findByVersion(versionText: string, revisions: readonly Revision[]): Revision {
+  if (!/^\d+(\.\d+)?$/.test(versionText))
+    throw usageError(`'${versionText}' is not a configuration version such as 7.3`);
+  const matches = revisions.filter(
+    ({ version }) => formatVersion(version) === versionText || String(version.number) === versionText,
+  );
+  const [revision, ...otherMatches] = matches;
+  const formatVersions = (listed: readonly Revision[]) =>
+    listed.map(({ version }) => formatVersion(version)).join(", ");
+  if (!revision) throw noSuchObject(`revision ${versionText} not found; see \`crm configure history\``);
+  if (otherMatches.length > 0)
+    throw usageError(`ambiguous version ${versionText}: it could be ${formatVersions(matches)}`);
   return revision;
 }

@@ -27,26 +27,30 @@ export function selectObjects(
     tags: revision.configuration.tags ?? [],
     objects: objectIds(revision.configuration),
   };
-  const all = context.statements.map(({ id }) => id);
-  const found = splitAlternatives(words).map((filters) => filters.map((word) => applyFilter(word, context)));
-  return all.filter((id) => found.some((lists) => lists.every((ids) => ids.includes(id))));
+  const allIds = context.statements.map(({ id }) => id);
+  const matchesByAlternative = splitAlternatives(words).map((filters) =>
+    filters.map((word) => applyFilter(word, context)),
+  );
+  return allIds.filter((id) =>
+    matchesByAlternative.some((matchesByFilter) => matchesByFilter.every((ids) => ids.includes(id))),
+  );
 }
 
 /** Splits the filters into alternatives. Filters joined by `and` form one alternative. */
 function splitAlternatives(words: readonly string[]): readonly (readonly string[])[] {
-  const groups: string[][] = [];
-  let joined = false;
+  const alternatives: string[][] = [];
+  let followsAnd = false;
   for (const [index, word] of words.entries()) {
     const isLast = index === words.length - 1;
     if (word !== "and" && word !== "or") {
-      if (joined) groups.at(-1)?.push(word);
-      else groups.push([word]);
-      joined = false;
-    } else if (groups.length === 0 || isLast || joined)
+      if (followsAnd) alternatives.at(-1)?.push(word);
+      else alternatives.push([word]);
+      followsAnd = false;
+    } else if (alternatives.length === 0 || isLast || followsAnd)
       throw usageError(`'${word}' must be between two filters, as in: type:group ${word} related:vip`);
-    else joined = word === "and";
+    else followsAnd = word === "and";
   }
-  return groups;
+  return alternatives;
 }
 
 interface FilterContext {
@@ -64,7 +68,7 @@ function applyFilter(word: string, { statements, before, tags, objects }: Filter
     statements.filter(matches).map(({ id }) => id);
   switch (filter) {
     case "type":
-      return idsWhere(({ lines }) => statementKeyword(lines) === knownType(value));
+      return idsWhere(({ lines }) => statementKeyword(lines) === resolveType(value));
     case "tag": {
       const tag = tags.find(({ id }) => id === value);
       if (tag) return [tag.id, ...tag.members];
@@ -102,7 +106,7 @@ const TYPES = [
 ];
 const TYPE_ALIASES: Readonly<Record<string, string>> = { ms: "clone", master: "clone", resource: "primitive" };
 
-function knownType(word: string): string {
+function resolveType(word: string): string {
   const type = TYPE_ALIASES[word] ?? word;
   if (TYPES.includes(type)) return type;
   throw usageError(`unknown type '${word}'${formatSuggestion(word, TYPES)}`);

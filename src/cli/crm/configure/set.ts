@@ -42,20 +42,20 @@ function withValue(state: ClusterState, path: string, value: string): Configurat
   const { configuration } = state.revision;
   const resources = allResources(configuration);
   const nodes = Object.keys(state.layout.nodes);
-  const known = [...resources.map(({ id }) => id), ...nodes, ...Object.keys(OPTION_SETS)];
-  const id = known.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
+  const knownIds = [...resources.map(({ id }) => id), ...nodes, ...Object.keys(OPTION_SETS)];
+  const id = knownIds.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
   if (id === undefined) {
     if (!path.includes("."))
       throw usageError(`invalid path '${path}': expected ID.NAME, ID.OP.NAME or ID.OP.INTERVAL.NAME`);
-    throw unknownObject(path.slice(0, path.indexOf(".")), known);
+    throw unknownObject(path.slice(0, path.indexOf(".")), knownIds);
   }
-  const names = path.slice(id.length + 1).split(".");
-  const [name = ""] = names;
-  if (names.includes("")) throw usageError(`invalid path '${path}': the attribute name is missing`);
+  const components = path.slice(id.length + 1).split(".");
+  const [name = ""] = components;
+  if (components.includes("")) throw usageError(`invalid path '${path}': the attribute name is missing`);
   const keyword = OPTION_SETS[id];
   const resource = resources.find((each) => each.id === id);
-  if (resource && names.length > 1) return withOperationValue(configuration, resource, names, value);
-  if (names.length > 1) throw usageError(`${id} has no operations: expected ${id}.NAME`);
+  if (resource && components.length > 1) return withOperationValue(configuration, resource, components, value);
+  if (components.length > 1) throw usageError(`${id} has no operations: expected ${id}.NAME`);
   if (keyword) return applyOptionChanges(configuration, keyword, { set: { [name]: value }, remove: [] });
   const changes = { set: { [name]: value }, remove: [] };
   if (!resource) return applyOrThrow(configuration, { kind: "node-attribute", node: id, ...changes }, nodes);
@@ -72,43 +72,45 @@ function applyOrThrow(configuration: Configuration, edit: Edit, nodes: readonly 
 /** Whether `name` is a parameter rather than a meta-attribute. A name that is already set keeps its kind. */
 function isParameter(resource: Resource, name: string): boolean {
   if (resource.kind !== "primitive") return false;
-  const has = (values: object | undefined) => values !== undefined && Object.hasOwn(values, name);
+  const definesName = (values: object | undefined) => values !== undefined && Object.hasOwn(values, name);
   const { params, paramSets = [], meta, metaSets = [] } = resource;
-  if ([params, ...paramSets.map(({ values }) => values)].some(has)) return true;
-  if ([meta, ...metaSets.map(({ values }) => values)].some(has)) return false;
+  if ([params, ...paramSets.map(({ values }) => values)].some(definesName)) return true;
+  if ([meta, ...metaSets.map(({ values }) => values)].some(definesName)) return false;
   return findOption(RESOURCE_META, name) === undefined;
 }
 
 function withOperationValue(
   configuration: Configuration,
   resource: Resource,
-  names: readonly string[],
+  components: readonly string[],
   value: string,
 ): Configuration {
   if (resource.kind !== "primitive")
     throw usageError(`${resource.id} is a ${resource.kind}; only a primitive has operations`);
-  const [operation, interval, option] = names.length === 3 ? names : [names[0], undefined, names[1]];
-  if (operation === undefined || option === undefined || names.length > 3)
+  const [operation, interval, option] =
+    components.length === 3 ? components : [components[0], undefined, components[1]];
+  if (operation === undefined || option === undefined || components.length > 3)
     throw usageError(`too many path components after ${resource.id}: expected ${resource.id}.OP.INTERVAL.NAME`);
-  const found = findOperation(resource, operation, interval);
+  const configured = findOperation(resource, operation, interval);
   const changed =
-    option === "interval" ? { ...found, interval: requireDuration(value) } : withOption(found, option, value);
+    option === "interval" ? { ...configured, interval: requireDuration(value) } : withOption(configured, option, value);
   return withPrimitive(configuration, resource.id, (primitive) => ({
     ...primitive,
-    operations: primitive.operations.map((each) => (each === found ? changed : each)),
+    operations: primitive.operations.map((each) => (each === configured ? changed : each)),
   }));
 }
 
 function findOperation({ id, operations }: Primitive, name: string, interval: string | undefined): OperationConfig {
-  const named = operations.filter((each) => each.name === name);
-  const found = interval === undefined ? named : named.filter((each) => each.interval === requireDuration(interval));
-  const [only, ...more] = found;
-  if (only && more.length === 0) return only;
-  const known = operations.map((each) => each.name);
-  const intervals = named.map((each) => formatDuration(each.interval)).join(", ");
-  if (only) throw usageError(`${id} has several ${name} operations; specify one of the intervals ${intervals}`);
-  if (named.length > 0)
+  const sameName = operations.filter((each) => each.name === name);
+  const matches =
+    interval === undefined ? sameName : sameName.filter((each) => each.interval === requireDuration(interval));
+  const [firstMatch, ...otherMatches] = matches;
+  if (firstMatch && otherMatches.length === 0) return firstMatch;
+  const operationNames = operations.map((each) => each.name);
+  const intervals = sameName.map((each) => formatDuration(each.interval)).join(", ");
+  if (firstMatch) throw usageError(`${id} has several ${name} operations; specify one of the intervals ${intervals}`);
+  if (sameName.length > 0)
     throw noSuchObject(`${id} has no ${name} with interval ${interval}; configured intervals: ${intervals}`);
-  const nearest = nearestName(name, known);
+  const nearest = nearestName(name, operationNames);
   throw noSuchObject(`${id} has no operation ${name}${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`);
 }

@@ -17,7 +17,7 @@ import type { Invocation } from "../command.js";
 import { selectObjects } from "./selection.js";
 
 export async function show({ args, session }: Pick<Invocation, "args" | "session">): Promise<number> {
-  const text = await configurationText(args, session, "hidden");
+  const text = await configurationText(args, session, "masked");
   session.print(text === "" ? [] : text.replace(/\n$/, "").split("\n"));
   return ExitCode.ok;
 }
@@ -26,7 +26,7 @@ export async function show({ args, session }: Pick<Invocation, "args" | "session
 export async function save({ args, session }: Invocation): Promise<number> {
   const file = args.at(-1) ?? "";
   if (file === "-") return show({ args: args.slice(0, -1), session });
-  const text = await configurationText(args.slice(0, -1), session, "written");
+  const text = await configurationText(args.slice(0, -1), session, "included");
   await writeFile(file, text, { mode: 0o600 }).catch((error: Error) => {
     throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${error.message}`);
   });
@@ -37,16 +37,16 @@ export async function save({ args, session }: Invocation): Promise<number> {
 export async function configurationText(
   args: readonly string[],
   session: Session,
-  secrets: "hidden" | "written",
+  secrets: "masked" | "included",
 ): Promise<string> {
   const format = args.find((word) => word === "yaml" || word === "xml");
   const globs = args.flatMap((word) => (word.startsWith("obscure:") ? [globPattern(word.slice(8))] : []));
   const filters = args.filter((word) => word !== format && !word.startsWith("obscure:"));
   const state = await session.pendingChanges.state();
   const ids = selectObjects(filters, state, await session.pendingChanges.before());
-  const isHidden = (name: string) =>
-    (secrets === "hidden" && isSecretName(name)) || globs.some((glob) => glob.test(name));
-  return formatConfiguration(obscureSecrets(state.revision.configuration, isHidden), state, format, ids);
+  const isMasked = (name: string) =>
+    (secrets === "masked" && isSecretName(name)) || globs.some((glob) => glob.test(name));
+  return formatConfiguration(obscureSecrets(state.revision.configuration, isMasked), state, format, ids);
 }
 
 async function formatConfiguration(
@@ -60,34 +60,34 @@ async function formatConfiguration(
     const { printCrmText } = await import("../../../formats/crm/printer.js");
     return printCrmText(configuration, nodeIds, { secrets: true, ...(ids ? { ids } : {}) });
   }
-  const chosen = ids ? onlyObjects(configuration, ids) : configuration;
-  if (format === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(chosen);
+  const selected = ids ? onlyObjects(configuration, ids) : configuration;
+  if (format === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(selected);
   const { printCib } = await import("../../../formats/cib-xml/printer.js");
-  return printCib(chosen, { nodeIds: ids ? {} : nodeIds });
+  return printCib(selected, { nodeIds: ids ? {} : nodeIds });
 }
 
 /** Reduces the configuration to `ids`. A selected resource keeps its children and moves to the top level. */
 function onlyObjects(configuration: Configuration, ids: readonly string[]): Configuration {
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], nodes } = configuration;
-  const isChosen = ({ id }: { readonly id: string }) => ids.includes(id);
-  const resources = allResources(configuration).filter(isChosen);
+  const isSelected = ({ id }: { readonly id: string }) => ids.includes(id);
+  const resources = allResources(configuration).filter(isSelected);
   const containedIds = new Set(resources.flatMap((resource) => descendants(resource).map(({ id }) => id)));
-  const options = (id: string, part: Partial<Configuration>) => (ids.includes(id) ? part : {});
+  const ifSelected = (id: string, section: Partial<Configuration>) => (ids.includes(id) ? section : {});
   const { properties, rscDefaults, opDefaults, fencingTopology } = configuration;
   return {
     ...EMPTY_CONFIGURATION,
-    ...options("cib-bootstrap-options", { properties }),
-    ...options("rsc-options", { rscDefaults }),
-    ...options("op-options", { opDefaults }),
-    ...options("fencing_topology", { fencingTopology }),
+    ...ifSelected("cib-bootstrap-options", { properties }),
+    ...ifSelected("rsc-options", { rscDefaults }),
+    ...ifSelected("op-options", { opDefaults }),
+    ...ifSelected("fencing_topology", { fencingTopology }),
     nodes: Object.fromEntries(Object.entries(nodes).filter(([name]) => ids.includes(name))),
     resources: resources.filter(({ id }) => !containedIds.has(id)),
-    constraints: configuration.constraints.filter(isChosen),
-    templates: templates.filter(isChosen),
-    tags: tags.filter(isChosen),
-    alerts: alerts.filter(isChosen),
-    aclRoles: aclRoles.filter(isChosen),
-    aclTargets: aclTargets.filter(isChosen),
+    constraints: configuration.constraints.filter(isSelected),
+    templates: templates.filter(isSelected),
+    tags: tags.filter(isSelected),
+    alerts: alerts.filter(isSelected),
+    aclRoles: aclRoles.filter(isSelected),
+    aclTargets: aclTargets.filter(isSelected),
   };
 }
 

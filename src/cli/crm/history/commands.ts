@@ -14,7 +14,7 @@ import { type CommandOption, type Commands, type Invocation, wantsJson } from ".
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
 import { formatIsoTime, formatJson } from "./format.js";
 import { readJournal, showEntries } from "./journal.js";
-import { listTransitions, showLatestTransition, transitionCommand, transitionNames } from "./transitions.js";
+import { listTransitionNames, listTransitions, showLatestTransition, transitionCommand } from "./transitions.js";
 
 const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <format>", summary: "Output format: text or json." };
 const DETAIL: CommandOption = { flags: "--detail", summary: "Include the scheduler's reasons." };
@@ -69,7 +69,7 @@ export const HISTORY: Commands = {
     arguments: "[arguments...]",
     summary: "List transition names for use with `show` and `diff`. Syntax: [A:B|N]... [v]",
     options: TIME_RANGE.slice(0, 2),
-    run: transitionNames,
+    run: listTransitionNames,
   },
   show: {
     arguments: "<transition> [status]",
@@ -163,8 +163,12 @@ async function infoCommand({ session, options }: Invocation): Promise<number> {
 async function limitCommand(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [from, to] = args;
-  const { from: _from, to: _to, ...others } = session.historyFilter;
-  session.historyFilter = { ...others, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
+  const { from: _from, to: _to, ...otherFilters } = session.historyFilter;
+  session.historyFilter = {
+    ...otherFilters,
+    ...(from === undefined ? {} : { from }),
+    ...(to === undefined ? {} : { to }),
+  };
   return from === undefined ? infoCommand(call) : showEntries(call, () => true);
 }
 
@@ -178,11 +182,11 @@ async function detailCommand(call: Invocation): Promise<number> {
 async function excludeCommand(call: Invocation): Promise<number> {
   const { args, session } = call;
   const [pattern] = args;
-  const { exclude: before, ...others } = session.historyFilter;
-  if (pattern === undefined) session.print(before ? [before.source] : []);
-  else if (pattern === "clear") session.historyFilter = others;
+  const { exclude: currentPattern, ...otherFilters } = session.historyFilter;
+  if (pattern === undefined) session.print(currentPattern ? [currentPattern.source] : []);
+  else if (pattern === "clear") session.historyFilter = otherFilters;
   else {
-    session.historyFilter = { ...others, exclude: parsePattern(pattern) };
+    session.historyFilter = { ...otherFilters, exclude: parsePattern(pattern) };
     return showEntries(call, () => true);
   }
   return ExitCode.ok;
@@ -199,10 +203,10 @@ async function sourceCommand(call: Invocation): Promise<number> {
   const [name] = args;
   if (name === "live") session.report = undefined;
   else if (name !== undefined) {
-    const before = session.report;
+    const previousReport = session.report;
     session.report = name;
     await session.journal().catch((error) => {
-      session.report = before;
+      session.report = previousReport;
       throw error;
     });
   }

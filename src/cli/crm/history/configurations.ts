@@ -18,16 +18,16 @@ import { readJournal, showEntries } from "./journal.js";
 
 const LIVE = "live";
 
-interface HistoryPoint {
+interface ConfigurationSnapshot {
   readonly entry: JournalEntry | undefined;
   readonly revision: Revision;
 }
 
-async function resolvePoint(reference: string, session: Session): Promise<HistoryPoint> {
+async function resolveSnapshot(reference: string, session: Session): Promise<ConfigurationSnapshot> {
   const revisions = (await session.revisions()).filter(({ version }) => !isEmptyVersion(version));
-  const last = revisions.at(-1);
-  if (!last) throw noSuchObject("the cluster has never been configured");
-  if (reference === LIVE) return { entry: undefined, revision: last };
+  const currentRevision = revisions.at(-1);
+  if (!currentRevision) throw noSuchObject("the cluster has never been configured");
+  if (reference === LIVE) return { entry: undefined, revision: currentRevision };
   const journal = await readJournal(session);
   const entry = findTransition(reference, journal);
   const revisionEvent = journal.slice(0, journal.indexOf(entry)).findLast(isCommittedRevision)?.event;
@@ -52,7 +52,7 @@ export async function showConfiguration(call: Invocation): Promise<number> {
   } = call;
   if (status === "status") return (await import("./replay.js")).showStatus(reference, call);
   if (status !== undefined) throw usageError(`unexpected argument '${status}' after ${reference}`);
-  const { revision } = await resolvePoint(reference, session);
+  const { revision } = await resolveSnapshot(reference, session);
   const { printCrmText } = await import("../../../formats/crm/printer.js");
   const { layout } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
@@ -63,15 +63,15 @@ export async function showConfiguration(call: Invocation): Promise<number> {
 /** `diff A B [status] [html]`, where A and B are transitions or `live`. `status` adds the operations in between. */
 export async function diff(call: Invocation): Promise<number> {
   const { args, session } = call;
-  const [from = "", to = "", ...more] = args;
-  const unknown = more.find((word) => word !== "status" && word !== "html");
+  const [from = "", to = "", ...keywords] = args;
+  const unknown = keywords.find((word) => word !== "status" && word !== "html");
   if (unknown !== undefined) throw usageError(`unknown argument '${unknown}': use status or html`);
-  const [before, after] = [await resolvePoint(from, session), await resolvePoint(to, session)];
+  const [before, after] = [await resolveSnapshot(from, session), await resolveSnapshot(to, session)];
   const versions = [before, after].map(({ revision }) => formatVersion(revision.version));
   const lines = formatChanges(before.revision.configuration, after.revision.configuration);
   if (lines.length === 0) session.info(`the configurations are identical (${versions.join(", ")})`);
-  session.print(more.includes("html") ? await formatHtml(`Changes from ${versions.join(" to ")}`, lines) : lines);
-  return more.includes("status") ? showOperationsBetween(before, after, call) : ExitCode.ok;
+  session.print(keywords.includes("html") ? await formatHtml(`Changes from ${versions.join(" to ")}`, lines) : lines);
+  return keywords.includes("status") ? showOperationsBetween(before, after, call) : ExitCode.ok;
 }
 
 async function formatHtml(title: string, lines: readonly string[]): Promise<readonly string[]> {
@@ -84,31 +84,31 @@ async function formatHtml(title: string, lines: readonly string[]): Promise<read
 }
 
 async function showOperationsBetween(
-  a: HistoryPoint,
-  b: HistoryPoint,
+  firstSnapshot: ConfigurationSnapshot,
+  secondSnapshot: ConfigurationSnapshot,
   { session, options }: Invocation,
 ): Promise<number> {
   const journal = await readJournal(session);
-  const positions = [a, b].map(({ entry }) =>
+  const positions = [firstSnapshot, secondSnapshot].map(({ entry }) =>
     entry ? journal.findIndex(({ id }) => id === entry.id) : journal.length,
   );
-  const between = new Set(journal.slice(Math.min(...positions), Math.max(...positions)).map(({ id }) => id));
+  const idsBetween = new Set(journal.slice(Math.min(...positions), Math.max(...positions)).map(({ id }) => id));
   return showEntries(
     { session, options: { ...options, from: "1970-01-01" } },
-    ({ id, event }) => between.has(id) && event.kind === "operation" && event.operation !== "monitor",
+    ({ id, event }) => idsBetween.has(id) && event.kind === "operation" && event.operation !== "monitor",
   );
 }
 
 /** `transition save [N] [NAME]`: saves the configuration of a transition as a shadow CIB. */
 export async function saveAsShadow(reference: string, { args, session }: Invocation): Promise<number> {
   const { ShadowCib, shadowNames } = await import("../../operations/shadow-cib.js");
-  const { revision } = await resolvePoint(reference, session);
+  const { revision } = await resolveSnapshot(reference, session);
   const name = args[0] ?? `revision-${formatVersion(revision.version)}`;
   if ((await shadowNames()).includes(name) && !session.options.force)
     throw usageError(`shadow CIB ${name} already exists; choose another name or add --force`);
   const live = await session.liveState();
   await new ShadowCib(name).create(revision.configuration, live);
-  const older = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
-  session.info(`${name} shadow CIB created${older}; to use it, run: crm -c ${name}`);
+  const ageNote = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
+  session.info(`${name} shadow CIB created${ageNote}; to use it, run: crm -c ${name}`);
   return ExitCode.ok;
 }

@@ -37,31 +37,31 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
   }
 }
 
-export function concernsNode({ event, node: origin }: JournalEntry, name: string): boolean {
+export function concernsNode({ event, node: origin }: JournalEntry, nodeName: string): boolean {
   switch (event.kind) {
     case "view":
-      return [event.joined, event.lost, event.left].some((nodes) => nodes.includes(name));
+      return [event.joined, event.lost, event.left].some((nodes) => nodes.includes(nodeName));
     case "decided":
-      return event.summary.some(({ subject, from, to }) => [subject, from, to].includes(name));
+      return event.summary.some(({ subject, from, to }) => [subject, from, to].includes(nodeName));
     case "ordered":
-      return event.actions.some((action) => action.node === name);
+      return event.actions.some((action) => action.node === nodeName);
     case "operation":
-      return event.node === name;
+      return event.node === nodeName;
     case "fencing":
-      return event.record.target === name || event.record.delegate === name;
+      return event.record.target === nodeName || event.record.delegate === nodeName;
     case "command":
-      return [event.command.node, event.command.to, event.command.from].includes(name);
+      return [event.command.node, event.command.to, event.command.from].includes(nodeName);
     case "link":
     case "fault":
-      return origin === name || event.peer === name;
+      return origin === nodeName || event.peer === nodeName;
     case "awaited":
-      return event.peer === name;
+      return event.peer === nodeName;
     case "stall":
     case "disk":
     case "scheduler":
     case "repair":
     case "stopping":
-      return origin === name;
+      return origin === nodeName;
     case "quorum":
     case "transition-ended":
     case "revision":

@@ -10,19 +10,19 @@ export function isTransitionEntry(entry: JournalEntry): entry is TransitionEntry
 }
 
 /** Finds a transition by `N`, `-N` (Nth most recent) or `VIEW#N`. Throws CommandError if there is none. */
-export function findTransition(reference: string, all: readonly JournalEntry[]): TransitionEntry {
-  const transitions = all.filter(isTransitionEntry);
+export function findTransition(reference: string, journal: readonly JournalEntry[]): TransitionEntry {
+  const transitions = journal.filter(isTransitionEntry);
   if (transitions.length === 0) throw noSuchObject("the journal contains no transitions");
   const fromEnd = /^-(\d+)$/.exec(reference);
   const [, view, number = ""] = /^(?:(.+)#)?(\d+)$/.exec(reference) ?? [];
   if (!fromEnd && number === "")
     throw usageError(`invalid transition '${reference}': use N, -N or VIEW#N, such as 7@lb1#3`);
-  const found = fromEnd
+  const transition = fromEnd
     ? transitions.at(-Math.max(1, Number(fromEnd[1])))
     : transitions.findLast(
         ({ id, event }) =>
           event.transition === Number(number) && (view === undefined || formatViewId(id.view) === view),
       );
-  if (found) return found;
+  if (transition) return transition;
   throw noSuchObject(`transition ${reference} is not in the journal; see \`crm history transitions\``);
 }

@@ -4,12 +4,12 @@ import { describeEntry, type FindEntry } from "../../../status/text/journal-entr
 import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
 import type { Session } from "../../operations/session.js";
 
-export function formatEntries(entries: readonly JournalEntry[], find: FindEntry, detailed: boolean): Line[] {
+export function formatEntries(entries: readonly JournalEntry[], findEntry: FindEntry, detailed: boolean): Line[] {
   return entries.flatMap((entry) => {
-    const { text, style, details } = describeEntry(entry, find);
-    const head = `${formatTimestamp(entry.time)}  ${entry.node}  `;
-    const detailLines = detailed ? details.map((each) => line(" ".repeat(head.length), styled(each, "quiet"))) : [];
-    return [line(head, style ? styled(text, style) : text), ...detailLines];
+    const { text, style, details } = describeEntry(entry, findEntry);
+    const prefix = `${formatTimestamp(entry.time)}  ${entry.node}  `;
+    const detailLines = detailed ? details.map((each) => line(" ".repeat(prefix.length), styled(each, "quiet"))) : [];
+    return [line(prefix, style ? styled(text, style) : text), ...detailLines];
   });
 }
 
@@ -19,9 +19,9 @@ export function printLines(session: Session, lines: readonly Line[]): void {
   session.print(shown.map(session.options.colour ? colouredText : plainText));
 }
 
-/** Formats local time as `2026-11-21 09:28:33.512`. Failover events are only milliseconds apart. */
-export function formatTimestamp(time: number): string {
-  const local = new Date(time - new Date(time).getTimezoneOffset() * 60_000);
+/** Formats epoch milliseconds as local time, `2026-11-21 09:28:33.512`. Failover events are milliseconds apart. */
+export function formatTimestamp(epochMs: number): string {
+  const local = new Date(epochMs - new Date(epochMs).getTimezoneOffset() * 60_000);
   return local.toISOString().slice(0, 23).replace("T", " ");
 }
 
@@ -43,6 +43,6 @@ export function entryJson({ id, time, node, cause, event }: JournalEntry): objec
   };
 }
 
-export function formatIsoTime(time: number): string {
-  return new Date(time).toISOString();
+export function formatIsoTime(epochMs: number): string {
+  return new Date(epochMs).toISOString();
 }

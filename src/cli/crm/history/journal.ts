@@ -41,24 +41,25 @@ export async function showEntries(
   { session, options }: Pick<Invocation, "session" | "options">,
   matches: (entry: JournalEntry) => boolean,
 ): Promise<number> {
-  const all = await readJournal(session);
-  const entries = inTimeRange(all, options, session).filter(matches);
+  const journal = await readJournal(session);
+  const entries = inTimeRange(journal, options, session).filter(matches);
   if (wantsJson(options)) session.print([formatJson({ entries: entries.map(entryJson) })]);
   else {
     const detailed = options.detail === true || session.historyFilter.detail === true;
-    printLines(session, formatEntries(entries, entryFinder(all), detailed));
-    reportIfEmpty(entries, all, session, options);
+    printLines(session, formatEntries(entries, entryFinder(journal), detailed));
+    reportIfEmpty(entries, journal, session, options);
   }
   return ExitCode.ok;
 }
 
+/** If no entry was shown, tells the user which period the journal covers. */
 export function reportIfEmpty(
   shown: readonly JournalEntry[],
-  all: readonly JournalEntry[],
+  journal: readonly JournalEntry[],
   session: Session,
   options: Invocation["options"],
 ): void {
-  const [first] = all;
+  const [first] = journal;
   if (shown.length > 0) return;
   const coverage = first ? `the journal starts at ${formatDate(first.time)}` : "the journal is empty";
   const { from } = { ...session.historyFilter, ...options };

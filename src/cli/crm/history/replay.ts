@@ -42,14 +42,16 @@ export async function showStatus(reference: string, call: Invocation): Promise<n
 async function loadSchedulerInput(reference: string, { session }: Invocation): Promise<ScheduleInput> {
   if (session.report !== undefined)
     throw noSuchObject("reports do not include scheduler inputs; run this command on the live cluster");
-  const all = await readJournal(session);
-  const entry = findTransition(reference, all);
-  const before = all.slice(0, all.indexOf(entry)).findLast(isTransitionEntry);
-  const saved = await readSavedSchedulerInput(before?.time ?? 0, entry.time).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
-    throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
-  });
-  if (saved) return snapshotToInput(saved);
+  const journal = await readJournal(session);
+  const entry = findTransition(reference, journal);
+  const previousTransition = journal.slice(0, journal.indexOf(entry)).findLast(isTransitionEntry);
+  const savedInput = await readSavedSchedulerInput(previousTransition?.time ?? 0, entry.time).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
+      throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
+    },
+  );
+  if (savedInput) return snapshotToInput(savedInput);
   const { self } = await session.liveState();
   const remedy =
     entry.node === self ? "only the last 100 are kept" : `run this command on ${entry.node}, which was the DC`;

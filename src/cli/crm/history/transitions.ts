@@ -13,16 +13,16 @@ import { entryJson, formatEntries, formatIsoTime, formatJson, formatTimestamp, p
 import { entryFinder, inTimeRange, readJournal, reportIfEmpty, showEntries } from "./journal.js";
 
 export async function listTransitions({ session, options }: Invocation): Promise<number> {
-  const all = await readJournal(session);
-  const started = inTimeRange(all, options, session).filter(isTransitionEntry);
+  const journal = await readJournal(session);
+  const transitions = inTimeRange(journal, options, session).filter(isTransitionEntry);
   if (wantsJson(options))
-    session.print([formatJson({ transitions: started.map((entry) => transitionJson(entry, all)) })]);
+    session.print([formatJson({ transitions: transitions.map((entry) => transitionJson(entry, journal)) })]);
   else {
     printLines(
       session,
-      started.map((entry) => formatTransition(entry, all)),
+      transitions.map((entry) => formatTransition(entry, journal)),
     );
-    reportIfEmpty(started, all, session, options);
+    reportIfEmpty(transitions, journal, session, options);
   }
   return ExitCode.ok;
 }
@@ -30,20 +30,23 @@ export async function listTransitions({ session, options }: Invocation): Promise
 /**
  * `peinputs [A:B | N]... [v]`: lists the names that `transition`, `show` and `diff` accept. `v` adds a summary of each.
  */
-export async function transitionNames({ args, session, options }: Invocation): Promise<number> {
-  const all = await readJournal(session);
-  const started = all.filter(isTransitionEntry);
+export async function listTransitionNames({ args, session, options }: Invocation): Promise<number> {
+  const journal = await readJournal(session);
+  const transitions = journal.filter(isTransitionEntry);
   const ranges = args.filter((word) => !/^v+$/.test(word));
-  const chosen = ranges.flatMap((word) => {
+  const inRanges = ranges.flatMap((word) => {
     const [first = "", last = first] = word.split(/:(?!.*#)/);
-    return started.slice(started.indexOf(findTransition(first, all)), started.indexOf(findTransition(last, all)) + 1);
+    return transitions.slice(
+      transitions.indexOf(findTransition(first, journal)),
+      transitions.indexOf(findTransition(last, journal)) + 1,
+    );
   });
-  const listed = ranges.length > 0 ? chosen : inTimeRange(started, options, session);
+  const listed = ranges.length > 0 ? inRanges : inTimeRange(transitions, options, session);
   const isVerbose = ranges.length < args.length;
   if (isVerbose)
     printLines(
       session,
-      listed.map((entry) => formatTransition(entry, all)),
+      listed.map((entry) => formatTransition(entry, journal)),
     );
   else session.print(listed.map(formatTransitionName));
   return ExitCode.ok;
@@ -53,8 +56,8 @@ function formatTransitionName(entry: TransitionEntry): string {
   return transitionName(entry, entry.event.transition);
 }
 
-function formatTransition(entry: TransitionEntry, all: readonly JournalEntry[]): Line {
-  const end = findEnd(entry, all);
+function formatTransition(entry: TransitionEntry, journal: readonly JournalEntry[]): Line {
+  const end = findEndEntry(entry, journal);
   const result =
     end?.event.kind === "transition-ended"
       ? `${end.event.how} after ${formatElapsed(end.time - entry.time)}`
@@ -65,11 +68,11 @@ function formatTransition(entry: TransitionEntry, all: readonly JournalEntry[]):
   );
 }
 
-function findEnd(entry: JournalEntry, all: readonly JournalEntry[]): JournalEntry | undefined {
-  return all.find(({ event, cause }) => event.kind === "transition-ended" && isSame(cause, entry.id));
+function findEndEntry(entry: JournalEntry, journal: readonly JournalEntry[]): JournalEntry | undefined {
+  return journal.find(({ event, cause }) => event.kind === "transition-ended" && isSameEntryId(cause, entry.id));
 }
 
-function isSame(a: EntryId | undefined, b: EntryId): boolean {
+function isSameEntryId(a: EntryId | undefined, b: EntryId): boolean {
   return a !== undefined && entryKey(a) === entryKey(b);
 }
 
@@ -87,63 +90,73 @@ export async function transitionCommand(call: Invocation): Promise<number> {
   const args = call.args.filter((word) => !IGNORED_ARGUMENTS.test(word) && word !== "scores");
   const [subcommand] = args;
   const run = subcommand !== undefined && Object.hasOwn(SUBCOMMANDS, subcommand) ? SUBCOMMANDS[subcommand] : undefined;
-  const [reference = "-1", ...surplus] = run ? args.slice(1) : args;
-  if (surplus[0] !== undefined && subcommand !== "save")
-    throw usageError(`unexpected argument '${surplus[0]}' after ${reference}`);
-  if (run) return run(reference, { ...call, args: surplus });
+  const [reference = "-1", ...extraArgs] = run ? args.slice(1) : args;
+  if (extraArgs[0] !== undefined && subcommand !== "save")
+    throw usageError(`unexpected argument '${extraArgs[0]}' after ${reference}`);
+  if (run) return run(reference, { ...call, args: extraArgs });
   await showTransition(reference, call);
   return call.args.includes("scores") ? (await import("./replay.js")).showScores(reference, call) : ExitCode.ok;
 }
 
 /** Shows the last transition, together with the aborted transitions directly before it, whose work it continues. */
 export async function showLatestTransition(call: Invocation): Promise<number> {
-  const all = await readJournal(call.session);
-  const last = findTransition("-1", all);
-  const before = all.filter(isTransitionEntry).slice(0, -1);
+  const journal = await readJournal(call.session);
+  const last = findTransition("-1", journal);
+  const earlierTransitions = journal.filter(isTransitionEntry).slice(0, -1);
   const wasAborted = (entry: TransitionEntry) => {
-    const end = findEnd(entry, all)?.event;
+    const end = findEndEntry(entry, journal)?.event;
     return end?.kind === "transition-ended" && end.how === "stopped";
   };
-  printTransition(last, before.slice(before.findLastIndex((entry) => !wasAborted(entry)) + 1), all, call);
+  printTransition(
+    last,
+    earlierTransitions.slice(earlierTransitions.findLastIndex((entry) => !wasAborted(entry)) + 1),
+    journal,
+    call,
+  );
   return ExitCode.ok;
 }
 
 async function showTransition(reference: string, call: Invocation): Promise<void> {
-  const all = await readJournal(call.session);
-  printTransition(findTransition(reference, all), [], all, call);
+  const journal = await readJournal(call.session);
+  printTransition(findTransition(reference, journal), [], journal, call);
 }
 
 function printTransition(
-  started: TransitionEntry,
+  transition: TransitionEntry,
   aborted: readonly TransitionEntry[],
-  all: readonly JournalEntry[],
+  journal: readonly JournalEntry[],
   { session, options }: Invocation,
 ): void {
-  const related = relatedEntries([...aborted, started], all);
+  const related = relatedEntries([...aborted, transition], journal);
   if (wantsJson(options))
-    session.print([formatJson({ ...transitionJson(started, all), entries: related.map(entryJson) })]);
-  else printLines(session, formatEntries(related, entryFinder(all), true));
+    session.print([formatJson({ ...transitionJson(transition, journal), entries: related.map(entryJson) })]);
+  else printLines(session, formatEntries(related, entryFinder(journal), true));
 }
 
 /** Collects each transition's trigger, its own entry, and all entries that it caused directly or indirectly. */
-function relatedEntries(started: readonly TransitionEntry[], all: readonly JournalEntry[]): readonly JournalEntry[] {
-  const related = new Set(started.flatMap(({ id, cause }) => [entryKey(id), ...(cause ? [entryKey(cause)] : [])]));
-  const causes = new Set(started.map(({ id }) => entryKey(id)));
-  for (const { id, cause, event } of all) {
+function relatedEntries(
+  transitions: readonly TransitionEntry[],
+  journal: readonly JournalEntry[],
+): readonly JournalEntry[] {
+  const related = new Set(transitions.flatMap(({ id, cause }) => [entryKey(id), ...(cause ? [entryKey(cause)] : [])]));
+  const causes = new Set(transitions.map(({ id }) => entryKey(id)));
+  for (const { id, cause, event } of journal) {
     if (!cause || !causes.has(entryKey(cause)) || event.kind === "decided") continue;
     causes.add(entryKey(id));
     related.add(entryKey(id));
   }
-  return all.filter(({ id }) => related.has(entryKey(id)));
+  return journal.filter(({ id }) => related.has(entryKey(id)));
 }
 
 /** Shows every entry written during the transition, whatever its cause. */
 async function showLog(reference: string, { session, options }: Invocation): Promise<number> {
-  const all = await readJournal(session);
-  const started = findTransition(reference, all);
-  const last = all.indexOf(findEnd(started, all) ?? (all.at(-1) as JournalEntry));
-  const during = new Set(all.slice(all.indexOf(started), last + 1));
-  return showEntries({ session, options: { ...options, from: "1970-01-01" } }, (entry) => during.has(entry));
+  const journal = await readJournal(session);
+  const transition = findTransition(reference, journal);
+  const last = journal.indexOf(findEndEntry(transition, journal) ?? (journal.at(-1) as JournalEntry));
+  const entriesInTransition = new Set(journal.slice(journal.indexOf(transition), last + 1));
+  return showEntries({ session, options: { ...options, from: "1970-01-01" } }, (entry) =>
+    entriesInTransition.has(entry),
+  );
 }
 
 /** Prints one line per change, such as `move vip`. */
@@ -153,8 +166,8 @@ async function showTags(reference: string, { session }: Invocation): Promise<num
   return ExitCode.ok;
 }
 
-function transitionJson(entry: TransitionEntry, all: readonly JournalEntry[]): object {
-  const end = findEnd(entry, all);
+function transitionJson(entry: TransitionEntry, journal: readonly JournalEntry[]): object {
+  const end = findEndEntry(entry, journal);
   return {
     transition: formatTransitionName(entry),
     trigger: entry.event.why,

@@ -19,14 +19,14 @@ import { reportDeclined } from "../../operations/session.js";
 import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
 import type { Commands, Invocation } from "../command.js";
 
-const ALL = [{ flags: "--all", summary: "Apply to all nodes." }];
+const ALL_NODES_OPTION = [{ flags: "--all", summary: "Apply to all nodes." }];
 
 export const NODE: Commands = {
   standby: {
     arguments: "[nodes...]",
     summary:
       "Move all resources off the given nodes (default: this node). Add `reboot` to end standby when the node restarts.",
-    options: ALL,
+    options: ALL_NODES_OPTION,
     run: async ({ args, options, session, line }) => {
       const { nodes, reboot } = parseNodeArguments(args, options.all === true, await session.state());
       for (const node of nodes) {
@@ -39,7 +39,7 @@ export const NODE: Commands = {
   online: {
     arguments: "[nodes...]",
     summary: "Take the given nodes (default: this node) out of standby.",
-    options: ALL,
+    options: ALL_NODES_OPTION,
     run: async ({ args, options, session, line }) => {
       const state = await session.state();
       for (const node of parseNodeArguments(args, options.all === true, state).nodes) {
@@ -121,7 +121,7 @@ export const NODE: Commands = {
     run: async ({ args, session }) => {
       const state = await session.state();
       const { nodes } = state.layout;
-      const lines = args.flatMap((word) => nodes[requireNode(state, word)]?.addresses ?? []);
+      const lines = args.flatMap((nodeName) => nodes[requireNode(state, nodeName)]?.addresses ?? []);
       session.print(args.length > 0 ? lines : sortedKeys(nodes));
       return ExitCode.ok;
     },
@@ -145,7 +145,7 @@ function nodeOrLocal(args: readonly string[], state: ClusterState): NodeName {
 async function endMaintenance({ args, session, line }: Invocation): Promise<number> {
   const state = await session.state();
   const node = nodeOrLocal(args, state);
-  for (const { id, name } of unmanagedFlags(state)) {
+  for (const { id, name } of findUnmanagedSettings(state)) {
     if (
       !(await session.offer(
         `Resource ${id} has its own ${name} setting and would stay unmanaged. Do you want to remove the setting`,
@@ -162,7 +162,7 @@ async function endMaintenance({ args, session, line }: Invocation): Promise<numb
 }
 
 /** Finds the meta-attributes that keep a resource unmanaged regardless of its node's maintenance mode. */
-export function unmanagedFlags(state: ClusterState): { readonly id: string; readonly name: string }[] {
+export function findUnmanagedSettings(state: ClusterState): { readonly id: string; readonly name: string }[] {
   return allResources(state.revision.configuration).flatMap(({ id, meta }) => [
     ...(parseBoolean(meta["is-managed"] ?? "") === false ? [{ id, name: "is-managed" }] : []),
     ...(parseBoolean(meta.maintenance ?? "") === true ? [{ id, name: "maintenance" }] : []),

@@ -10,13 +10,16 @@ import { plainText } from "../../../status/text/lines.js";
 import { nodeLines } from "../../../status/text/node-lines.js";
 import { nodeResourceLines } from "../../../status/text/resource-lines.js";
 
+/** `now` is in milliseconds since the epoch. */
 export function formatLastKnownState(node: NodeName, state: ClusterState, now: number): string[] {
   const model = buildStatusModel(state, now);
   const options = { ...withFencingLevel(DEFAULT_DISPLAY, 3), onlyNode: node };
-  const active = nodeResourceLines(node, model, options);
+  const activeResourceLines = nodeResourceLines(node, model, options);
   return [
     ...nodeLines(model, options),
-    ...(active.length > 0 ? [[{ text: "Resources that may still be active there:" }], ...active] : []),
+    ...(activeResourceLines.length > 0
+      ? [[{ text: "Resources that may still be active there:" }], ...activeResourceLines]
+      : []),
     ...fencingLines(model, options),
   ].map(plainText);
 }

@@ -9,37 +9,40 @@ import { OBSCURED } from "../../../core/cib/passwords.js";
 import type { Revision } from "../../../core/cib/revision.js";
 import type { NodeName } from "../../../core/model/names.js";
 
-/** Unlike the public projection, this keeps agent output, which is needed to diagnose failures. */
+/**
+ * Returns the redaction rules for a report: those for unprivileged users (`PUBLIC`), except that agent output is kept,
+ * with hidden values masked, because it is needed to diagnose failures.
+ */
 export function reportProjection(revisions: readonly Revision[], nodes: readonly NodeName[]): Projection {
-  const shown = new Set([
+  const publicStrings = new Set([
     ...nodes,
-    ...revisions.flatMap((each) => stringsIn(PUBLIC_PROJECTION.configuration(each.configuration))),
+    ...revisions.flatMap((each) => collectStrings(PUBLIC_PROJECTION.configuration(each.configuration))),
   ]);
-  const values = revisions.flatMap(
+  const allStrings = revisions.flatMap(
     ({ configuration: { xmlNotes: _, aclRoles: _roles, aclTargets: _users, ...rest }, secrets }) =>
-      stringsIn([rest, secrets]),
+      collectStrings([rest, secrets]),
   );
   const ids = revisions.flatMap(({ configuration }) => allResources(configuration).map(({ id }) => id));
-  const names = new Set([...nodes, ...ids]);
+  const objectNames = new Set([...nodes, ...ids]);
   return {
     ...PUBLIC_PROJECTION,
-    comment: (text) => commandOutline(text, names),
-    output: valueMask(values.filter((value) => !shown.has(value))),
+    comment: (text) => redactCommandLine(text, objectNames),
+    output: valueMask(allStrings.filter((value) => !publicStrings.has(value))),
   };
 }
 
-function stringsIn(value: unknown): readonly string[] {
+function collectStrings(value: unknown): readonly string[] {
   if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(stringsIn) : [];
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(collectStrings) : [];
 }
 
 /**
- * Keeps `crm LEVEL COMMAND` and the names that follow it. Masking known values is not enough here: those of a refused
- * command are in no revision.
+ * Keeps `crm LEVEL COMMAND` and the node and resource names that follow it, and masks the rest. Masking known values is
+ * not enough, because the values in a refused command were never stored in a revision.
  */
-function commandOutline(line: string, names: ReadonlySet<string>): string {
+function redactCommandLine(line: string, objectNames: ReadonlySet<string>): string {
   const words = line.split(" ");
   if (words[0] !== "crm") return "";
-  const end = words.findIndex((word, index) => index > 2 && !names.has(word));
+  const end = words.findIndex((word, index) => index > 2 && !objectNames.has(word));
   return end < 0 ? line : [...words.slice(0, end), OBSCURED].join(" ");
 }

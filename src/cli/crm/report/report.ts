@@ -56,19 +56,19 @@ export async function report({ args, options, session }: Invocation): Promise<nu
   }
   const range = parseTimeRange(options);
   const mask = secretMask(toStringList(options.secret));
-  const folder = resolve(args[0] ?? `crm_report-${hostname()}-${localTime(Date.now()).replaceAll(":", "")}`);
+  const folder = resolve(args[0] ?? `crm_report-${hostname()}-${formatLocalTime(Date.now()).replaceAll(":", "")}`);
   const archive = `${folder}.tar.gz`;
   for (const path of [folder, archive])
     if (existsSync(path)) throw usageError(`${path} already exists; specify another destination`);
-  const files = [...toStringList(options.log), ...toStringList(options.extra)];
-  const projection = await projectionFor(session);
+  const extraFiles = [...toStringList(options.log), ...toStringList(options.extra)];
+  const projection = await loadRedactionRules(session);
   const maskLog = projection === PUBLIC_PROJECTION ? (text: string) => text : projection.output;
   const contents: ReportFiles = {
     ...(await collectCommandOutput(range, projection)),
     [JOURNAL_FILE]: await exportJournal(session, projection),
     "versions.txt": await collectVersions(),
     ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(range)) }),
-    ...Object.fromEntries(files.map((file) => [basename(file), maskLog(readFileOrError(file))])),
+    ...Object.fromEntries(extraFiles.map((file) => [basename(file), maskLog(readFileOrError(file))])),
   };
   mkdirSync(folder, { mode: 0o700 });
   for (const [name, text] of Object.entries(contents)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
@@ -77,7 +77,7 @@ export async function report({ args, options, session }: Invocation): Promise<nu
   return ExitCode.ok;
 }
 
-async function projectionFor(session: Session): Promise<Projection> {
+async function loadRedactionRules(session: Session): Promise<Projection> {
   try {
     return reportProjection(await session.revisions(), Object.keys((await session.liveState()).layout.nodes));
   } catch {
@@ -96,12 +96,12 @@ function parseTimeRange({ from = "12h", to = "now" }: Invocation["options"]): Ti
   const now = Date.now();
   const [since, until] = [parseTimeArgument(String(from), now), parseTimeArgument(String(to), now)];
   if (since >= until) throw usageError("the start time (-f) must be earlier than the end time (-t)");
-  return { from: localTime(since), to: localTime(until + 1000) };
+  return { from: formatLocalTime(since), to: formatLocalTime(until + 1000) };
 }
 
 /** Formats local time as `2026-11-21T09:28:33`. */
-function localTime(time: number): string {
-  return new Date(time - new Date(time).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
+function formatLocalTime(epochMs: number): string {
+  return new Date(epochMs - new Date(epochMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 }
 
 // ---- output of crm commands ----
@@ -188,8 +188,8 @@ async function collectVersions(): Promise<string> {
 }
 
 function daemonLog({ from, to }: TimeRange): string {
-  const span = ["--since", from.replace("T", " "), "--until", to.replace("T", " ")];
-  return runProgram("journalctl", ["--unit", "quorated", "--no-pager", "--output", "short-iso-precise", ...span]);
+  const rangeArgs = ["--since", from.replace("T", " "), "--until", to.replace("T", " ")];
+  return runProgram("journalctl", ["--unit", "quorated", "--no-pager", "--output", "short-iso-precise", ...rangeArgs]);
 }
 
 const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;

@@ -8,14 +8,14 @@ import { usageError } from "../../common/command-error.js";
 /** Returns a function that masks `passw*` and `names`. In a name, `*` or `.*` matches any characters. */
 export function secretMask(names: readonly string[]): (text: string) => string {
   const name = ["passw*", ...names].map(namePatternToRegex).join("|");
-  const between = String.raw`"?\s*[=:]\s*|"\s+value=`;
-  const secret = new RegExp(`(?<head>(?:${name})(?:${between}))(?:${QUOTED}|${BARE})`, "g");
-  return (text) => text.replace(secret, (...match) => maskMatch(match.at(-1)));
+  const separator = String.raw`"?\s*[=:]\s*|"\s+value=`;
+  const secretPattern = new RegExp(`(?<head>(?:${name})(?:${separator}))(?:${QUOTED_VALUE}|${UNQUOTED_VALUE})`, "g");
+  return (text) => text.replace(secretPattern, (...match) => maskMatch(match.at(-1)));
 }
 
 /** A quoted value, including one with escaped quotes inside a JSON string: `\"a b\"`. */
-const QUOTED = String.raw`(?<quote>\\?["'])(?:(?!\k<quote>)(?:\\.|[^\\])){0,4096}\k<quote>`;
-const BARE = String.raw`[^\s,;"'\\]+`;
+const QUOTED_VALUE = String.raw`(?<quote>\\?["'])(?:(?!\k<quote>)(?:\\.|[^\\])){0,4096}\k<quote>`;
+const UNQUOTED_VALUE = String.raw`[^\s,;"'\\]+`;
 
 /** Keeps the quotes, so that JSON stays valid. */
 function maskMatch({ head = "", quote = "" }: Readonly<Record<string, string | undefined>>): string {

@@ -23,7 +23,7 @@ import { EXPLAIN, WHY } from "./explain.js";
 import { onlyActiveNode, parseExpiry, parsePlacement } from "./placement-arguments.js";
 import { TRACING } from "./tracing.js";
 
-const PROMOTED = { flags: "--promoted", summary: "Apply only to the promoted instance of a promotable clone." };
+const PROMOTED_OPTION = { flags: "--promoted", summary: "Apply only to the promoted instance of a promotable clone." };
 
 export const RESOURCE: Commands = {
   status: {
@@ -78,14 +78,17 @@ export const RESOURCE: Commands = {
         flags: "--for <lifetime>",
         summary: "Add a location constraint that expires after this time, such as 1h or PT10M.",
       },
-      PROMOTED,
+      PROMOTED_OPTION,
     ],
     run: move,
   },
   ban: {
     arguments: "<rsc> [node] [lifetime] [force]",
     summary: "Keep a resource off a node (default: its current node).",
-    options: [{ flags: "--for <lifetime>", summary: "End the ban after this time, such as 1h or PT10M." }, PROMOTED],
+    options: [
+      { flags: "--for <lifetime>", summary: "End the ban after this time, such as 1h or PT10M." },
+      PROMOTED_OPTION,
+    ],
     run: ban,
   },
   clear: {
@@ -185,10 +188,10 @@ async function setRole(call: Invocation, role: "Promoted" | "Unpromoted"): Promi
 
 function promotableClone({ revision }: ClusterState, id: string): string {
   const { resources } = revision.configuration;
-  const top = resources.find(
+  const topLevel = resources.find(
     (resource) => resource.id === id || (resource.kind === "clone" && resource.child.id === id),
   );
-  if (top?.kind === "clone" && parseBoolean(top.meta.promotable ?? "")) return top.id;
+  if (topLevel?.kind === "clone" && parseBoolean(topLevel.meta.promotable ?? "")) return topLevel.id;
   throw new CommandError(ExitCode.error, `${id} is not a promotable resource; specify a clone with promotable=true`);
 }
 
@@ -201,19 +204,19 @@ async function setMetaAttribute({ args, session, line }: Invocation, option: str
         await session.request(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
-    await session.request(optionRequest(id, option, value, line));
+    await session.request(metaAttributeRequest(id, option, value, line));
   }
   return ExitCode.ok;
 }
 
 export function maintenance(call: Invocation): Promise<number> {
-  const [rsc = "", word = "on"] = call.args;
-  const state = parseBoolean(word);
-  if (state === undefined) throw usageError(`invalid state '${word}': use on or off`);
-  return setMetaAttribute({ ...call, args: [rsc] }, "maintenance", String(state));
+  const [rsc = "", stateText = "on"] = call.args;
+  const isEnabled = parseBoolean(stateText);
+  if (isEnabled === undefined) throw usageError(`invalid state '${stateText}': use on or off`);
+  return setMetaAttribute({ ...call, args: [rsc] }, "maintenance", String(isEnabled));
 }
 
-export function optionRequest(resource: string, option: string, value: string, comment: string): Request {
+export function metaAttributeRequest(resource: string, option: string, value: string, comment: string): Request {
   return editRequest({ kind: "resource-meta", resource, set: { [option]: value }, remove: [] }, comment);
 }
 
@@ -226,7 +229,7 @@ export function conflictingChildren(state: ClusterState, id: string, option: str
   const configuration = state.revision.configuration;
   const resource = allResources(configuration).find((candidate) => candidate.id === id);
   if (!resource) return [];
-  const conflicts = (own: string | undefined) => own !== undefined && !isSameValue(own, value);
+  const conflicts = (childValue: string | undefined) => childValue !== undefined && !isSameValue(childValue, value);
   return childResources(resource)
     .filter(({ meta }) => conflicts(meta[option]))
     .map((child) => child.id);
@@ -278,13 +281,14 @@ export function parseMove(
   args: readonly string[],
   options: Readonly<Record<string, unknown>>,
   state: ClusterState,
-  forced: boolean,
-  now: number,
+  hasForceOption: boolean,
+  nowMs: number,
 ): LocationEdit | Extract<Request, { kind: "move" }> {
-  const { resource, node, force, until: positionalExpiry } = parsePlacement(args, state, now);
-  const until = typeof options.for === "string" ? parseExpiry(options.for, now) : positionalExpiry;
-  if (node === undefined && !force && !forced) throw usageError("Move requires either a target node or 'force'");
-  const from = node === undefined ? onlyActiveNode(resource, state, now) : undefined;
+  const { resource, node, force, until: positionalExpiry } = parsePlacement(args, state, nowMs);
+  const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
+  if (node === undefined && !force && !hasForceOption)
+    throw usageError("Move requires either a target node or 'force'");
+  const from = node === undefined ? onlyActiveNode(resource, state, nowMs) : undefined;
   if (options.pin !== true && until === undefined && options.promoted !== true) {
     return from === undefined ? { kind: "move", resource, to: node } : { kind: "move", resource, from };
   }
@@ -308,13 +312,13 @@ export function parseBan(
   args: readonly string[],
   options: Readonly<Record<string, unknown>>,
   state: ClusterState,
-  now: number,
+  nowMs: number,
 ): LocationEdit {
-  const { resource, node, until: positionalExpiry } = parsePlacement(args, state, now);
-  const until = typeof options.for === "string" ? parseExpiry(options.for, now) : positionalExpiry;
+  const { resource, node, until: positionalExpiry } = parsePlacement(args, state, nowMs);
+  const until = typeof options.for === "string" ? parseExpiry(options.for, nowMs) : positionalExpiry;
   return locationEdit(
     resource,
-    node ?? onlyActiveNode(resource, state, now),
+    node ?? onlyActiveNode(resource, state, nowMs),
     -INFINITY,
     until,
     options.promoted === true,
@@ -363,7 +367,7 @@ export function clearHistoryRequest(
   state: ClusterState,
 ): Request {
   const names = args.at(-1) === "force" ? args.slice(0, -1) : args;
-  const [id, name, surplus] = names;
-  if (surplus !== undefined) throw usageError(`unexpected argument '${surplus}'; expected [RSC] [NODE] [force]`);
+  const [id, name, extraArg] = names;
+  if (extraArg !== undefined) throw usageError(`unexpected argument '${extraArg}'; expected [RSC] [NODE] [force]`);
   return cleanupRequest(kind, { resource: id, node: name }, state);
 }

@@ -16,11 +16,12 @@ import type { Invocation } from "../command.js";
 
 /** `RSC show|delete NODE`, `RSC set NODE COUNT [OPERATION] [INTERVAL]`. */
 export async function failCountCommand({ args, session }: Invocation): Promise<number> {
-  const [id = "", action = "", nodeName = "", ...more] = args;
+  const [id = "", action = "", nodeName = "", ...extraArgs] = args;
   const state = await session.state();
   const resource = resolveFailCountResource(state, id);
   const node = requireNode(state, nodeName);
-  if (action !== "set" && more.length > 0) throw usageError(`unexpected argument '${more[0]}' after ${action} ${node}`);
+  if (action !== "set" && extraArgs.length > 0)
+    throw usageError(`unexpected argument '${extraArgs[0]}' after ${action} ${node}`);
   switch (action) {
     case "show":
       session.print([`scope=status  name=fail-count-${resource} value=${failCount(state, resource, node)}`]);
@@ -29,23 +30,28 @@ export async function failCountCommand({ args, session }: Invocation): Promise<n
       session.info(await session.request({ kind: "cleanup", resource, node }));
       return ExitCode.ok;
     case "set":
-      await session.request(countRequest(state, resource, node, more));
+      await session.request(setFailCountRequest(state, resource, node, extraArgs));
       return ExitCode.ok;
     default:
       throw usageError(`unknown action '${action}': use set, delete or show`);
   }
 }
 
-function countRequest(state: ClusterState, resource: string, node: string, args: readonly string[]): Request {
-  const [text, operation, interval] = args;
-  const count = text === undefined ? undefined : parseScore(text);
+function setFailCountRequest(state: ClusterState, resource: string, node: string, args: readonly string[]): Request {
+  const [countText, operation, interval] = args;
+  const count = countText === undefined ? undefined : parseScore(countText);
   if (count === undefined || count < 0)
-    throw usageError(`invalid fail count '${text ?? ""}': use a non-negative integer or INFINITY`);
-  const key = failureOperationKey(operation, interval) ?? firstMonitorKey(state, resource);
-  const { count: name } = failureAttributes(`${resource}#${key}`);
-  const before = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);
+    throw usageError(`invalid fail count '${countText ?? ""}': use a non-negative integer or INFINITY`);
+  const operationKey = failureOperationKey(operation, interval) ?? firstMonitorKey(state, resource);
+  const { count: name } = failureAttributes(`${resource}#${operationKey}`);
+  const existingAttributes = failCountAttributes(state.status.nodes[node]?.attributes ?? {}, (id) => id === resource);
   const set = count === 0 ? {} : { [name]: formatScore(count) };
-  return { kind: "set-status-attributes", node, set, remove: before.filter((each) => !Object.hasOwn(set, each)) };
+  return {
+    kind: "set-status-attributes",
+    node,
+    set,
+    remove: existingAttributes.filter((each) => !Object.hasOwn(set, each)),
+  };
 }
 
 /** The key of the resource's first monitor, which gets the count when no operation is given. */

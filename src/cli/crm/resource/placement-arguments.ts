@@ -15,7 +15,7 @@ export interface PlacementArguments {
   readonly force: boolean;
 }
 
-/** Parses `RSC [NODE] [LIFETIME] [force]`. The words after RSC may be in any order. Throws CommandError. */
+/** `now` is in milliseconds since the epoch. Throws CommandError for an invalid argument. */
 export function parsePlacement(args: readonly string[], state: ClusterState, now: number): PlacementArguments {
   const [id = "", ...rest] = args;
   const resource = requireResource(state, id);
@@ -30,17 +30,17 @@ export function parsePlacement(args: readonly string[], state: ClusterState, now
 }
 
 /** Returns the time at which a lifetime ends, in ISO 8601. Throws a usage error if it is invalid or in the past. */
-export function parseExpiry(word: string, now: number): string {
-  const until = lifetimeExpiry(word, now);
+export function parseExpiry(lifetime: string, now: number): string {
+  const until = lifetimeExpiry(lifetime, now);
   if (until !== undefined) return until;
-  throw usageError(`lifetime '${word}' is invalid or in the past; examples: PT10M, P1D, 1h, 2026-12-24T18:00`);
+  throw usageError(`lifetime '${lifetime}' is invalid or in the past; examples: PT10M, P1D, 1h, 2026-12-24T18:00`);
 }
 
 /** The node on which the resource is active. Throws CommandError unless there is exactly one. */
 export function onlyActiveNode(resource: string, state: ClusterState, now: number): NodeName {
-  const [node, ...more] = findActiveNodes(resource, state, now);
+  const [node, ...otherNodes] = findActiveNodes(resource, state, now);
   if (node === undefined) throw usageError(`${resource} is not running; specify a node`);
-  if (more.length > 0)
-    throw usageError(`${resource} is running on ${[node, ...more].join(" ")}; specify one of these nodes`);
+  if (otherNodes.length > 0)
+    throw usageError(`${resource} is running on ${[node, ...otherNodes].join(" ")}; specify one of these nodes`);
   return node;
 }

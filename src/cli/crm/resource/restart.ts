@@ -18,7 +18,7 @@ export async function restartResource(id: string, before: ClusterState, session:
   const progress = new RestartProgress(id, before);
   const after = await waitUntilQuiet(session, (state) => {
     for (const step of progress.newSteps(state)) session.info(step);
-    return pendingRestart(id, state) ?? describeActivity(state);
+    return describePendingRestart(id, state) ?? describeActivity(state);
   });
   const nodes = findActiveNodes(id, after, Date.now());
   if (nodes.length === 0)
@@ -26,7 +26,7 @@ export async function restartResource(id: string, before: ClusterState, session:
   session.info(`${id} is running on ${nodes.join(" ")}`);
 }
 
-function pendingRestart(id: string, state: ClusterState): string | undefined {
+function describePendingRestart(id: string, state: ClusterState): string | undefined {
   const isRequested = state.status.oneShotRequests.some(
     (request) => request.kind === "restart" && request.resource === id,
   );
@@ -35,6 +35,7 @@ function pendingRestart(id: string, state: ClusterState): string | undefined {
 
 /** Tracks the starts and stops of a resource's primitives since construction, and reports each one once. */
 export class RestartProgress {
+  /** The IDs of the resource's primitives. */
   private readonly ids: ReadonlySet<string>;
   private readonly reported = new Set<string>();
 
@@ -56,13 +57,13 @@ export class RestartProgress {
   private steps(state: ClusterState): { readonly key: string; readonly text: string }[] {
     return sortedKeys(state.status.nodes).flatMap((node) =>
       Object.values(state.status.nodes[node]?.operations ?? {})
-        .filter((record) => this.concerns(record))
+        .filter((record) => this.isOwnStartOrStop(record))
         .sort((a, b) => a.callId - b.callId)
         .map((record) => describeStep(node, record)),
     );
   }
 
-  private concerns({ resource, operation }: OperationRecord): boolean {
+  private isOwnStartOrStop({ resource, operation }: OperationRecord): boolean {
     return this.ids.has(resource.replace(/:\d+$/, "")) && (operation === "start" || operation === "stop");
   }
 }

@@ -14,8 +14,8 @@ import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
 export async function secretCommand({ args, session }: Invocation): Promise<number> {
-  const [id = "", action = "", name = "", argument, ...surplus] = args;
-  if (surplus.length > 0 || (argument !== undefined) !== (action === "set")) {
+  const [id = "", action = "", name = "", argument, ...extraArgs] = args;
+  if (extraArgs.length > 0 || (argument !== undefined) !== (action === "set")) {
     throw usageError(
       action === "set" ? "expected: set NAME VALUE (quote a value that contains spaces)" : `expected: ${action} NAME`,
     );
@@ -37,10 +37,10 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
 }
 
 function unknownAction(action: string): CommandError {
-  const known = [...SECRET_CHANGES, "show", "check"];
-  const nearest = nearestName(action, known);
+  const actions = [...SECRET_CHANGES, "show", "check"];
+  const nearest = nearestName(action, actions);
   return usageError(
-    `unknown action '${action}'${nearest ? ` (did you mean "${nearest}"?)` : ""}; known: ${known.join(", ")}`,
+    `unknown action '${action}'${nearest ? ` (did you mean "${nearest}"?)` : ""}; known: ${actions.join(", ")}`,
   );
 }
 

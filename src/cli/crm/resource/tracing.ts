@@ -42,42 +42,52 @@ async function trace(call: Invocation): Promise<number> {
   const state = await call.session.state();
   const args = [...call.args];
   const directory = args.at(-1)?.startsWith("/") ? args.pop() : undefined;
-  const [id = "", operation, ...more] = args;
+  const [id = "", operation, ...extraArgs] = args;
   for (const primitive of containedPrimitives(state, id)) {
-    const run = parseRun(primitive, state, operation, more);
-    const current = currentRuns(primitive, state);
-    const runs = run === ALL_RUNS || current.includes(ALL_RUNS) ? [ALL_RUNS] : [...new Set([...current, run])];
-    await setRuns(call, primitive, runs, directory);
+    const selector = parseSelector(primitive, state, operation, extraArgs);
+    const activeSelectors = currentSelectors(primitive, state);
+    const selectors =
+      selector === ALL_RUNS || activeSelectors.includes(ALL_RUNS)
+        ? [ALL_RUNS]
+        : [...new Set([...activeSelectors, selector])];
+    await setSelectors(call, primitive, selectors, directory);
     const location =
       directory ?? effectiveMeta(primitive, state)[TRACE_DIRECTORY] ?? `${DEFAULT_TRACE_DIRECTORY}/${primitive.id}`;
-    call.session.info(`Trace for ${traceName(primitive, run)} is written to ${location} on each node that runs it`);
+    call.session.info(
+      `Trace for ${traceName(primitive, selector)} is written to ${location} on each node that runs it`,
+    );
   }
   return ExitCode.ok;
 }
 
 async function untrace(call: Invocation): Promise<number> {
   const state = await call.session.state();
-  const [id = "", operation, ...more] = call.args;
+  const [id = "", operation, ...extraArgs] = call.args;
   for (const primitive of containedPrimitives(state, id)) {
-    const run = parseRun(primitive, state, operation, more);
-    const current = currentRuns(primitive, state);
-    if (run !== ALL_RUNS && !current.includes(run)) throw notTracedError(primitive, run, current);
-    await setRuns(call, primitive, run === ALL_RUNS ? [] : current.filter((each) => each !== run));
-    call.session.info(`Stop tracing ${traceName(primitive, run)}`);
+    const selector = parseSelector(primitive, state, operation, extraArgs);
+    const activeSelectors = currentSelectors(primitive, state);
+    if (selector !== ALL_RUNS && !activeSelectors.includes(selector))
+      throw notTracedError(primitive, selector, activeSelectors);
+    await setSelectors(
+      call,
+      primitive,
+      selector === ALL_RUNS ? [] : activeSelectors.filter((each) => each !== selector),
+    );
+    call.session.info(`Stop tracing ${traceName(primitive, selector)}`);
   }
   return ExitCode.ok;
 }
 
-function notTracedError({ id }: Primitive, run: string, current: readonly string[]): CommandError {
-  const hint = current.length > 0 ? `; traced operations: ${current.join(" ")}` : "";
-  return new CommandError(ExitCode.alreadySo, `${run} of ${id} is not traced individually${hint}`);
+function notTracedError({ id }: Primitive, selector: string, activeSelectors: readonly string[]): CommandError {
+  const hint = activeSelectors.length > 0 ? `; traced operations: ${activeSelectors.join(" ")}` : "";
+  return new CommandError(ExitCode.alreadySo, `${selector} of ${id} is not traced individually${hint}`);
 }
 
-function traceName({ id }: Primitive, run: string): string {
-  return run === ALL_RUNS ? id : `${id}:${run}`;
+function traceName({ id }: Primitive, selector: string): string {
+  return selector === ALL_RUNS ? id : `${id}:${selector}`;
 }
 
-function currentRuns(primitive: Primitive, state: ClusterState): readonly string[] {
+function currentSelectors(primitive: Primitive, state: ClusterState): readonly string[] {
   return parseTraceSelectors(effectiveMeta(primitive, state)[TRACE]);
 }
 
@@ -85,43 +95,43 @@ function effectiveMeta(primitive: Primitive, { revision }: ClusterState): Values
   return plainOptions(primitive, revision.configuration).meta;
 }
 
-async function setRuns(
+async function setSelectors(
   { session, line }: Invocation,
   { id: resource }: Primitive,
-  runs: readonly string[],
+  selectors: readonly string[],
   directory?: string,
 ): Promise<void> {
   const location = directory === undefined ? {} : { [TRACE_DIRECTORY]: directory };
-  const set = runs.length > 0 ? { [TRACE]: runs.join(" "), ...location } : {};
-  const remove = runs.length > 0 ? [] : [TRACE, TRACE_DIRECTORY];
+  const set = selectors.length > 0 ? { [TRACE]: selectors.join(" "), ...location } : {};
+  const remove = selectors.length > 0 ? [] : [TRACE, TRACE_DIRECTORY];
   await session.request({ kind: "edit", edit: { kind: "resource-meta", resource, set, remove }, comment: line });
 }
 
 function containedPrimitives(state: ClusterState, id: string): readonly Primitive[] {
   const { configuration } = state.revision;
-  const current = requireResource(state, id);
-  const found = allResources(configuration).filter((resource) => resource.id === current);
-  return allResources({ ...configuration, resources: found }).filter((resource) => resource.kind === "primitive");
+  const resourceId = requireResource(state, id);
+  const matches = allResources(configuration).filter((resource) => resource.id === resourceId);
+  return allResources({ ...configuration, resources: matches }).filter((resource) => resource.kind === "primitive");
 }
 
-/** Returns the name of the traced run. A monitor with interval 0 is a probe. */
-function parseRun(
+/** Returns the trace selector for an operation, or ALL_RUNS if none is given. A monitor with interval 0 is a probe. */
+function parseSelector(
   primitive: Primitive,
   state: ClusterState,
   operation: string | undefined,
-  [intervalText, surplus]: readonly string[],
+  [intervalText, extraArg]: readonly string[],
 ): string {
   if (operation === undefined) return ALL_RUNS;
   if (!TRACEABLE_OPERATIONS.includes(operation)) throw unknownOperation(operation);
-  const interval = parseDuration(intervalText ?? "0");
-  if (interval === undefined || surplus !== undefined)
+  const intervalMs = parseDuration(intervalText ?? "0");
+  if (intervalMs === undefined || extraArg !== undefined)
     throw usageError(
-      `'${surplus ?? intervalText}' is neither an interval (such as 10s) nor an absolute directory path`,
+      `'${extraArg ?? intervalText}' is neither an interval (such as 10s) nor an absolute directory path`,
     );
-  if (interval > 0) checkInterval(primitive, state, operation, interval);
-  return operation === "monitor" && intervalText !== undefined && interval === 0
+  if (intervalMs > 0) checkInterval(primitive, state, operation, intervalMs);
+  return operation === "monitor" && intervalText !== undefined && intervalMs === 0
     ? "probe"
-    : formatTraceSelector(operation, interval);
+    : formatTraceSelector(operation, intervalMs);
 }
 
 function unknownOperation(word: string): CommandError {
@@ -129,12 +139,14 @@ function unknownOperation(word: string): CommandError {
   return usageError(`unknown operation '${word}'${nearest === undefined ? "" : ` (did you mean "${nearest}"?)`}`);
 }
 
-function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, interval: Millis): void {
+function checkInterval(primitive: Primitive, { revision }: ClusterState, operation: string, intervalMs: Millis): void {
   const template = revision.configuration.templates?.find(({ id }) => id === primitive.template);
   const recurring = [...primitive.operations, ...(template?.operations ?? [])].filter((each) => each.interval > 0);
-  if (recurring.some((each) => each.name === operation && each.interval === interval)) return;
-  const current = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
+  if (recurring.some((each) => each.name === operation && each.interval === intervalMs)) return;
+  const descriptions = recurring.map((each) => `${each.name} ${formatDuration(each.interval)}`);
   const hint =
-    current.length > 0 ? `its recurring operations are ${current.join(", ")}` : "it has no recurring operations";
-  throw noSuchObject(`${primitive.id} has no ${operation} with interval ${formatDuration(interval)}; ${hint}`);
+    descriptions.length > 0
+      ? `its recurring operations are ${descriptions.join(", ")}`
+      : "it has no recurring operations";
+  throw noSuchObject(`${primitive.id} has no ${operation} with interval ${formatDuration(intervalMs)}; ${hint}`);
 }

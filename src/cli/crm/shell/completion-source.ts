@@ -33,24 +33,24 @@ export async function completionSource(session: Session): Promise<CompletionSour
     nodes: state ? sortedKeys(state.layout.nodes) : [],
     configuration: state?.revision.configuration ?? EMPTY_CONFIGURATION,
     agents: () => installedAgents().map(formatAgent),
-    metadata,
+    metadata: lookUpMetadata,
     shadows: shadowNames,
-    files,
+    files: listFiles,
   };
 }
 
-async function metadata(name: string): Promise<AgentMetadata | undefined> {
+async function lookUpMetadata(name: string): Promise<AgentMetadata | undefined> {
   const agent = parseAgent(name);
-  const answer = agent && (await cachedAgentMetadata(agent));
-  return answer?.kind === "metadata" ? answer.metadata : undefined;
+  const result = agent && (await cachedAgentMetadata(agent));
+  return result?.kind === "metadata" ? result.metadata : undefined;
 }
 
-function files(prefix: string): readonly string[] {
+function listFiles(prefix: string): readonly string[] {
   const folder = prefix.endsWith("/") ? prefix : dirname(prefix);
-  const shown = prefix.includes("/") ? folder : "";
+  const displayedFolder = prefix.includes("/") ? folder : "";
   try {
     return readdirSync(folder, { withFileTypes: true }).map(
-      (entry) => join(shown, entry.name) + (entry.isDirectory() ? "/" : ""),
+      (entry) => join(displayedFolder, entry.name) + (entry.isDirectory() ? "/" : ""),
     );
   } catch {
     // The directory is missing or unreadable.

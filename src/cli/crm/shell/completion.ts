@@ -23,12 +23,12 @@ export async function complete(
   source: CompletionSource,
 ): Promise<[string[], string]> {
   const prefix = /[^\s"']*$/.exec(line)?.[0] ?? "";
-  const before = splitWords(line.slice(0, line.length - prefix.length));
-  const candidates = before ? await candidatesAfter(before, prefix, level, source) : [];
+  const previousWords = splitWords(line.slice(0, line.length - prefix.length));
+  const candidates = previousWords ? await candidatesAfter(previousWords, prefix, level, source) : [];
   const matches = sortedNames(new Set(candidates.filter((candidate) => candidate.startsWith(prefix))));
-  const [only = "", ...others] = matches;
-  const isComplete = only !== "" && others.length === 0 && !/[=:./]$/.test(only);
-  return [isComplete ? [`${only} `] : matches, prefix];
+  const [firstMatch = "", ...otherMatches] = matches;
+  const isComplete = firstMatch !== "" && otherMatches.length === 0 && !/[=:./]$/.test(firstMatch);
+  return [isComplete ? [`${firstMatch} `] : matches, prefix];
 }
 
 /** Returns undefined if the text ends inside quotes. */
@@ -41,18 +41,18 @@ function splitWords(text: string): string[] | undefined {
 }
 
 async function candidatesAfter(
-  before: readonly string[],
+  previousWords: readonly string[],
   prefix: string,
   level: string | undefined,
   source: CompletionSource,
 ): Promise<readonly string[]> {
-  if (before.length === 0)
+  if (previousWords.length === 0)
     return [...(await commandNames(level, prefix)), ...offeredSpellings(SHELL_COMMANDS, prefix), "help"];
-  const target = tryFindTarget(before, level);
+  const target = tryFindTarget(previousWords, level);
   switch (target?.kind) {
     case "go":
-      if (before[0] === "cd")
-        return before.length === 1 ? ["..", ...Object.keys(SUPPORTED_LEVELS).map((name) => `../${name}`)] : [];
+      if (previousWords[0] === "cd")
+        return previousWords.length === 1 ? ["..", ...Object.keys(SUPPORTED_LEVELS).map((name) => `../${name}`)] : [];
       return target.level === undefined ? [] : commandNames(target.level, prefix);
     case "help":
       return target.words.length > 1 ? [] : commandNames(target.words[0], prefix);
@@ -74,8 +74,8 @@ function tryFindTarget(words: readonly string[], level: string | undefined): Lin
 
 async function commandNames(level: string | undefined, prefix: string): Promise<string[]> {
   const supported = await loadLevel(level);
-  const all = level === undefined ? TOP_COMMANDS : (LEVELS[level] ?? {});
-  const available = Object.fromEntries(Object.entries(all).filter(([name]) => Object.hasOwn(supported, name)));
+  const aliasTable = level === undefined ? TOP_COMMANDS : (LEVELS[level] ?? {});
+  const available = Object.fromEntries(Object.entries(aliasTable).filter(([name]) => Object.hasOwn(supported, name)));
   return [...offeredSpellings(available, prefix), ...(level === undefined ? Object.keys(SUPPORTED_LEVELS) : [])];
 }
 
@@ -102,9 +102,9 @@ async function argumentCandidates(
 
 /** The name of the argument at a position. A variadic last argument covers all later positions. */
 function argumentAt(command: Command, position: number): string {
-  const all = [...command.arguments.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
-  const last = all.at(-1) ?? "";
-  return (all[position] ?? (last.endsWith("...") ? last : "")).replace("...", "");
+  const argumentNames = [...command.arguments.matchAll(/[<[]([^>\]]+)[>\]]/g)].map((match) => match[1] ?? "");
+  const last = argumentNames.at(-1) ?? "";
+  return (argumentNames[position] ?? (last.endsWith("...") ? last : "")).replace("...", "");
 }
 
 async function candidatesByName(

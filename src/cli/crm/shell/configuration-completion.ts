@@ -26,20 +26,23 @@ interface PartialStatement {
 
 type Candidates = readonly string[] | Promise<readonly string[]>;
 
+/** `words` are the complete words after `command`, and `word` is the partial word at the cursor. */
 export async function configurationCandidates(
   command: string,
   words: readonly string[],
   word: string,
-  names: CompletionSource,
+  source: CompletionSource,
 ): Promise<readonly string[]> {
-  return COMPLETERS[command]?.({ words, word, names }) ?? [];
+  return COMPLETERS[command]?.({ words, word, names: source }) ?? [];
 }
 
 const COMPLETERS: Readonly<Record<string, (statement: PartialStatement) => Candidates>> = {
   primitive: completePrimitive,
   rsc_template: completePrimitive,
   group: (statement) =>
-    statement.words.length === 0 ? [] : withOptions(statement, resourceIdCandidates(statement.names), RESOURCE_META),
+    statement.words.length === 0
+      ? []
+      : completeMembersOrMeta(statement, resourceIdCandidates(statement.names), RESOURCE_META),
   clone: completeClone,
   ms: completeClone,
   modgroup: ({ words, names }) =>
@@ -98,9 +101,9 @@ async function completePrimitive({ words, word, names }: PartialStatement): Prom
   if (id === undefined) return [];
   if (agent === undefined) return agentNames(names.agents(), word);
   const metadata = await names.metadata(agent);
-  const at = words.findLastIndex((each) => SECTIONS.includes(each));
-  const inSection = words.slice(at + 1);
-  switch (words[at]) {
+  const sectionIndex = words.findLastIndex((each) => SECTIONS.includes(each));
+  const inSection = words.slice(sectionIndex + 1);
+  switch (words[sectionIndex]) {
     case "meta":
       return [...SECTIONS, ...completePairs(RESOURCE_META, inSection, word)];
     case "utilization":
@@ -110,7 +113,10 @@ async function completePrimitive({ words, word, names }: PartialStatement): Prom
         ? operationNames(metadata)
         : [...SECTIONS, ...completeOperation(inSection, word, metadata)];
     default:
-      return [...SECTIONS, ...completePairs(parameterSpecs(agent, metadata), inSection.slice(at < 0 ? 2 : 0), word)];
+      return [
+        ...SECTIONS,
+        ...completePairs(parameterSpecs(agent, metadata), inSection.slice(sectionIndex < 0 ? 2 : 0), word),
+      ];
   }
 }
 
@@ -118,18 +124,18 @@ async function completePrimitive({ words, word, names }: PartialStatement): Prom
  * Completes one component at a time: class, provider, then type. Types of ocf:heartbeat are also offered without a
  * prefix.
  */
-export function agentNames(all: readonly string[], prefix: string): readonly string[] {
-  const short = all.flatMap((name) => /^ocf:heartbeat:(.*)/.exec(name)?.[1] ?? []);
-  const staged = ["systemd:", "lsb:", "service:", ...all].map((name) => {
+export function agentNames(allAgentNames: readonly string[], prefix: string): readonly string[] {
+  const heartbeatTypes = allAgentNames.flatMap((name) => /^ocf:heartbeat:(.*)/.exec(name)?.[1] ?? []);
+  const nextComponents = ["systemd:", "lsb:", "service:", ...allAgentNames].map((name) => {
     const colon = name.indexOf(":", prefix.length);
     return name.startsWith(prefix) && colon >= 0 ? name.slice(0, colon + 1) : name;
   });
-  return [...staged, ...(prefix.includes(":") ? [] : short)];
+  return [...nextComponents, ...(prefix.includes(":") ? [] : heartbeatTypes)];
 }
 
 function parameterSpecs(agent: string, metadata: AgentMetadata | undefined): readonly OptionSpec[] {
-  const own = (metadata?.parameters ?? []).map(parameterSpec);
-  return agent.startsWith("stonith:") ? [...own, ...FENCE_DEVICE_PARAMS] : own;
+  const agentParameters = (metadata?.parameters ?? []).map(parameterSpec);
+  return agent.startsWith("stonith:") ? [...agentParameters, ...FENCE_DEVICE_PARAMS] : agentParameters;
 }
 
 function parameterSpec({ name, type, defaultValue = "", shortDescription }: AgentParameter): OptionSpec {
@@ -138,13 +144,13 @@ function parameterSpec({ name, type, defaultValue = "", shortDescription }: Agen
 }
 
 function operationNames(metadata: AgentMetadata | undefined): readonly string[] {
-  const own = metadata?.actions.map(({ name }) => name).filter((name) => OPERATION_NAMES.includes(name)) ?? [];
-  return own.length > 0 ? own : OPERATION_NAMES;
+  const advertised = metadata?.actions.map(({ name }) => name).filter((name) => OPERATION_NAMES.includes(name)) ?? [];
+  return advertised.length > 0 ? advertised : OPERATION_NAMES;
 }
 
 /** Completes the options of an operation, offering the interval and timeout that the agent recommends. */
 function completeOperation(
-  [name = "", ...given]: readonly string[],
+  [name = "", ...givenPairs]: readonly string[],
   word: string,
   metadata: AgentMetadata | undefined,
 ) {
@@ -158,16 +164,20 @@ function completeOperation(
   const options = OPERATION_OPTIONS.map((option) =>
     option.name === "timeout" && recommended?.timeout ? { ...option, defaultValue: recommended.timeout } : option,
   );
-  return completePairs([interval, ...options], given, word);
+  return completePairs([interval, ...options], givenPairs, word);
 }
 
 function completeClone(statement: PartialStatement): readonly string[] {
   const { words, names } = statement;
   if (words.length < 2) return [[], resourceIdCandidates(names)][words.length] ?? [];
-  return withOptions(statement, [], [...CLONE_META, ...RESOURCE_META]);
+  return completeMembersOrMeta(statement, [], [...CLONE_META, ...RESOURCE_META]);
 }
 
-function withOptions({ words, word }: PartialStatement, members: readonly string[], options: readonly OptionSpec[]) {
+function completeMembersOrMeta(
+  { words, word }: PartialStatement,
+  members: readonly string[],
+  options: readonly OptionSpec[],
+) {
   return words.includes("meta") ? completePairs(options, words, word) : ["meta", ...members];
 }
 
@@ -182,12 +192,12 @@ function completeLocation({ words, names }: PartialStatement): readonly string[]
 /** Completes the path of `set`, such as `vip.ip`. */
 async function completeSetPath({ words, word, names }: PartialStatement): Promise<readonly string[]> {
   if (words.length > 0) return [];
-  const [id = "", ...more] = word.split(".");
-  if (more.length === 0) return resourceIdCandidates(names).map((resource) => `${resource}.`);
+  const [id = "", ...nameComponents] = word.split(".");
+  if (nameComponents.length === 0) return resourceIdCandidates(names).map((resource) => `${resource}.`);
   const resource = names.configuration.resources.flatMap(primitivesOf).find((each) => each.id === id);
   const agent = resource && formatAgent(resource.agent);
-  const own = agent ? parameterSpecs(agent, await names.metadata(agent)) : [];
-  return [...own, ...RESOURCE_META].map(({ name }) => `${id}.${name}`);
+  const parameters = agent ? parameterSpecs(agent, await names.metadata(agent)) : [];
+  return [...parameters, ...RESOURCE_META].map(({ name }) => `${id}.${name}`);
 }
 
 function resourceIdCandidates({ configuration }: CompletionSource): readonly string[] {
@@ -195,8 +205,8 @@ function resourceIdCandidates({ configuration }: CompletionSource): readonly str
 }
 
 function fenceDevices({ configuration }: CompletionSource): readonly string[] {
-  const all = configuration.resources.flatMap(primitivesOf);
-  return all.filter(({ agent }) => agent.class === "stonith").map(({ id }) => id);
+  const primitives = configuration.resources.flatMap(primitivesOf);
+  return primitives.filter(({ agent }) => agent.class === "stonith").map(({ id }) => id);
 }
 
 function objectIdCandidates(names: CompletionSource): readonly string[] {
@@ -204,15 +214,15 @@ function objectIdCandidates(names: CompletionSource): readonly string[] {
 }
 
 /** Offers `name=` for options not yet given. After `=`, offers the allowed values, or else the default. */
-function completePairs(options: readonly OptionSpec[], given: readonly string[], word: string): readonly string[] {
-  const at = word.indexOf("=");
-  if (at < 0) {
-    const rest = options.filter(({ name }) => !given.some((pair) => pair.startsWith(`${name}=`)));
-    return rest.map(({ name }) => `${name}=`);
+function completePairs(options: readonly OptionSpec[], givenPairs: readonly string[], word: string): readonly string[] {
+  const equalsIndex = word.indexOf("=");
+  if (equalsIndex < 0) {
+    const unusedOptions = options.filter(({ name }) => !givenPairs.some((pair) => pair.startsWith(`${name}=`)));
+    return unusedOptions.map(({ name }) => `${name}=`);
   }
-  const option = options.find(({ name }) => name === word.slice(0, at));
+  const option = options.find(({ name }) => name === word.slice(0, equalsIndex));
   if (!option) return [];
-  const known = valueKeywords(option.value);
-  const values = known.length > 0 ? known : [option.defaultValue].filter(Boolean);
+  const keywords = valueKeywords(option.value);
+  const values = keywords.length > 0 ? keywords : [option.defaultValue].filter(Boolean);
   return values.map((value) => `${option.name}=${value}`);
 }

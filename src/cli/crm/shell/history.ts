@@ -12,8 +12,8 @@ const MAX_LINES = 1000;
 const MAX_LINE_LENGTH = 4096;
 
 export function loadHistory(file = join(stateDirectory(), "quorate", "crm_history")): CommandHistory {
-  const lines = read(file);
-  if (lines.length > MAX_LINES) ignoreErrors(() => replace(file, lines.slice(-MAX_LINES)));
+  const lines = readLines(file);
+  if (lines.length > MAX_LINES) ignoreErrors(() => replaceFile(file, lines.slice(-MAX_LINES)));
   return {
     lines: lines.slice(-MAX_LINES).reverse(),
     add: (line) => {
@@ -30,20 +30,20 @@ function stateDirectory(): string {
   return process.env.XDG_STATE_HOME || join(homedir(), ".local", "state");
 }
 
-function read(file: string): string[] {
+function readLines(file: string): string[] {
   return ignoreErrors(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
 }
 
 /** Replaces the file atomically, because another shell may be reading it. */
-function replace(file: string, lines: readonly string[]): void {
+function replaceFile(file: string, lines: readonly string[]): void {
   const temporary = `${file}.${process.pid}`;
   writeFileSync(temporary, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });
   renameSync(temporary, file);
 }
 
-function ignoreErrors<T>(work: () => T): T | undefined {
+function ignoreErrors<T>(action: () => T): T | undefined {
   try {
-    return work();
+    return action();
   } catch {
     return undefined;
   }

@@ -11,19 +11,19 @@ import { ReadlineInput } from "./readline-input.js";
 import { Shell, type ShellOptions } from "./shell.js";
 
 /** Always returns 0, because the user has already seen any errors. */
-export async function runInteractiveShell(start: ShellOptions): Promise<number> {
-  let currentLevel = start.level;
-  const lines = new ReadlineInput(
+export async function runInteractiveShell(shellOptions: ShellOptions): Promise<number> {
+  let currentLevel = shellOptions.level;
+  const input = new ReadlineInput(
     async (line) => complete(line, currentLevel, await completionSource(session)),
     loadHistory(),
   );
-  const session = new Session(lines.terminal(processTerminal()), effectiveOptions(start.options));
+  const session = new Session(input.terminal(processTerminal()), effectiveOptions(shellOptions.options));
   const label = new PromptLabel(session);
   const mode = {
     stopsAtErrors: false,
-    prompt: async (at?: string) => {
-      currentLevel = at;
-      return `crm(${await label.text()})${at ?? ""}# `;
+    prompt: async (level?: string) => {
+      currentLevel = level;
+      return `crm(${await label.text()})${level ?? ""}# `;
     },
     uncommitted: () => askToCommit(session),
   };
@@ -32,12 +32,13 @@ export async function runInteractiveShell(start: ShellOptions): Promise<number> 
     session.close();
   };
   process.on("SIGINT", interrupt);
-  await new Shell(lines, mode, session, start).run();
+  await new Shell(input, mode, session, shellOptions).run();
   process.off("SIGINT", interrupt);
   return ExitCode.ok;
 }
 
 class PromptLabel {
+  /** The name of the local node, once the daemon has reported it. */
   private name: string | undefined;
 
   constructor(private readonly session: Session) {}

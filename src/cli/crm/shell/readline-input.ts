@@ -24,6 +24,7 @@ export class ReadlineInput implements LineSource {
   private readonly queued: string[] = [];
   private resolveLine: ((line: string | undefined) => void) | undefined;
   private previousLines = "";
+  /** Whether the line being read answers a prompt, and so is not a command. */
   private isAnswer = false;
 
   constructor(
@@ -34,8 +35,8 @@ export class ReadlineInput implements LineSource {
   }
 
   /** Wraps a terminal so that prompts use this reader and long output is paged. */
-  terminal(plain: Terminal): Terminal {
-    return { ...plain, prompt: (question) => this.answer(question), page: showPage };
+  terminal(baseTerminal: Terminal): Terminal {
+    return { ...baseTerminal, prompt: (question) => this.answer(question), page: showPage };
   }
 
   async next(prompt: string, previousLines: string): Promise<string | undefined> {

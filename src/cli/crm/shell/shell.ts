@@ -58,15 +58,15 @@ export class Shell {
 
   /** Returns the exit code of the first failed line, or `outcomeUnknown` if any line had an unknown outcome. */
   async run(): Promise<number> {
-    let failure: number = ExitCode.ok;
+    let exitCode: number = ExitCode.ok;
     try {
       for (;;) {
         const outcome = await this.next();
-        if (outcome.kind === "leave") return failure;
+        if (outcome.kind === "leave") return exitCode;
         if (outcome.kind === "go") this.level = outcome.level;
         else if (outcome.exitCode !== ExitCode.ok) {
-          if (failure === ExitCode.ok || outcome.exitCode === ExitCode.outcomeUnknown) failure = outcome.exitCode;
-          if (this.mode.stopsAtErrors) return failure;
+          if (exitCode === ExitCode.ok || outcome.exitCode === ExitCode.outcomeUnknown) exitCode = outcome.exitCode;
+          if (this.mode.stopsAtErrors) return exitCode;
         }
       }
     } finally {
@@ -92,7 +92,7 @@ export class Shell {
   /** Commits or discards pending changes before leaving the level. Returns false if the user chooses to stay. */
   private async resolvePendingChanges(): Promise<boolean> {
     const { pendingChanges } = this.session;
-    this.session.begin(effectiveOptions(this.options));
+    this.session.beginCommand(effectiveOptions(this.options));
     const choice = pendingChanges.hasChanges ? await this.mode.uncommitted() : "commit";
     if (choice === "commit") {
       await pendingChanges.commit().finally(() => this.mode.isScript && pendingChanges.discard());

@@ -23,8 +23,8 @@ function actionAttributes(action: Action): Values {
   switch (action.kind) {
     case "resource": {
       const { operation, resource, node, agent, interval, expectedRc } = action;
-      const numbers = { interval: String(interval), "expected-rc": String(expectedRc) };
-      return { operation, resource, node, agent: formatAgent(agent), ...numbers };
+      const numericAttributes = { interval: String(interval), "expected-rc": String(expectedRc) };
+      return { operation, resource, node, agent: formatAgent(agent), ...numericAttributes };
     }
     case "fence":
       return { operation: action.action, node: action.node, reason: action.reason };
@@ -44,7 +44,7 @@ export function printDot({ actions }: TransitionGraph, blocked: readonly string[
       (action) => `${action.id} [label=${JSON.stringify(describeAction(action))} color=${COLORS[action.kind]}]`,
     ),
     ...blocked.map((step) => `${JSON.stringify(`${step} (blocked)`)} [style=dashed]`),
-    ...actions.flatMap(({ id, after }) => after.map((first) => `${first} -> ${id}`)),
+    ...actions.flatMap(({ id, after }) => after.map((predecessor) => `${predecessor} -> ${id}`)),
   ];
   return `digraph transition {\n${statements.map((statement) => `  ${statement}\n`).join("")}}\n`;
 }

@@ -22,7 +22,7 @@ export interface ModifiedInput {
 type InputModifier = (input: ScheduleInput, value: string) => ScheduleInput;
 
 /** The option, its description with `%` for the value, and its effect, in the order of application. */
-const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, string, InputModifier])[] = [
+const MODIFIERS: readonly (readonly [Exclude<keyof Modifications, "inject">, string, InputModifier])[] = [
   ["quorum", "Setting quorum: %", (input, value) => ({ ...input, quorate: readBoolean("quorum", value) })],
   ["watchdog", "Setting watchdog: %", (input, value) => ({ ...input, haveWatchdog: readBoolean("watchdog", value) })],
   ["up", "Bringing node % online", (input, node) => withMembership(withNode(input, node), node, "up")],
@@ -42,38 +42,38 @@ const CHANGES: readonly (readonly [Exclude<keyof Modifications, "inject">, strin
 export function applyModifications(original: ScheduleInput, modifications: Partial<Modifications>): ModifiedInput {
   let input = original;
   const lines: string[] = [];
-  for (const [option, description, change] of CHANGES) {
+  for (const [option, description, change] of MODIFIERS) {
     for (const value of [modifications[option] ?? []].flat()) {
       input = change(input, value);
       lines.push(description.replace("%", () => value));
     }
   }
-  for (const outcome of modifications.inject ?? []) {
+  for (const injected of modifications.inject ?? []) {
     const status = new StatusEditor(input);
-    status.record(resolveOutcome(input, outcome));
+    status.record(resolveInjectedResult(input, injected));
     input = status.result();
-    lines.push(`Injecting ${outcome.text} into the status`);
+    lines.push(`Injecting ${injected.text} into the status`);
   }
   return { input, lines };
 }
 
-/** Turns an argument of `--op-inject` or `--op-fail` into a result. Throws CommandError if it names nothing. */
-export function resolveOutcome(
+/** Resolves an argument of `--op-inject` or `--op-fail`. Throws CommandError for an unknown node or resource. */
+export function resolveInjectedResult(
   input: ScheduleInput,
-  { text, resource, ...outcome }: InjectedResult,
+  { text, resource, ...injected }: InjectedResult,
 ): SimulatedOperation {
-  checkNode(input, outcome.node);
+  checkNode(input, injected.node);
   const primitive = resolve(input).resourcesById.get(resource.replace(/:\d+$/, ""));
   if (primitive?.kind !== "primitive") throw noSuchObject(`${text}: there is no primitive resource '${resource}'`);
   const unique = primitive.clone?.unique;
   if (unique && resource === primitive.id) {
     throw usageError(`${text}: ${resource} is in a unique clone; name an instance, such as ${resource}:0`);
   }
-  const expectedRc = expectedResult(primitive.operation(outcome.operation, outcome.interval));
-  return { ...outcome, resource: unique ? resource : primitive.id, agent: primitive.agent, expectedRc };
+  const expectedRc = expectedExitCode(primitive.operation(injected.operation, injected.interval));
+  return { ...injected, resource: unique ? resource : primitive.id, agent: primitive.agent, expectedRc };
 }
 
-function expectedResult({ name, interval, role }: OperationSettings): number {
+function expectedExitCode({ name, interval, role }: OperationSettings): number {
   if (name !== "monitor") return OcfRc.ok;
   if (interval === 0 || role === "Stopped") return OcfRc.notRunning;
   return role === "Promoted" ? OcfRc.promoted : OcfRc.ok;

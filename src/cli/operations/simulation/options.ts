@@ -19,6 +19,7 @@ export interface SimulateOptions {
   readonly profile: string | undefined;
   readonly repeat: number;
   readonly modifications: Modifications;
+  /** The results that `--op-fail` gives to operations of the simulated transition. */
   readonly failing: readonly InjectedResult[];
   readonly time: string | undefined;
   readonly saveInput: string | undefined;
@@ -32,6 +33,10 @@ export type SimulationSource =
   | { readonly kind: "stdin" }
   | { readonly kind: "file"; readonly path: string };
 
+/**
+ * The synthetic events to apply before scheduling. `up`, `down` and `fail` hold node names; `grant`, `revoke`,
+ * `standby` and `activate` hold ticket IDs.
+ */
 export interface Modifications {
   readonly quorum: string | undefined;
   readonly watchdog: string | undefined;
@@ -50,6 +55,7 @@ export interface InjectedResult {
   readonly text: string;
   readonly resource: string;
   readonly operation: string;
+  /** In milliseconds; 0 for an operation that does not recur. */
   readonly interval: number;
   readonly node: string;
   readonly rc: number;
@@ -128,7 +134,7 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
     allActions: options.has("all-actions"),
     source: readSource(options),
     profile: options.get("profile"),
-    repeat: readCount(options.get("repeat")),
+    repeat: parseRepeatCount(options.get("repeat")),
     modifications: readModifications(options),
     failing: options.all("op-fail").map(parseInjectedResult),
     time: options.get("set-datetime"),
@@ -180,7 +186,7 @@ function parseInjectedResult(text: string): InjectedResult {
   return { text, resource, operation, interval: Number(interval), node, rc: Number(rc) };
 }
 
-function readCount(text: string | undefined): number {
+function parseRepeatCount(text: string | undefined): number {
   if (text === undefined) return 1;
   const count = Number(text);
   if (!Number.isInteger(count) || count < 1) throw usageError(`invalid --repeat '${text}': use a positive integer`);

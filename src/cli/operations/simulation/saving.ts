@@ -9,7 +9,7 @@ import type { SimulateOptions, SimulationSource } from "./options.js";
 import type { LoadedCluster } from "./source.js";
 
 /** Checks, before the scheduler runs, that `--in-place` is possible. */
-export function checkSaving({ inPlace, source }: SimulateOptions, { document }: LoadedCluster): void {
+export function checkInPlace({ inPlace, source }: SimulateOptions, { document }: LoadedCluster): void {
   if (!inPlace) return;
   if (source.kind !== "file") throw usageError("--in-place requires an input file: add -x FILE");
   if (!document)
@@ -55,12 +55,12 @@ async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promi
 /** Stores `haveWatchdog` as the cluster property `have-watchdog`, which is how a CIB records it. */
 function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Configuration {
   const option = { "have-watchdog": String(haveWatchdog) };
-  const [first, ...more] = configuration.propertySets ?? [];
-  const configuredValue = first?.values["have-watchdog"] ?? configuration.properties["have-watchdog"];
+  const [firstSet, ...otherSets] = configuration.propertySets ?? [];
+  const configuredValue = firstSet?.values["have-watchdog"] ?? configuration.properties["have-watchdog"];
   if (configuredValue === option["have-watchdog"] || (configuredValue === undefined && !haveWatchdog))
     return configuration;
-  if (!first) return { ...configuration, properties: { ...configuration.properties, ...option } };
-  return { ...configuration, propertySets: [{ ...first, values: { ...first.values, ...option } }, ...more] };
+  if (!firstSet) return { ...configuration, properties: { ...configuration.properties, ...option } };
+  return { ...configuration, propertySets: [{ ...firstSet, values: { ...firstSet.values, ...option } }, ...otherSets] };
 }
 
 /** Writes to standard output for `-`. Files are private, because a CIB can contain passwords. */

@@ -8,10 +8,10 @@ import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { Action } from "../../../core/scheduler/graph.js";
 import { runScheduler, type SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { applyModifications, resolveOutcome } from "./modifications.js";
+import { applyModifications, resolveInjectedResult } from "./modifications.js";
 import type { InjectedResult, SimulateOptions } from "./options.js";
 import { bullet, executionLines, placementSection, statusLines } from "./report.js";
-import { checkSaving, saveGraphs, saveInput, saveResult } from "./saving.js";
+import { checkInPlace, saveGraphs, saveInput, saveResult } from "./saving.js";
 import { type LoadedCluster, readSource } from "./source.js";
 import { chooseTime } from "./time.js";
 
@@ -28,7 +28,7 @@ export interface SimulationOutput {
 export async function simulateCluster(options: SimulateOptions, loaded?: LoadedCluster): Promise<SimulationOutput> {
   const savesCib = options.inPlace || options.saveInput !== undefined || options.saveOutput !== undefined;
   const source = loaded ?? (await readSource(options.source, savesCib));
-  checkSaving(options, source);
+  checkInPlace(options, source);
   const { now = source.input.now, notice } = chooseTime(options.time, source.document?.executionDate);
   const original = { ...source.input, now };
   const { input, lines: modifications } = applyModifications(original, options.modifications);
@@ -40,9 +40,9 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
 
   const placement = run ? placementSection(run, options) : undefined;
   if (options.quiet) return { lines: placement?.lines ?? [], ...diagnostics(run) };
-  const current = run && input === original ? observedView(run) : inputView(original);
+  const currentView = run && input === original ? observedView(run) : inputView(original);
   const sections = [
-    [...notice, "Current cluster status:", ...statusLines(current, options)],
+    [...notice, "Current cluster status:", ...statusLines(currentView, options)],
     modifications.length > 0 && ["", "Performing Requested Modifications:", ...modifications.map(bullet)],
     placement && ["", placement.heading, ...placement.lines.map(bullet)],
     run && ["", "Transition Summary:", ...transitionSummary(run, options)],
@@ -53,8 +53,8 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
   return { lines: sections.flatMap((section) => section || []), ...diagnostics(run) };
 }
 
-function simulateTransition({ input, graph }: SchedulerRun, failing: readonly InjectedResult[]): AppliedGraph {
-  const results = failing.map((outcome) => resolveOutcome(input, outcome));
+function simulateTransition({ input, graph }: SchedulerRun, injectedFailures: readonly InjectedResult[]): AppliedGraph {
+  const results = injectedFailures.map((injected) => resolveInjectedResult(input, injected));
   const fields = ["resource", "operation", "interval", "node"] as const;
   const findInjectedResult = (action: Action) =>
     results.find((result) => action.kind === "resource" && fields.every((field) => result[field] === action[field]));

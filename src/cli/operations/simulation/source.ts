@@ -15,17 +15,17 @@ export interface LoadedCluster {
   readonly document: CibDocument | undefined;
 }
 
-/** Reads the source. With `keep`, retains the XML details needed to write the CIB back unchanged. */
-export async function readSource(source: SimulationSource, keep: boolean): Promise<LoadedCluster> {
+/** Reads the source. With `keepXmlDetails`, the CIB can be written back unchanged. */
+export async function readSource(source: SimulationSource, keepXmlDetails: boolean): Promise<LoadedCluster> {
   if (source.kind === "live") return readLiveSource();
   const name = source.kind === "stdin" ? "standard input" : source.path;
   const text = readText(source.kind === "stdin" ? 0 : source.path, name);
-  return isXml(text) ? readXmlSource(text, name, keep) : readYamlSource(text, name);
+  return isXml(text) ? readXmlSource(text, name, keepXmlDetails) : readYamlSource(text, name);
 }
 
-function readText(from: number | string, name: string): string {
+function readText(pathOrDescriptor: number | string, name: string): string {
   try {
-    const bytes = readFileSync(from);
+    const bytes = readFileSync(pathOrDescriptor);
     // ASCII needs no decoding, which is several times faster for a large CIB.
     return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
   } catch (error) {
@@ -44,9 +44,9 @@ function isXml(text: string): boolean {
   return /^\uFEFF?\s*</.test(text);
 }
 
-async function readXmlSource(text: string, name: string, notes: boolean): Promise<LoadedCluster> {
+async function readXmlSource(text: string, name: string, keepXmlDetails: boolean): Promise<LoadedCluster> {
   const { readCib, toSchedulerInput } = await import("../../../formats/cib-xml/reader.js");
-  const document = readCib(text, name, { notes });
+  const document = readCib(text, name, { notes: keepXmlDetails });
   if (document.problems.length > 0) {
     throw problemsError(
       document.problems,

@@ -10,19 +10,19 @@ export interface SimulatedTime {
 }
 
 /** Prefers `requested` (ISO 8601) to the execution date saved in the CIB. Throws a usage error for an invalid time. */
-export function chooseTime(requested: string | undefined, executionDate: number | undefined): SimulatedTime {
+export function chooseTime(requested: string | undefined, executionDateMs: number | undefined): SimulatedTime {
   if (requested !== undefined) {
     const now = parseTime(requested);
     if (now === undefined) throw usageError(`invalid time '${requested}': use ISO 8601, such as 2030-01-31T12:00:00Z`);
     return { now, notice: [`Setting effective cluster time: ${requested}`] };
   }
-  if (executionDate === undefined) return { now: undefined, notice: [] };
-  return { now: executionDate, notice: [`Using the original execution date of: ${formatUtc(executionDate)}`] };
+  if (executionDateMs === undefined) return { now: undefined, notice: [] };
+  return { now: executionDateMs, notice: [`Using the original execution date of: ${formatUtc(executionDateMs)}`] };
 }
 
 /** Formats a time as `2022-04-01 17:57:38Z`. */
-function formatUtc(time: number): string {
-  return new Date(time)
+function formatUtc(epochMs: number): string {
+  return new Date(epochMs)
     .toISOString()
     .replace("T", " ")
     .replace(/\.\d+Z$/, "Z");

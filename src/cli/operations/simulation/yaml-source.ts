@@ -15,16 +15,17 @@ export type YamlCluster =
   | { readonly kind: "ok"; readonly input: ScheduleInput }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
+/** `now` is the simulated time in milliseconds since the epoch. */
 export function readYamlCluster(text: string, file: string, now: number): YamlCluster {
   const nodes = readNodes(text, file);
   if (nodes.kind === "problems") return nodes;
   const result = parseClusterYaml(text, file, { nodeIds: nodes.nodeIds, simulationOnly: true });
   if (result.kind === "problems") return result;
-  const names = Object.entries(nodes.nodeIds).map(([name, id]) => ({ name, id: String(id) }));
+  const nodeList = Object.entries(nodes.nodeIds).map(([name, id]) => ({ name, id: String(id) }));
   const input: ScheduleInput = {
     configuration: result.configuration,
-    nodes: names,
-    states: names.map(onlineNodeState),
+    nodes: nodeList,
+    states: nodeList.map(onlineNodeState),
     tickets: {},
     oneShotRequests: [],
     quorate: true,
@@ -40,7 +41,7 @@ type NodeIdsResult =
 
 function readNodes(text: string, file: string): NodeIdsResult {
   const nodeConfigFile = join(dirname(file), "quorate.yaml");
-  if (!existsSync(nodeConfigFile)) return { kind: "ok", nodeIds: assignNodeIds(namedNodes(text, file)) };
+  if (!existsSync(nodeConfigFile)) return { kind: "ok", nodeIds: assignNodeIds(readConfiguredNodeNames(text, file)) };
   const result = parseQuorateYaml(readFileSync(nodeConfigFile, "utf8"), nodeConfigFile);
   if (result.kind === "problems") return result;
   return {
@@ -49,15 +50,15 @@ function readNodes(text: string, file: string): NodeIdsResult {
   };
 }
 
-function namedNodes(text: string, file: string): readonly NodeName[] {
+function readConfiguredNodeNames(text: string, file: string): readonly NodeName[] {
   const { report } = problemList(file);
   const root = readYaml(text, report);
   const nodes = root && readMapping(root, file, report).find(({ key }) => key === "nodes");
   return nodes ? readMapping(nodes.value, "nodes", report).map(({ key }) => key) : [];
 }
 
-function assignNodeIds(names: readonly NodeName[]): Readonly<Record<NodeName, number>> {
-  return Object.fromEntries(names.map((name, index) => [name, index + 1]));
+function assignNodeIds(nodeList: readonly NodeName[]): Readonly<Record<NodeName, number>> {
+  return Object.fromEntries(nodeList.map((name, index) => [name, index + 1]));
 }
 
 function onlineNodeState({ name, id }: ScheduleInput["nodes"][number]): NodeStateInput {

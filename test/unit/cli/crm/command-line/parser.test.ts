@@ -8,13 +8,13 @@ import {
   findHelpTopic,
   findTarget,
   parseCommandLine,
-  parseGlobalLine,
+  parseTopLevelArguments,
 } from "../../../../../src/cli/crm/command-line/parser.js";
 import { NODE } from "../../../../../src/cli/crm/node/commands.js";
 
 function resolveLine(line: string, at?: string): string {
   try {
-    const target = findTarget(parseGlobalLine(line.split(" ").filter(Boolean)).words, at);
+    const target = findTarget(parseTopLevelArguments(line.split(" ").filter(Boolean)).words, at);
     if (target.kind === "command")
       return [target.level, target.name, ...target.rest].filter((word) => word !== undefined).join(" ");
     const words = target.kind === "help" ? target.words : target.kind === "go" ? [target.level ?? ".."] : [];
@@ -112,7 +112,7 @@ test("common options are accepted before the level and after the command", () =>
   assert.equal(line.common.yes, true);
   assert.equal(line.common.wait, true);
   assert.equal(line.common.force, false);
-  assert.equal(parseGlobalLine(["--force", "status"]).options.force, true);
+  assert.equal(parseTopLevelArguments(["--force", "status"]).options.force, true);
 });
 
 test("missing and extra arguments are rejected", () => {
@@ -126,7 +126,7 @@ test("colour depends on the terminal, -D and the output preference", () => {
   delete process.env.NO_COLOR;
   process.env.TERM = "xterm";
   const colour = (argv: readonly string[], isTty: boolean) =>
-    effectiveOptions(parseGlobalLine([...argv, "status"]).options, isTty).colour;
+    effectiveOptions(parseTopLevelArguments([...argv, "status"]).options, isTty).colour;
   assert.equal(colour([], true), true);
   assert.equal(colour([], false), false);
   assert.equal(colour(["-D", "color-always"], false), true);
@@ -136,11 +136,14 @@ test("colour depends on the terminal, -D and the output preference", () => {
 });
 
 test("-o overrides preferences and rejects invalid ones", () => {
-  const { options } = parseGlobalLine(["-o", "wait=yes", "-o", "core.pager=cat", "status"]);
+  const { options } = parseTopLevelArguments(["-o", "wait=yes", "-o", "core.pager=cat", "status"]);
   assert.equal(effectiveOptions(options, false).wait, true);
-  assert.equal(effectiveOptions(parseGlobalLine(["status"]).options, false).wait, false);
-  assert.throws(() => parseGlobalLine(["-o", "wiat=yes"]), /unknown option in 'wiat=yes' \(did you mean "wait"\?\)/);
-  assert.throws(() => parseGlobalLine(["-o", "wait=perhaps"]), /wait must be true or false, not 'perhaps'/);
+  assert.equal(effectiveOptions(parseTopLevelArguments(["status"]).options, false).wait, false);
+  assert.throws(
+    () => parseTopLevelArguments(["-o", "wiat=yes"]),
+    /unknown option in 'wiat=yes' \(did you mean "wait"\?\)/,
+  );
+  assert.throws(() => parseTopLevelArguments(["-o", "wait=perhaps"]), /wait must be true or false, not 'perhaps'/);
 });
 
 test("help topics", () => {

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   attributeRequest,
+  findUnmanagedSettings,
   formatAttribute,
   formatNode,
   parseNodeArguments,
-  unmanagedFlags,
 } from "../../../../../src/cli/crm/node/commands.js";
 import { formatLastKnownState } from "../../../../../src/cli/crm/node/last-known-state.js";
 import { removeAttributeRequests, standbyRequest } from "../../../../../src/cli/operations/node-attributes.js";
@@ -61,8 +61,8 @@ test("online removes both permanent and transient standby", () => {
 test("finds the resources that stay unmanaged after node ready", () => {
   const vip = { ...VIP, meta: { "is-managed": "false" } };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [vip] } });
-  assert.deepEqual(unmanagedFlags(state), [{ id: "vip", name: "is-managed" }]);
-  assert.deepEqual(unmanagedFlags(STATE), []);
+  assert.deepEqual(findUnmanagedSettings(state), [{ id: "vip", name: "is-managed" }]);
+  assert.deepEqual(findUnmanagedSettings(STATE), []);
 });
 
 test("show prints a node with its attributes", () => {

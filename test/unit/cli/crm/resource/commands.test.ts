@@ -5,7 +5,7 @@ import { test } from "node:test";
 import {
   clearHistoryRequest,
   conflictingChildren,
-  optionRequest,
+  metaAttributeRequest,
   parseBan,
   parseMove,
 } from "../../../../../src/cli/crm/resource/commands.js";
@@ -102,7 +102,7 @@ test("locate lists the nodes on which a resource is running", () => {
 });
 
 test("start and stop find children with a conflicting target-role", () => {
-  assert.deepEqual(optionRequest("vip", "target-role", "Stopped", "x"), {
+  assert.deepEqual(metaAttributeRequest("vip", "target-role", "Stopped", "x"), {
     kind: "edit",
     edit: { kind: "resource-meta", resource: "vip", set: { "target-role": "Stopped" }, remove: [] },
     comment: "x",
