@@ -49,8 +49,8 @@ test("history supports JSON output", async () => {
       entry.version,
       entry.parent,
       entry.orphaned,
-      entry.outrunBy,
-      entry.inForce,
+      entry.supersededBy,
+      entry.current,
     ]),
     [
       ["8.3", "7.2", false, null, true],

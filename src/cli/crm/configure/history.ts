@@ -47,9 +47,9 @@ function formatHistoryJson(revisions: readonly Revision[]): string {
       time: new Date(revision.time).toISOString(),
       author: revision.author,
       comment: revision.comment,
-      inForce: revision === revisions.at(-1),
+      current: revision === revisions.at(-1),
       orphaned: orphan !== undefined,
-      outrunBy: orphan ? formatVersion(orphan.supersededBy.version) : null,
+      supersededBy: orphan ? formatVersion(orphan.supersededBy.version) : null,
     };
   });
   return JSON.stringify({ format: "quorate-configuration-history/1", revisions: entries }, undefined, 2);

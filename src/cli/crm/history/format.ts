@@ -37,9 +37,7 @@ export function entryJson({ id, time, node, cause, event }: JournalEntry): objec
     where: node,
     cause: cause ? formatEntryId(cause) : null,
     ...event,
-    ...(event.kind === "decided"
-      ? { summary: event.summary.map((each) => ({ ...each, sentences: each.because })) }
-      : {}),
+    ...(event.kind === "decided" ? { summary: event.summary.map((each) => ({ ...each, reasons: each.because })) } : {}),
   };
 }
 
