@@ -59,7 +59,7 @@ choose_configuration() {
   fi
 }
 
-# Also detects a file that changed between being copied and being validated.
+# Validates the configuration. Also fails if the file has changed since it was copied to $candidate_conf.
 candidate_is_valid() {
   check_configuration || return 1
   render_configuration 2>/dev/null | cmp -s - "$candidate_conf" && return 0

@@ -13,8 +13,8 @@
 # addresses stay local.
 #
 # Saved state (save_state):
-#   keeping      on the old holder: the deadline
-#   handing-on   on the new holder: the deadline, followed by NIC/ADDRESS of each old holder
+#   holding      on the old holder: the deadline
+#   forwarding   on the new holder: the deadline, followed by NIC/ADDRESS of each old holder
 #   drainer      the pid of the current agent_drain
 #   recorded-at  when record_connections last ran
 #
@@ -32,7 +32,7 @@ load_rules() {
   return 1
 }
 
-# Keeps the drainer from tearing down a handover while an action sets up the next one.
+# Takes the lock that keeps agent_drain from tearing down a handover while an action sets up the next one.
 lock() {
   create_private "$ocf_state_dir/vip-$ocf_instance.lock"
   exec 8>"$ocf_state_dir/vip-$ocf_instance.lock"
@@ -87,7 +87,7 @@ release_addresses() {
   for address in $addresses; do
     read_family
     find_own_address || return 1
-    routes="${routes}way $address $own_address$newline"
+    routes="${routes}route $address $own_address$newline"
     case $family in
       4)
         input_rules="${input_rules}arp operation request arp daddr ip $address drop$newline"
@@ -99,7 +99,7 @@ release_addresses() {
   done
   clear_state drainer
   lock
-  save_state keeping "$drain_deadline"
+  save_state holding "$drain_deadline"
   load_rules <<END && add_to_loopback
 add table arp $nft_table
 delete table arp $nft_table
@@ -117,7 +117,7 @@ END
   set -- "$?"
   unlock
   [ "$1" != 0 ] || return 0
-  end_keeping
+  stop_holding
   return 1
 }
 
@@ -141,7 +141,7 @@ add_to_loopback() {
   write_handover_data "$routes"
 }
 
-# write_handover_data ROUTES: tells the new holder how to reach this node (lines of `way ADDRESS NEXT-HOP`) and lists
+# write_handover_data ROUTES: tells the new holder how to reach this node (lines of `route ADDRESS NEXT-HOP`) and lists
 # all connections, including those that this node forwards to an earlier holder.
 write_handover_data() {
   [ -z "${QUORATE_HANDOVER_DATA:-}" ] || { printf %s "$1" && list_connections && cat "$(inherited_file)" 2>/dev/null; } >"$QUORATE_HANDOVER_DATA"
@@ -149,13 +149,13 @@ write_handover_data() {
 }
 
 # Removes the addresses before the ARP filter, so that this node never answers ARP for them.
-end_keeping() {
+stop_holding() {
   for address in $addresses; do
     read_family
     ip addr del "$address/$host_bits" dev lo 2>/dev/null
   done
   nft delete table arp "$nft_table" 2>/dev/null
-  clear_state keeping
+  clear_state holding
   clear_attributes
 }
 
@@ -163,14 +163,15 @@ publish_held_count() {
   echo "held-connections.$ocf_instance $1" | publish_attributes
 }
 
-# Returns 1 once the old holder is done. Connections still open at the deadline are reset. After the last connection
-# closes, the addresses stay until the new holder has had time to see the attribute disappear and stop forwarding.
-poll_keeping() {
-  load_state keeping || return 1
-  keep_until=$state_value
+# One poll on the old holder. Returns 1 once the addresses have been removed from lo. Connections still open at the
+# deadline are reset. After the last connection closes, the addresses stay for 17 more polls, so that the new holder can
+# see the held-connections attribute disappear and stop forwarding.
+poll_holding() {
+  load_state holding || return 1
+  hold_deadline=$state_value
   now
   held_count=$(query_connections | wc -l)
-  if [ "$now" -lt "$keep_until" ]; then
+  if [ "$now" -lt "$hold_deadline" ]; then
     if [ "$held_count" -gt 0 ]; then
       idle_ticks=0
       [ "$((ticks % 5))" != 1 ] || publish_held_count "$held_count"
@@ -181,9 +182,9 @@ poll_keeping() {
     [ "$idle_ticks" -gt 17 ] || return 0
   fi
   lock
-  if state_equals keeping "$keep_until"; then
+  if state_equals holding "$hold_deadline"; then
     [ "$held_count" = 0 ] || query_connections -K >/dev/null 2>&1
-    end_keeping 8>&-
+    stop_holding 8>&-
   fi
   unlock
   return 1
@@ -194,19 +195,19 @@ poll_keeping() {
 # Must run before the addresses are added. On failure, sets $handover_error and returns 1.
 start_forwarding() {
   read_drain_timeout || return 1
-  routes='' hops='' handover_error="the previous holder did not provide a forwarding address"
-  [ ! -r "${QUORATE_HANDOVER_DATA:-}" ] || routes=$(sed -n 's/^way //p' "$QUORATE_HANDOVER_DATA")
+  routes='' next_hops='' handover_error="the previous holder did not provide a forwarding address"
+  [ ! -r "${QUORATE_HANDOVER_DATA:-}" ] || routes=$(sed -n 's/^route //p' "$QUORATE_HANDOVER_DATA")
   [ -n "$routes" ] || return 1
   local_connections=$(list_connections)
   lock
   # Save an expired deadline first: if the agent is killed halfway, the next drainer finds and removes the rules.
-  save_state handing-on 0
-  load_forwarding_rules 4 ip ipv4_addr ttl && load_forwarding_rules 6 ip6 ipv6_addr hoplimit && save_state handing-on "$drain_deadline$hops"
+  save_state forwarding 0
+  load_forwarding_rules 4 ip ipv4_addr ttl && load_forwarding_rules 6 ip6 ipv6_addr hoplimit && save_state forwarding "$drain_deadline$next_hops"
   set -- "$?"
   [ "$1" = 0 ] || stop_forwarding
   unlock
   [ "$1" = 0 ] || return 1
-  (umask 077 && sed '/^way /d' "$QUORATE_HANDOVER_DATA" >"$(inherited_file)")
+  (umask 077 && sed '/^route /d' "$QUORATE_HANDOVER_DATA" >"$(inherited_file)")
 }
 
 inherited_file() {
@@ -214,7 +215,7 @@ inherited_file() {
 }
 
 # load_forwarding_rules FAMILY ip|ip6 ADDRESS-TYPE ttl|hoplimit
-# The set `here` holds this node's connections: new ones, and those left from an earlier time as holder. A SYN is
+# The set `local_connections` holds this node's connections: new ones, and those left from an earlier time as holder. A SYN is
 # accepted locally if a socket listens for it. A TIME_WAIT socket with the same client port hides the listener from that
 # lookup, so the set `listening` remembers recently seen listeners. The TTL is capped, so a packet of an unknown
 # connection circulates between former holders only a few times before one of them answers with a reset.
@@ -227,7 +228,7 @@ load_forwarding_rules() {
     moved_addresses="$moved_addresses${moved_addresses:+, }$address"
     holder_elements="$holder_elements${holder_elements:+, }$address timeout ${seconds}s : $old_holder"
     forward_rules="$forward_rules$2 daddr $address dup to $2 daddr map @old_holder device \"$nic\" drop$newline"
-    hops="$hops $nic/$old_holder"
+    next_hops="$next_hops $nic/$old_holder"
   done <<END
 $routes
 END
@@ -250,7 +251,7 @@ table $2 $nft_table {
     flags timeout
     elements = { $holder_elements }
   }
-  set here {
+  set local_connections {
     type $3 . inet_service . $3 . inet_service
     flags dynamic, timeout
     timeout ${seconds}s
@@ -267,10 +268,10 @@ table $2 $nft_table {
     type filter hook prerouting priority raw
     $2 daddr != { $moved_addresses } accept
     meta l4proto != tcp accept
-    $is_syn socket wildcard <= 1 update @listening { $2 daddr . tcp dport } update @here { $connection } accept
-    $is_syn $2 daddr . tcp dport @listening socket transparent <= 1 update @here { $connection } accept
-    tcp flags & (fin | rst) != 0 $connection @here update @here { $connection timeout 1m } accept
-    $connection @here accept
+    $is_syn socket wildcard <= 1 update @listening { $2 daddr . tcp dport } update @local_connections { $connection } accept
+    $is_syn $2 daddr . tcp dport @listening socket transparent <= 1 update @local_connections { $connection } accept
+    tcp flags & (fin | rst) != 0 $connection @local_connections update @local_connections { $connection timeout 1m } accept
+    $connection @local_connections accept
     $2 $4 1 accept
     $2 $4 > 8 $2 $4 set 8
     $forward_rules
@@ -289,27 +290,28 @@ other_node_has_connections() {
     105) reports= ;;
     *) return 0 ;;
   esac
-  [ -z "$reports" ] || silence_limit=$((ticks + 10))
-  [ "$ticks" -lt "$silence_limit" ]
+  [ -z "$reports" ] || report_deadline_tick=$((ticks + 10))
+  [ "$ticks" -lt "$report_deadline_tick" ]
 }
 
 stop_forwarding() {
-  clear_state handing-on
-  for kind in ip ip6; do
-    nft delete table "$kind" "$nft_table" 2>/dev/null
+  clear_state forwarding
+  for nft_family in ip ip6; do
+    nft delete table "$nft_family" "$nft_table" 2>/dev/null
   done
   rm -f "$(inherited_file)"
 }
 
-# Returns 1 once forwarding has ended, at the deadline or when no old connection is left. In the second case the clients
-# of inherited connections are tickled, in case their holder died; connections that are local again are skipped.
+# One poll on the new holder. Returns 1 once forwarding has ended, at the deadline or when no old holder has connections
+# left. The old holder may have died, so in the second case its clients get a tickle ACK (lib/tickle-clients), except
+# for connections that this node serves itself.
 poll_forwarding() {
-  load_state handing-on || return 1
-  routes=$state_value
+  load_state forwarding || return 1
+  forwarding_state=$state_value
   now
-  if [ "$now" -lt "${routes%% *}" ]; then
-    check_old_holders "${routes#* }"
-    [ -n "$finished" ] && state_equals handing-on "$routes" || return 0
+  if [ "$now" -lt "${forwarding_state%% *}" ]; then
+    check_old_holders "${forwarding_state#* }"
+    [ -n "$finished" ] && state_equals forwarding "$forwarding_state" || return 0
     if [ -s "$(inherited_file)" ]; then
       list_connections | (umask 077 && grep -vxFf - "$(inherited_file)" >"$(inherited_file).lost")
       tickle_clients "$(inherited_file).lost"
@@ -317,7 +319,7 @@ poll_forwarding() {
     fi
   fi
   lock
-  ! state_equals handing-on "$routes" || stop_forwarding
+  ! state_equals forwarding "$forwarding_state" || stop_forwarding
   unlock
   return 1
 }
@@ -325,41 +327,42 @@ poll_forwarding() {
 # check_old_holders 'NIC/ADDRESS...': sets $finished if an old holder is unreachable or none reports connections.
 check_old_holders() {
   finished=
-  for hop in $1; do
-    case $(ip neigh show "${hop#*/}" dev "${hop%%/*}") in
+  for next_hop in $1; do
+    case $(ip neigh show "${next_hop#*/}" dev "${next_hop%%/*}") in
       *FAILED*) finished=yes ;;
     esac
   done
   [ "$((ticks % 5))" != 4 ] || other_node_has_connections || finished=yes
 }
 
-# --- on both
+# --- on both nodes
 
 start_drainer() {
   setsid "$self" drain </dev/null >/dev/null 2>&1 &
 }
 
-# If several drainers run, only the one that saved its pid last continues.
+# Polls once per second until the handover has ended. If several drainers run, only the one that saved its pid last
+# continues.
 agent_drain() {
   save_state drainer "$$"
-  ticks=0 idle_ticks=0 silence_limit=30
+  ticks=0 idle_ticks=0 report_deadline_tick=30
   while sleep 1 && load_state drainer && [ "$state_value" = "$$" ]; do
     ticks=$((ticks + 1)) finished=1
-    ! poll_keeping || finished=
+    ! poll_holding || finished=
     ! poll_forwarding || finished=
     [ -z "$finished" ] || clear_state drainer
   done
 }
 
 resume_drainer() {
-  if load_state keeping || load_state handing-on; then start_drainer; fi
+  if load_state holding || load_state forwarding; then start_drainer; fi
 }
 
 # Called by a probe, after inspect_addresses. If migrate_to was interrupted, this node is still the holder and must
 # answer ARP again. If it completed, the restarted daemon needs the count of held connections.
 recover_after_crash() {
-  if load_state keeping; then
-    if [ "$found" = all ]; then end_keeping; else publish_held_count "$(query_connections | wc -l)"; fi
+  if load_state holding; then
+    if [ "$found" = all ]; then stop_holding; else publish_held_count "$(query_connections | wc -l)"; fi
   fi
   resume_drainer
 }
@@ -375,9 +378,9 @@ record_connections() {
   [ "$now" -ge "$((${state_value:-0} + 1000))" ] || return 0
   save_state recorded-at "$now"
   list_connections | awk -v file="$ocf_state_dir/vip-$ocf_instance.connections" '
-    BEGIN { while ((getline < file) > 0) before[$0]; close(file); printf "" > file }
+    BEGIN { while ((getline < file) > 0) previous[$0]; close(file); printf "" > file }
     { print > file }
-    $0 in before && lasting++ < 2000' >"$QUORATE_HANDOVER_DATA"
+    $0 in previous && listed++ < 2000' >"$QUORATE_HANDOVER_DATA"
 }
 
 # tickle_clients FILE: resets, in the background, the listed connections of a failed holder. FILE is opened and unlinked

@@ -334,7 +334,7 @@ publish_attributes() {
   cmp -s "$attribute_file.want" "$attribute_file.have" || start_publisher
 }
 
-# Asynchronous too, because stop time adds to an outage.
+# Deletes this resource's node attributes. Runs in the background, because stop time adds to an outage.
 clear_attributes() {
   attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
   [ -s "$attribute_file.want" ] || return 0

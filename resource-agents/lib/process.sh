@@ -76,7 +76,8 @@ find_children() {
   done
 }
 
-# Most kernels list each thread's children (CONFIG_PROC_CHILDREN). Otherwise all processes have to be scanned.
+# find_candidates PID: sets $candidates to the processes that may be children of PID. Most kernels list each thread's
+# children (CONFIG_PROC_CHILDREN). Otherwise all processes have to be scanned.
 find_candidates() {
   candidates='/proc/[0-9]*'
   [ -e "/proc/$1/task/$1/children" ] || return 0

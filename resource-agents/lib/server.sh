@@ -202,8 +202,8 @@ limit_old_workers() {
   done
 }
 
-# check_level DEFAULT: sets $level to the monitor depth, OCF_CHECK_LEVEL.
-check_level() {
+# read_check_level DEFAULT: sets $level to the monitor depth, OCF_CHECK_LEVEL.
+read_check_level() {
   level=${OCF_CHECK_LEVEL:-$1}
   is_integer "$level" || fail_configured "OCF_CHECK_LEVEL: '$level' is not 0, 10 or 20"
 }
@@ -226,7 +226,7 @@ http_status() {
 # Monitors the url parameter, if set. Level 10 accepts any response; level 20, the default, needs a status below 400.
 check_url() {
   [ -n "$OCF_RESKEY_url" ] || return 0
-  check_level 20
+  read_check_level 20
   if [ "$level" -ge 20 ]; then
     http_responds "$OCF_RESKEY_url" ||
       fail "$OCF_ERR_GENERIC" \

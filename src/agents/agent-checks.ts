@@ -28,7 +28,7 @@ export interface AgentLookup {
   readonly installed: readonly string[];
 }
 
-/** Each lookup starts a process, so more concurrency gains nothing. */
+/** Each lookup starts a process, so only a few run at a time. */
 const MAX_CONCURRENT = 4;
 
 export async function lookUpAgents(
@@ -123,7 +123,7 @@ function checkParameters(
     issues.keyError(path, `${primitive.id} lacks the required parameter ${name} of ${formatAgent(agent)}`);
 }
 
-/** Required, without a default, and set under neither its new nor its old name. */
+/** The required parameters that have no default and are set under neither their current nor their deprecated name. */
 function missingParameters(agent: AgentName, params: readonly string[], { parameters }: AgentMetadata): string[] {
   const clusterSupplied = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
   const old = parameters.map(({ obsoletes }) => obsoletes);

@@ -54,7 +54,7 @@ export function initScriptPath(type: string): string | undefined {
   return SAFE_NAME.test(type) ? join(initDirectory(), type) : undefined;
 }
 
-/** `QUORATE_INIT_D` is for tests. */
+/** Tests override the directory with `QUORATE_INIT_D`. */
 function initDirectory(): string {
   return process.env.QUORATE_INIT_D || "/etc/init.d";
 }
@@ -128,7 +128,7 @@ const UNIT_DIRECTORIES = [
   "/lib/systemd/system",
 ];
 
-/** Excludes template units. */
+/** The names of the installed systemd services, without template units. */
 function systemdServices(): string[] {
   const names = UNIT_DIRECTORIES.flatMap((directory) => listDirectory(directory).map(({ name }) => name));
   return sortedNames(new Set(names.flatMap((name) => /^([^@]+)\.service$/.exec(name)?.[1] ?? [])));

@@ -134,7 +134,7 @@ export class Daemon {
     loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, file }));
   }
 
-  /** Agents run in a worker process. Lease renewals are as urgent as heartbeats and stay in this one. */
+  /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
   private startExecutor(loop: Loop, lifetimes: AddressLifetimes): ExecutorProxy {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-exited", resource }),

@@ -14,7 +14,7 @@ export type WorkerLogger = Pick<Logger, "debug" | "info" | "warn" | "error">;
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 const MIN_INTERVAL_MS = 1000;
 const MAX_SUBJECTS = 1000;
-/** Per interval, across all subjects. */
+/** The maximum number of lines per interval, across all subjects. */
 const MAX_LINES = 20;
 
 export interface Log {

@@ -66,7 +66,7 @@ export async function readConfigFile(program: string, file: string): Promise<str
   });
 }
 
-/** The path is relative to the compiled file in dist/src/daemon. */
+/** Reads the version from package.json. The path is relative to the compiled file in dist/src/daemon. */
 export async function programVersion(): Promise<string> {
   const { version } = JSON.parse(await readFile(new URL("../../../package.json", import.meta.url), "utf8"));
   return version;

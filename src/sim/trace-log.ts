@@ -16,8 +16,8 @@ export interface TraceLine extends Omit<TraceEvent, "name"> {
 const FOLD_WINDOW_MS = 500;
 
 /**
- * Prints events as names and fields, never as the core's sentences. Remembers the code of every cause that it has
- * seen, to print it where only the text was stored.
+ * Formats events as names and fields instead of log messages, so that rewording a message changes no scenario. The
+ * journal and revisions store only the text of a cause, so the formatter remembers the code of each text that it sees.
  */
 export class TraceFormatter {
   readonly #codes = new Map([[VIEW_CHANGED.text, VIEW_CHANGED.code]]);
@@ -57,7 +57,7 @@ export class TraceFormatter {
     return quoteIfNeeded(`${value ?? ""}`);
   }
 
-  /** Stored text may have gained a prefix that ends in a colon. */
+  /** Returns the code of a stored text, ignoring any prefixes that end in a colon. Empty if the text is unknown. */
   #lookUp(text: string): string {
     const colon = text.indexOf(": ");
     return this.#codes.get(text) ?? (colon < 0 ? "" : this.#lookUp(text.slice(colon + 2)));

@@ -14,7 +14,7 @@ const JOB_REMOVED = `type='signal',sender='${SYSTEMD}',interface='${MANAGER.inte
 const SIGNAL = 4;
 /** Message flag: the bus must not try to activate systemd. */
 const NO_AUTO_START = 2;
-/** A healthy bus needs about a millisecond. */
+/** Generous: connecting to a healthy bus takes about a millisecond. */
 const CONNECT_TIMEOUT_MS = 5000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 /** The properties of one unit take some tens of kilobytes. */

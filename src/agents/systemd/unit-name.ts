@@ -11,7 +11,7 @@ export function unitName(type: string): string | undefined {
   return WITH_TYPE.test(type) ? type : `${type}.service`;
 }
 
-/** Cleared on reboot. `QUORATE_SYSTEMD_RUN` is for tests. */
+/** The directory of runtime units, which is cleared on reboot. Tests override it with `QUORATE_SYSTEMD_RUN`. */
 export function runtimeUnitDirectory(): string {
   return process.env.QUORATE_SYSTEMD_RUN || "/run/systemd/system";
 }

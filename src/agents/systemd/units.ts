@@ -42,7 +42,7 @@ export interface ServiceState {
   readonly result: string;
 }
 
-/** Not in a transitional state. A job may still be queued. */
+/** Whether the unit is neither activating nor deactivating. A job may still be queued. */
 export function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
 }

@@ -4,8 +4,8 @@
  * A node that has lost its state directory knows only that file. If the file still listed just the founding node, that
  * node would be quorate alone and start every resource a second time.
  *
- * Never: a file is overwritten that differed from the cluster when the daemon started. An administrator has edited it,
- * so only a warning is logged.
+ * A file that already differs from the cluster when the daemon starts is never overwritten, because an administrator
+ * has edited it. Only a warning is logged.
  */
 import { chmod, readFile, realpath, stat } from "node:fs/promises";
 import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
@@ -18,7 +18,7 @@ export class MembershipFileSync {
   private readonly mayOverwrite: boolean;
   private writing: Promise<void> = Promise.resolve();
 
-  /** `written` is the configuration that the file contains now. */
+  /** `written` is the configuration that the file contains now; `committed` is the cluster's. */
   constructor(
     private readonly path: string,
     private written: MembershipConfig,

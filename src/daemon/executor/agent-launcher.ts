@@ -73,8 +73,8 @@ function ensureLauncher(): Launcher | NodeJS.ErrnoException {
 }
 
 /**
- * Call before the first launch. New agents then wait for the agents of the previous process that used this lock file,
- * which get one second to clean up after that process is killed.
+ * Sets the lock that successive launchers share. Call before the first launch. If the previous daemon was killed, its
+ * agents get one second to clean up, and the lock makes new agents wait for them.
  */
 export function setLauncherLockFile(file: string): void {
   lockFile = file;
@@ -88,7 +88,7 @@ interface Run {
   /** The process group, while the agent runs. */
   group?: number;
   isClosed?: true;
-  /** Runs until the launcher reports whether the agent has started. */
+  /** Set until the launcher reports whether the agent has started. */
   startTimer?: NodeJS.Timeout;
 }
 

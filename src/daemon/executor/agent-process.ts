@@ -41,14 +41,14 @@ interface AgentOutput {
 export type AgentResult =
   | ({ readonly kind: "exited"; readonly rc: number } & AgentOutput)
   | ({ readonly kind: "signalled"; readonly signal: NodeJS.Signals; readonly launcherDied?: true } & AgentOutput)
-  /** The agent was killed, unless `reason` describes another outcome. */
+  /** By default the timeout is reported as "killed after N ms". `reason` replaces that text. */
   | ({ readonly kind: "timed-out"; readonly reason?: string } & AgentOutput)
   | { readonly kind: "not-run"; readonly code: string; readonly reason: string };
 
 /** Process groups of running agents, so that they can be terminated when the daemon exits. */
 const running = new Set<number>();
 
-/** Errors of fork and exec that are likely to pass: resource shortages, and a program that is being replaced. */
+/** Errors of fork and exec that are usually temporary: resource shortages, and a program that is being replaced. */
 const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "EAGAIN", "ETXTBSY"];
 const RETRY_MS = 200;
 

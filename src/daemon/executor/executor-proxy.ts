@@ -21,7 +21,7 @@ type Worker = WorkerProcess<ExecutorService>;
 
 export class ExecutorProxy {
   private readonly worker: RestartingWorker<ExecutorService>;
-  /** Starting a fence device leaves no trace outside the worker's memory. */
+  /** The started fence devices. The worker holds this only in memory, so a replacement gets it from here. */
   private readonly activeDevices = new Set<ResourceId>();
 
   constructor(
@@ -72,7 +72,7 @@ export class ExecutorProxy {
   private readonly prepare = (worker: Worker) => worker.call("open", this.paths, this.activeDevices);
 }
 
-/** Reported like an agent that was killed, because it may have done part of its work. */
+/** The result of an operation whose worker died: a generic error, because the agent may have done part of its work. */
 function interrupted(error: unknown) {
   return { kind: "exited", rc: OcfRc.error, exitReason: errorSummary(error), execMs: 0 } as const;
 }

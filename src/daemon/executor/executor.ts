@@ -62,7 +62,7 @@ export interface ExecutorCallbacks {
   readonly addressGone: (resource: ResourceId, description: string) => void;
   /** The agent has written handover data, which must be sent to the other nodes. */
   readonly handoverData: (resource: ResourceId, text: string) => void;
-  /** The addresses whose leases may be renewed. Resolves once no others will be. */
+  /** Replaces the resource's addresses whose leases may be renewed. Resolves once the change has taken effect. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
   /** A trace or another auxiliary file could not be written. */
   readonly warn: (message: string) => void;
@@ -280,7 +280,8 @@ export class Executor {
     this.processes.unwatch(resource);
     this.addresses.unwatch(resource);
     this.announced.delete(resource);
-    // A renewal after the agent has removed an address would add it again. An earlier worker may have reported one.
+    // Stop lease renewals first: a renewal would re-add an address that the agent has removed. Do so even if no address
+    // is known here, because a previous worker may have registered one.
     await this.callbacks.addressesChanged?.(resource, []);
   }
 

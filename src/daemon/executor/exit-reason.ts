@@ -34,7 +34,7 @@ export function oneLine(text: string): string {
   return line.length > MAX_LENGTH ? `${line.slice(0, MAX_LENGTH - 1)}…` : line;
 }
 
-/** Also searches the shell trace, which includes standard error under dash (run-traces.ts). */
+/** The last `ocf-exit-reason:` line. The shell trace is searched too, because dash sends standard error there. */
 function reportedReason({
   stderr,
   trace = "",

@@ -33,7 +33,7 @@ export class ProcessWatch {
   /** Replaces the watched processes of a resource. */
   watch(resource: ResourceId, pids: readonly number[]): void {
     const before = this.watched.get(resource) ?? [];
-    // The process exited during or after the agent's check. Report that after the agent's own result.
+    // A listed process has exited during or after the agent's check. Report the exit after the agent's own result.
     if (before.some((each) => pids.includes(each.pid) && hasExited(each))) {
       this.unwatch(resource);
       setImmediate(() => this.onExit(resource));

@@ -16,7 +16,7 @@ import { describeExitCode } from "../../core/model/ocf.js";
 import type { OperationRun } from "../../core/protocol/host-io.js";
 import { type AgentResult, type AgentRun, runAgent } from "./agent-process.js";
 
-/** Per resource and operation. */
+/** The number of trace files kept per resource and operation. */
 export const MAX_TRACES = 100;
 
 const SHELL_TRACE = { OCF_TRACE_RA: "1", OCF_TRACE_FILE: "3" };
@@ -59,7 +59,9 @@ async function writeTrace(directory: string, name: string, startedAt: Date, text
   await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
 }
 
-/** Sorts chronologically. Contains no colon, which scp would take for a host separator. */
+/**
+ * A timestamp for file names that sorts chronologically. It has no colon, which scp would take for a host separator.
+ */
 function formatStamp(time: Date): string {
   return time.toISOString().replace(/[-:]/g, "");
 }

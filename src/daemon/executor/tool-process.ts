@@ -1,9 +1,9 @@
 /**
- * The helper process that answers the tools that agents call (cli/tools/tool-server.ts). It is an ordinary client
- * of the daemon's socket.
+ * Manages the helper process that executes the cluster tools that agents call, such as crm_attribute
+ * (cli/tools/tool-server.ts). The helper is an ordinary client of the daemon's socket.
  *
- * Most agents never call a tool, so the helper is socket-activated: the daemon listens, starts it for the first
- * connection or after it has died, and passes each connection on. It exits with the daemon.
+ * Most agents never call a tool, so the helper is socket-activated: the daemon listens, starts the helper if it is not
+ * running, and passes each connection to it. The helper exits with the daemon.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
@@ -20,7 +20,10 @@ export class ToolProcess {
   private readonly inTransit = new Set<Socket>();
   private lastError: string | undefined;
 
-  /** `socket` is the daemon's. Only the daemon's user may connect, because the helper acts as that user. */
+  /**
+   * `socket` is the daemon's socket. `directory` is created with mode 700, because the helper acts as the daemon's
+   * user.
+   */
   constructor(
     private readonly directory: string,
     private readonly socket: string,
@@ -62,7 +65,7 @@ export class ToolProcess {
 
   private startHelper(): ChildProcess {
     const env = { ...process.env, QUORATE_SOCKET: this.socket };
-    // Detached, so that Ctrl-C on a foreground daemon leaves it to the agents that run during shutdown.
+    // Detached, so that Ctrl-C on a foreground daemon does not kill the helper: agents need it during the shutdown.
     return fork(join(PACKAGE_ROOT, "bin/tool.js"), ["tool-server"], { env, execArgv: [], detached: true })
       .on("error", (error) => this.warn(error))
       .on("exit", () => {
@@ -72,7 +75,7 @@ export class ToolProcess {
   }
 
   private warn({ message }: Error): void {
-    // Agents run every second, and each would log it again.
+    // Log a repeated error only once, because agents may run every second.
     if (message !== this.lastError) this.logger.warn(`the tool server for agents is unavailable: ${message}`);
     this.lastError = message;
   }

@@ -74,7 +74,7 @@ export class AccessControl {
     if (!permissions) return { kind: "allowed", request };
     const writes = request.kind === "replace-configuration" || request.kind === "edit";
     const decision = this.checkRestricted(name, permissions, request);
-    // Also if nothing would change: a reader must not add revisions to the history.
+    // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
     if (writes && decision.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
       return denied(name, "change the configuration", "write");
     return decision;
@@ -127,7 +127,10 @@ export class AccessControl {
     return { kind: "state", state };
   }
 
-  /** Free text can quote any value, so it is shown only to users who may read the whole configuration. */
+  /**
+   * What a restricted user may see. Comments and agent output can quote any value, so they are shown only to users who
+   * may read the whole configuration.
+   */
   private projection(name: string, permissions: readonly Permission[]): Projection {
     const current = this.state().revision;
     const { secrets = {} } = current;
@@ -206,7 +209,8 @@ export class AccessControl {
     const edited = applyEdit(configuration, request.edit, nodes);
     if (edited.kind === "refused") return edited;
     const { message } = edited;
-    // A user who can read every value has nothing to guess, and may be limited to certain values by an XPath.
+    // Check the edit with impossible values first, so that the outcome cannot confirm a guess at a hidden value. Skip
+    // this for users who can read everything, because an XPath permission may allow them only certain values.
     const probed =
       !readsAll(permissions) && this.checkEditTargets(name, permissions, withImpossibleValues(request.edit));
     if (probed) return probed;
@@ -324,7 +328,7 @@ const paramOwners = memoize((configuration: Configuration): ReadonlySet<string> 
   return owners;
 });
 
-/** Also hides objects that would be invalid without the hidden ones. */
+/** The part of the configuration that the permissions allow reading, without objects that need a hidden one. */
 function visibleConfiguration(
   unfiltered: Configuration,
   cib: XmlElement,
@@ -332,7 +336,7 @@ function visibleConfiguration(
   permissions: readonly Permission[],
 ): Configuration {
   const readable = filterReadable(permissions, cib);
-  // The notes can quote values that were since hidden or stashed.
+  // Drop the XML notes, which can quote values that have since been hidden or made secret.
   const { xmlNotes, ...written } = unfiltered;
   if (readable === cib) return xmlNotes ? written : unfiltered;
   const [all, left] = [cib, readable].map((root) => childOf(root, "configuration"));
@@ -348,7 +352,7 @@ function hiddenResources(unfiltered: Configuration, visible: Configuration): Rea
   return new Set(allResources(unfiltered).flatMap(({ id }) => (left.has(id) ? [] : [id])));
 }
 
-/** For example `nvpair target-role` or `primitive vip`. */
+/** Names the last element of the chain, for example `nvpair target-role` or `primitive vip`. */
 function describeElement(chain: readonly CibElement[]): string {
   const { tag = "", attributes = {} } = chain.at(-1) ?? {};
   return [tag, attributes.name ?? attributes.uname ?? attributes.id].filter(Boolean).join(" ");

@@ -136,7 +136,7 @@ export class IpcClient {
     if (this.scheduled || this.awaitedId !== undefined || this.socket.writableLength > 0) return;
     if (!this.nextFrame && this.stale.size === 0) return;
     this.scheduled = true;
-    // The hello decides whose queue the client belongs in, so it does not wait in one.
+    // Handle the hello at once: the user, and so the queue to wait in, is not known before it.
     if (this.identity) this.events.schedule(() => this.processNext());
     else this.processNext();
   }

@@ -63,7 +63,7 @@ export class IpcProxy {
   async close(): Promise<void> {
     this.closed = true;
     clearTimeout(this.restart);
-    // Replies of the last step must be posted before the connections are closed.
+    // Let the replies of the node's last step reach the worker before it closes the connections.
     await new Promise(setImmediate);
     await this.worker?.call("close").catch(() => undefined);
     await this.worker?.terminate();

@@ -113,7 +113,7 @@ export class IpcServer {
       onClosed: () => {
         const quota = this.clients.get(client);
         this.clients.delete(client);
-        // A connection counts for as long as it holds a file descriptor.
+        // A connection counts against the quota for as long as it holds a file descriptor.
         if (socket.destroyed) quota?.release(client);
         else socket.once("close", () => quota?.release(client));
       },

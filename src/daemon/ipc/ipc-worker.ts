@@ -56,7 +56,7 @@ export function runIpcWorker(): void {
     invite: (author) => main.call("invite", author),
   };
 
-  /** The replacement of this worker recreates the run directory and the sockets. */
+  /** Exits if the socket was removed. The replacement worker recreates the run directory and the sockets. */
   function exitIfRemoved(socket: string): void {
     if (existsSync(socket)) return;
     logger.warn(`${socket} was removed and will be recreated`);

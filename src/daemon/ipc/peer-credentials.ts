@@ -23,7 +23,7 @@ const MODE = 0o1730;
 const GROUPS = { [ADMINISTRATORS]: PROOF_DIRECTORIES[0], [READERS]: PROOF_DIRECTORIES[1] };
 
 export interface Caller {
-  /** Includes a marker if the name is only claimed. */
+  /** The user name, followed by "(unverified)" if the client gave no valid proof. */
   readonly name: string;
   readonly isProven: boolean;
 }
@@ -57,7 +57,10 @@ export class ClientAuthenticator {
   }
 }
 
-/** Rejects files (possibly hard links) and directories writable by others (possibly moved here by another user). */
+/**
+ * Removes a proof directory and returns its owner's uid. Returns undefined for a file (possibly a hard link) and for a
+ * directory that others can write to (possibly moved here by another user).
+ */
 function consumeProof(path: string): number | undefined {
   try {
     const proof = lstatSync(path);

@@ -40,9 +40,9 @@ export class Quota {
   openRequests = 0;
   /** Oldest first. */
   private readonly connections = new Set<Connection>();
-  /** In the order in which their buffers last grew. */
+  /** The connections with buffered data, in the order in which their buffers last grew. */
   private readonly buffering = new Set<Connection>();
-  /** The first one is running. */
+  /** A queue of long jobs, of which only the first is running. */
   private bulkJobs: { readonly owner: Connection; readonly steps: Iterator<void> }[] = [];
 
   constructor(

@@ -21,7 +21,7 @@ export interface ListUpdate {
   readonly complete: boolean;
 }
 
-/** Sends a list in batches, so that a replica that is far behind cannot cause a long turn on the main process. */
+/** Sends a list in batches, so that a replica that is far behind cannot block the main process for long. */
 export class ListSource<T> {
   private readonly encoder = new DeltaEncoder<readonly T[]>();
   private sent = new Set<T>();

@@ -52,7 +52,7 @@ export class Bindings<T extends Bound> {
     return bindings;
   }
 
-  /** Undefined while the machine does not have that link's address. */
+  /** The listener on a link. Undefined while the machine does not have that link's address. */
   at(link: number): T | undefined {
     return this.slots[link]?.bound;
   }

@@ -184,11 +184,11 @@ function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
   decipher.setAuthTag(datagram.subarray(-TAG_BYTES));
   const payload = decipher.update(datagram.subarray(HEADER_BYTES, -TAG_BYTES));
   try {
-    // GCM holds no bytes back.
+    // With GCM, `final` returns no data. It only verifies the authentication tag.
     decipher.final();
     return payload;
   } catch {
-    // `final` throws if the authentication tag does not match.
+    // The authentication tag does not match.
     return undefined;
   }
 }

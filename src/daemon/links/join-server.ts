@@ -27,7 +27,7 @@ import type { ListenerHost } from "./psk-listener.js";
 
 const REQUEST_LIMITS = { maxBytes: 1024, timeoutMs: 10_000 };
 const MAX_CONNECTIONS_PER_TOKEN = 8;
-/** Refusals are journalled, and a used token must not be a way to flood the journal. */
+/** Refusals are written to the journal. The limit keeps the holder of a used token from flooding it. */
 const MAX_REFUSALS_PER_MINUTE = 10;
 const SECRET_BYTES = 16;
 

@@ -27,9 +27,9 @@ import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
-/** Applies after the TCP connect if there is only one link. Generous, because either side may be short of CPU. */
+/** The TLS handshake timeout if there is only one link. Generous, because either side may be short of CPU. */
 const HANDSHAKE_TIMEOUT_MS = 5000;
-/** The lower bound when there is another link to try. */
+/** The shortest connect timeout, used when there is another link to try. */
 const MIN_CONNECT_TIMEOUT_MS = 100;
 const REDIAL_MIN_MS = 50;
 const REDIAL_MAX_MS = 500;
@@ -81,7 +81,7 @@ interface Peer {
 
 /** Metadata of a connection. `peer` and `incarnation` are set by the hello. */
 interface ConnectionInfo {
-  /** The key that its handshake proved. */
+  /** The id of the key that was used in the TLS handshake. */
   readonly keyId: string;
   readonly link: number;
   /** For a dialled connection: the stream number in our hello, sent before the peer's incarnation was known. */
@@ -392,7 +392,10 @@ export class PeerLinks {
     });
   }
 
-  /** With several links, starts at a fraction of the token timeout and doubles each round, in case all are slow. */
+  /**
+   * With several links, the timeout starts at a quarter of the token timeout. It doubles after each round of failed
+   * dials, in case all links are slow.
+   */
   private connectTimeout(peer: Peer): number {
     const { length } = peer.route;
     if (length < 2) return CONNECT_TIMEOUT_MS;

@@ -42,7 +42,7 @@ export class PskListener {
     this.limitedLog = new RateLimitedLog(logger);
     this.server = createServer({
       ...PSK_TLS,
-      // A resumed session would not prove a key.
+      // Disable session resumption, which would let a client skip proving its key.
       secureOptions: constants.SSL_OP_NO_TICKET,
       noDelay: true,
       pskCallback: (socket, identity) => this.findKey(socket, identity),
@@ -89,7 +89,7 @@ export class PskListener {
     });
   }
 
-  /** Aborts the oldest handshake of the address that has the most, sparing those that have named a valid key. */
+  /** Aborts the oldest handshake of the address that has the most. Those that have named a valid key go last. */
   private evict(): void {
     const all = [...this.handshakes.values()];
     const counts = new Map<string, number>();

@@ -98,7 +98,8 @@ export class HistoryFile {
   }
 
   /**
-   * On failure, rejects and leaves the file unchanged. Compaction is then due again HISTORY_LIMIT / 2 revisions later.
+   * Keeps only the newest HISTORY_LIMIT revisions. On failure, rejects and leaves the file unchanged. Compaction is
+   * then due again HISTORY_LIMIT / 2 revisions later.
    */
   async compact(): Promise<void> {
     this.compactAt = this.index.length + HISTORY_LIMIT / 2;
@@ -171,7 +172,10 @@ function readRevision(record: unknown): Revision | undefined {
   }
 }
 
-/** An unreadable revision with a valid checksum is not damage. Discarding it would lose an acknowledged change. */
+/**
+ * Throws if an undecodable line has a valid checksum. Such a line was written by a newer version, and discarding it as
+ * damage would lose an acknowledged change.
+ */
 function refuseNewerFormat(path: string, { record, offset: at }: Line): void {
   if (!isRevisionRecord(record)) return;
   throw new StateDirectoryError(

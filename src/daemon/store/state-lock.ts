@@ -1,5 +1,5 @@
 /**
- * Allows one daemon per state directory. Two daemons would overwrite each other's promises.
+ * Allows one daemon per state directory. Two daemons would overwrite each other's epochs and revisions.
  *
  * Node.js has no flock(2), so the lock is a file with the holder's pid, process start time and boot id. A lock is stale
  * if that process has exited, its pid was reused, or the machine has rebooted. No manual cleanup is needed after a
@@ -83,7 +83,8 @@ async function create(path: string, content: string): Promise<boolean> {
 }
 
 /**
- * Another daemon may have taken the lock meanwhile, so the file is renamed, checked, and restored if it has changed.
+ * Removes the lock file if it still has `staleContent`. Another daemon may have taken the lock in the meantime, so the
+ * file is first renamed, then checked, and restored if it has changed.
  */
 async function removeStaleLock(path: string, staleContent: string): Promise<void> {
   const temporary = `${path}.${randomUUID()}`;
@@ -106,7 +107,7 @@ async function describeProcess(pid: number): Promise<Holder> {
   return { pid, startTime: processStartTime(pid) ?? "", bootId: await bootId() };
 }
 
-/** An unparsable lock, such as an empty file after a power failure, has no holder. */
+/** The pid of the lock's holder, if it is alive. An unparsable lock, as after a power failure, has no holder. */
 async function livePid(text: string): Promise<number | undefined> {
   const holder = parseHolder(text);
   if (!holder || holder.bootId !== (await bootId())) return undefined;

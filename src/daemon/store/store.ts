@@ -294,8 +294,9 @@ function formatEpochRecord({ epoch, storageHealth, newest }: EpochRecord, owner:
 }
 
 /**
- * If the clock is behind the disk, the step is random. A fixed step would repeat an incarnation after the directory is
- * restored from a backup, and peers would mistake the new daemon for the old one.
+ * Returns the wall time, or, if the clock is behind the last incarnation, that incarnation plus a random step. A fixed
+ * step would repeat an incarnation after the directory is restored from a backup, and peers would mistake the new
+ * daemon for the old one.
  */
 function nextIncarnation(last: number, wallMs: number): number {
   return wallMs > last ? wallMs : last + randomInt(1, 2 ** 20);

@@ -8,8 +8,8 @@ import { execFileSync } from "node:child_process";
 import { setFlagsFromString } from "node:v8";
 
 /**
- * V8's helper threads must have the same priority as the main thread. During garbage collection the main thread polls
- * for their results without sleeping, so at a higher priority it would starve them on a single core and spin forever.
+ * The real-time priority of the main thread and of V8's helper threads, which must be equal. During garbage collection
+ * the main thread busy-waits for the helpers, so at a higher priority it would starve them on a single core.
  */
 export const PRIORITY = "1";
 

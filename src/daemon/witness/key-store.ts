@@ -56,8 +56,8 @@ export class WitnessKeyStore {
   }
 
   /**
-   * Resolves when the change is on disk. `provedId` identifies the key of the connection that asks. Repeating an update
-   * is harmless, even during the next rotation.
+   * Stages or commits a key, and resolves when the change is on disk. `provedId` is the id of the key that
+   * authenticated the requesting connection. Repeating an update is harmless, even during the next rotation.
    */
   update(cluster: string, provedId: string, action: "stage-key" | "commit-key", key: Uint8Array): Promise<void> {
     const done = this.writing.then(async () => {

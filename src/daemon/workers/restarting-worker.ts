@@ -4,11 +4,11 @@ import type { Logger } from "../log.js";
 import { WorkerProcess } from "./worker-process.js";
 
 const RETRY_MS = 1000;
-/** A node that cannot write or run agents for so long should leave the cluster, so that others take over. */
+/** After this many failed restarts the daemon exits, so that other nodes take over its resources. */
 const MAX_ATTEMPTS = 30;
 
 export interface RestartSettings<Remote> {
-  /** As for `WorkerProcess`. */
+  /** The arguments of `WorkerProcess`: the program to run, and the functions that it may call. */
   readonly program: string;
   readonly served: object;
   /** Prepares a replacement before it gets other calls. */

@@ -11,7 +11,7 @@ import { trySpawn } from "../../agents/try-spawn.js";
 import type { WorkerLogger } from "../log.js";
 import { Channel } from "./channel.js";
 
-/** By default the young generation of each process grows to 48 MiB. */
+/** Limits V8's young generation, which by default grows to 48 MiB in each process. */
 const NODE_OPTIONS = ["--max-semi-space-size=4"];
 
 const PING_INTERVAL_MS = 5000;
@@ -37,7 +37,7 @@ function spawnWorker(program: string): ChildProcess {
 
 const prestarted = new Map<string, ChildProcess>();
 
-/** Starts a worker early so that it can load its code. Until adopted, it does not keep this process alive. */
+/** Starts a worker early so that it can load its code. It does not keep this process alive until it is used. */
 export function prestartWorker(program: string): void {
   const child = spawnWorker(program);
   prestarted.set(program, child);
@@ -92,7 +92,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
     void this.exited.then(() => clearInterval(timer));
   }
 
-  /** Pending calls are never answered. */
+  /** Kills the worker without calling `onDeath`. Pending calls are never answered. */
   terminate(): Promise<void> {
     this.terminating = true;
     if (this.child.pid !== undefined) this.child.kill("SIGKILL");
@@ -100,7 +100,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
   }
 }
 
-/** In a worker: serves `served` to the main process, which serves `Main`. */
+/** Called in a worker. Lets the main process call the functions in `served`, and returns a channel for calling it. */
 export function connectToMain<Main>(served: object): { main: Channel<Main>; logger: WorkerLogger } {
   // A clean shutdown needs the workers until the end, even if the signal went to all processes of the service.
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => undefined);

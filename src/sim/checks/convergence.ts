@@ -84,7 +84,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   ];
 }
 
-/** Compares the instances that the DC has as promoted on a node with those that really are. */
+/** Compares the instances that the DC records as promoted on a node with those that really are promoted. */
 function roleMismatches<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
   const known = sortedNames(promotedOn(state, node)).join(" ");
   const actual = sortedNames(world.machine(node).resources.promoted).join(" ");

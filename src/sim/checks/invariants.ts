@@ -35,7 +35,10 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { PeerMessage } from "../../core/protocol/peer-messages.js";
 import { Violation } from "./violation.js";
 
-/** The prefix of the node attributes and utilization values that mark a write for the S2 checks. */
+/**
+ * The simulator tags each tracked write with a unique "mark": a node attribute or utilization value whose name has this
+ * prefix. The S2 checks look for the marks in revisions.
+ */
 export const MARK_PREFIX = "sim-write-";
 
 /** The true state of the world, which no node can see. */
@@ -55,7 +58,7 @@ interface QuorumClaim {
   readonly quorate: boolean;
   /** With two_node, both partitions may be quorate. */
   readonly twoNode: boolean;
-  /** A follower whose quorum depends on witness votes learns slightly late that their lease has expired. */
+  /** The node is a follower that relies on witness votes, and so learns slightly late that their lease has expired. */
   readonly isIndirect: boolean;
 }
 
@@ -213,8 +216,8 @@ export class Invariants {
   }
 
   /**
-   * Checks that every member knew of an operation before it starts. Exempt is a repair, the start of a resource that
-   * the node already has as active, because it adds nothing to what could be active.
+   * Checks that every member has recorded an operation as pending before it starts. A start of a resource that the node
+   * already records as active is exempt, because it cannot make anything new active.
    */
   checkIntent(
     node: NodeName,
@@ -359,7 +362,7 @@ function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> 
   return new Set(leased.map(({ id }) => id));
 }
 
-/** Only the resource's own `is-managed` is considered. */
+/** The primitives with `is-managed=false`. Values inherited from a parent or from defaults are not considered. */
 function unmanagedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
   const left = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
   return new Set(left.map(({ id }) => id));
@@ -375,7 +378,9 @@ function singlyPromotedResources(configuration: Configuration): ReadonlySet<Reso
   );
 }
 
-/** Clone instances, and fence devices, whose "start" only enables monitoring on that node. */
+/**
+ * The resources that may be active on several nodes: clones, and fence devices, whose start only enables monitoring.
+ */
 function multiInstanceResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) =>

@@ -11,7 +11,7 @@ import { dcStates } from "./convergence.js";
 import { MARK_PREFIX } from "./invariants.js";
 import { Violation } from "./violation.js";
 
-/** The time allowed for an eviction is this many tokens, plus a fixed time that depends on the fault. */
+/** The time allowed for an eviction is this many token timeouts, plus a fixed time that depends on the fault. */
 const EVICTION_TOKENS = 8;
 const EVICTION_MS = { tcp: 2000, disk: 13_000, executor: 90_000, messages: 31_000 } as const;
 /** Long enough for the evicted node to be fenced and to boot again. */
@@ -38,7 +38,7 @@ export function checkLiveness<State>(world: World<State>): void {
 
   const evicted = missing();
   const hasOtherLink = fault.kind === "bad-tcp" && fault.number !== undefined;
-  // If a single pair cannot talk, either end may go.
+  // If only one pair of nodes cannot communicate, either of the two may be evicted.
   const isAtFault = (node: NodeName) =>
     fault.kind === "hang" ? node === victim : fault.pairs.every((pair) => pair.includes(node));
   check(evicted.length === (hasOtherLink ? 0 : 1) && evicted.every(isAtFault), `evicted: [${evicted.join(" ")}]`);
@@ -62,6 +62,6 @@ export function checkLiveness<State>(world: World<State>): void {
   for (const { name, powered, poweredSince } of survivors.map((node) => world.machine(node))) {
     check(powered && poweredSince < began, `${name} was fenced`);
   }
-  // A reboot ends a hang, and the node rightly returns.
+  // A reboot ends a hang, so in that case the node is expected to rejoin.
   check(fault.kind === "hang" || sameViewId(view()?.id, viewAfterEviction?.id), "the view changed again");
 }

@@ -80,7 +80,10 @@ export function fuzz<State>(
   return liveness?.violation ? liveness : buildResult(world, violation, plan);
 }
 
-/** Uses a world of its own: after the plan's changes to votes and quorum options, there may be no healthy majority. */
+/**
+ * Runs the liveness check in a new world: after the plan's changes to votes and quorum options, the old one may have no
+ * healthy majority.
+ */
 export function fuzzLiveness<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
   const world = newWorld(options, core);
   return buildResult(
@@ -118,7 +121,7 @@ function scheduleFaults<State>(
 /** Faults that change the view, and so interrupt the writes in progress. */
 const INTERRUPTING: readonly PlannedFault["fault"]["kind"][] = ["power-cut", "daemon-killed", "frozen", "partition"];
 
-/** Writes take milliseconds, so they meet a fault only if they are aimed at it: all nodes write just as it begins. */
+/** Makes all nodes write just as a fault begins. A write takes milliseconds, so it would rarely overlap by chance. */
 function writeAround<State>(world: World<State>, faultNumber: number, begins: Millis): void {
   const { seed, nodes } = world.options;
   const random = new Random(seed, `writes around fault ${faultNumber}`);
@@ -145,7 +148,10 @@ function preload<State>(world: World<State>, configuration: Configuration): void
   world.invariants.preloaded(revision);
 }
 
-/** The cluster may be idle on the way, as between two fencing attempts, so the check repeats until the bound. */
+/**
+ * Throws a Violation unless the healed cluster converges in time. The cluster may be idle before it has converged, for
+ * example between two fencing attempts, so the check is repeated.
+ */
 function checkConvergence<State>(world: World<State>, faults: FaultInjector<State>): void {
   const bound = world.now + CONVERGENCE_MS;
   let problems: readonly string[];

@@ -5,7 +5,7 @@ import { runSeeds } from "./seed-pool.js";
 
 export interface Caught {
   readonly rule: string;
-  /** The number of seeds that it took, counted from seed 1. */
+  /** The number of seeds that ran until the mutant was caught, starting with seed 1. */
   readonly seeds: number;
 }
 

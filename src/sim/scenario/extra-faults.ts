@@ -1,8 +1,8 @@
 /**
- * Replays a scenario with one or two extra faults, injected at moments when something happens in it. The output is
- * ignored; only the invariants are checked.
+ * Replays a scenario with one or two extra faults, injected just after events in its trace. The output is ignored; only
+ * the invariants are checked.
  *
- * Scenarios reach corner cases that random faults hit once in many hours. This explores their neighbourhood.
+ * Scenarios reach corner cases that random faults hit once in many hours. Extra faults explore variations of them.
  */
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";

@@ -25,12 +25,12 @@
  * Network (PATH is a->b, a<->b or a node, and by default all paths; link=1 selects one link)
  *   partition a b | c
  *   heal
- *   cut PATH | mend PATH
+ *   cut PATH | repair PATH
  *   loss 30% [PATH] | duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
  *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
  *   reset NODE...                             peers see its connections closed, but the daemon lives
  *   link-down NODE LINK | link-up NODE LINK   one interface
- *   witness cut NODE... | mend [NODE...] | delay 50ms [NODE...]
+ *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
  *   witness kill|crash|start|rate=1.01        its process, power and clock
  *
  * Agents and fence devices (the op- verbs also take [on NODE] [times=1])
@@ -147,7 +147,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   partition: (scenario, { positional }) => partition(scenario, positional),
   heal: (scenario) => withoutOutput(() => scenario.world.heal()),
   cut: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: true }),
-  mend: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: false }),
+  repair: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: false }),
   loss: (scenario, args) => setLinks(scenario, args, args.positional[1], { loss: parsePercentage(args.positional[0]) }),
   duplicate: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], { duplication: parsePercentage(args.positional[0]) }),
@@ -431,7 +431,7 @@ function witness<State>(scenario: Scenario<State>, { positional, named }: Argume
       return rate === undefined ? witness.describe() : [];
     case "cut":
       return each(words, (node) => Object.assign(witness.link(node), { cut: true }));
-    case "mend":
+    case "repair":
       return each(nodes(words), (node) => witness.repairLink(node));
     case "delay":
       return each(nodes(words.slice(1)), (node) =>
@@ -444,7 +444,7 @@ function witness<State>(scenario: Scenario<State>, { positional, named }: Argume
       return withoutOutput(() => witness.start());
     default:
       throw new RangeError(
-        `unknown witness action "${action}"; use one of: cut, mend, delay, kill, crash, start, rate=`,
+        `unknown witness action "${action}"; use one of: cut, repair, delay, kill, crash, start, rate=`,
       );
   }
 }
@@ -521,7 +521,7 @@ function reported<State>(scenario: Scenario<State>, node: NodeName): readonly st
   const input = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);
   return [
-    // The fault of a node that has gone down since is reported with a prefix.
+    // `past` marks the fault of a node that has since gone down, which the core reports with a prefix.
     ...faults.map(({ message }) =>
       scenario.formatter.fields({
         fault: storedText(message),

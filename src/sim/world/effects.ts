@@ -22,7 +22,7 @@ import type { Daemon, Machine } from "./machine.js";
 import type { WorldState } from "./state.js";
 import { transmit } from "./wire.js";
 
-/** One in this many heartbeats passes through the codec. They are most of the traffic, and mostly alike. */
+/** For speed, only one in this many heartbeats is encoded and decoded. They are most of the traffic, and all alike. */
 const HEARTBEAT_SAMPLING = 16;
 
 export class Effects<State> {

@@ -18,6 +18,6 @@ export class Gate {
   }
 }
 
-/** `messages`: the connections work, but the daemon processes none of their messages. */
+/** The components that can hang. With `messages`, connections stay open but the daemon processes no message. */
 export const HANGING_PARTS = ["disk", "executor", "messages"] as const;
 export type HangingPart = (typeof HANGING_PARTS)[number];

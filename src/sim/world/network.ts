@@ -61,7 +61,7 @@ interface Stream {
   brokenSince?: Millis;
 }
 
-/** The daemon replaces a silent connection after this many tokens. */
+/** The daemon replaces a silent connection after this many token timeouts. */
 const RECONNECT_TOKENS = 3;
 
 /** The delay that a lost segment causes: about Linux's minimum retransmission timeout. */
@@ -143,7 +143,7 @@ export class Network {
     if (this.random.chance(link.duplication)) this.#sendDatagram(link, deliver);
   }
 
-  /** How many keepalives have arrived, one per token while the connection works. Computed on demand, without events. */
+  /** The number of keepalives received: one per token timeout while the connection works. Computed on demand. */
   keepalives(from: Endpoint, to: Endpoint): number {
     const stream = this.#stream(from, to);
     if (this.#sessionLink(from, to) === undefined || this.queue.now < stream.keepaliveAt) return stream.keepalives;
@@ -249,7 +249,7 @@ export class Network {
       return best;
     }
     if (out.tcp === "reset" || back.tcp === "reset" || this.#hasTimedOut(stream)) return route.find(works);
-    // TCP's acknowledgements are small, so an established connection still works towards an MTU black hole.
+    // An established connection still works if only the return path drops large packets: TCP's ACKs are small.
     return out.tcp === "open" && back.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;
   }
 

@@ -9,8 +9,8 @@ export interface WorldOptions {
   readonly tokenMs: Millis;
   readonly quorum: QuorumOptions;
   /**
-   * The members at the start; by default all nodes. Their quorate.yaml lists only them. That of the other machines,
-   * which are yet to be added, lists all nodes.
+   * The members at the start; by default all nodes. The quorate.yaml of these nodes lists only them. The quorate.yaml
+   * of a machine that is added later lists all nodes.
    */
   readonly initialNodes?: readonly NodeName[];
   /** By default each node has one vote. */

@@ -193,8 +193,9 @@ export class World<State> extends WorldState<State> {
   }
 
   /**
-   * Like `mark`, but stored in the utilization of a resource, where it does not prevent the removal of a node. It also
-   * overwrites a value shared by all such writes, which shows if one is applied twice. `number` must be unique.
+   * Like `mark`, but stores the mark in a resource's utilization, where it does not prevent the removal of a node. Also
+   * overwrites a value that all such writes share, which reveals a write that is applied twice. `number` must be
+   * unique.
    */
   overwrite(node: NodeName, resource: ResourceId, number: number): void {
     const name = `${MARK_PREFIX}r${number}`;

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 
-/** Only detects a hang. Do not shorten it to check speed. */
+/** Long enough for a busy machine. The timeout only detects a hang; it is not a performance check. */
 const TIMEOUT_MS = 120_000;
 const REPORTED_ITEMS = 10;
 

@@ -117,7 +117,7 @@ test("a stop is repeated if its launcher dies", async (context) => {
   exited(await runAgent({ path, args: ["stop"], ...defaults }));
 });
 
-test("an agent is run once a shortage of descriptors has passed", async () => {
+test("an agent is retried until file descriptors are available again", async () => {
   const program = `import { closeSync, openSync } from "node:fs";
 ${DAEMON}
 const files = [];

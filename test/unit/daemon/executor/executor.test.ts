@@ -71,7 +71,7 @@ test("operations are serialised per resource only", async (context) => {
     return result;
   };
   await operate(PROCESS, "start", { params });
-  // The monitor cannot end before the other resource's operation has.
+  // The monitor of web blocks until the other resource's operation has finished.
   const results = await Promise.all([
     record("web monitor", operate(PROCESS, "monitor", { params: { ...params, check } })),
     record("web stop", operate(PROCESS, "stop", { params })),

@@ -128,7 +128,7 @@ test("reading needs access to the status, and every request needs an authenticat
   assert.equal(authorize({ kind: "cleanup" }, { name: "root", isProven: true }), "cleanup");
 });
 
-test("nodeattr: covers the first attribute of a node", () => {
+test("a nodeattr permission allows setting an attribute on a node that has none yet", () => {
   const aclRoles = [{ id: "mover", permissions: ["read cib", "write nodeattr:standby"] }];
   const state = clusterState({ configuration: { ...WITH_ACLS, nodes: {}, aclRoles } });
   const set = (name: string) => {

@@ -39,7 +39,7 @@ function withRole(...permissions: string[]) {
   return { access, state, ask: sendRequest, replace, edit };
 }
 
-test("a change that the CIB does not show is refused", () => {
+test("a change that has no representation in the CIB is refused", () => {
   const { replace } = withRole("read cib", "write meta:db");
   const both: Primitive = { ...DB, paramSets: [{ id: "", score: 0, values: DB.params }], params: { state: "/x" } };
   assert.match(replace({ resources: [both, JOB] }), /not part of the CIB/);
@@ -68,7 +68,7 @@ test("a reader's request never reaches the DC, even if it would change nothing n
   assert.match(sendRequest({ kind: "restart", resource: "created-soon" }), /not found/);
 });
 
-test("settings that reach beyond their object need `write cib`", () => {
+test("settings that affect more than their own object need `write cib`", () => {
   const attempts = ({ ask: sendRequest, edit }: ReturnType<typeof withRole>) => [
     edit({ kind: "resource-meta", resource: "db", set: { "trace-directory": "/etc/cron.d" }, remove: [] }),
     edit({ kind: "property", set: {}, remove: ["enable-acl"] }),

@@ -16,7 +16,7 @@ test("users take turns, and an exception evicts only its connection", async () =
   assert.deepEqual(await events.takeMany(5), ["evicted", "root", "flood", "flood", "flood"]);
 });
 
-test("unread data is limited per user, and the connections that are stuck longest go first", () => {
+test("unread data is limited per user, and the connections that have been stuck longest are evicted first", () => {
   const quota = new Quota({ ...limitsFor(true, undefined), bufferedBytes: 100 }, new Lane(queue, false));
   const evicted: number[] = [];
   for (const id of [1, 2, 3, 4]) quota.enforceBufferLimit({ bufferedBytes: 40, evict: () => evicted.push(id) });

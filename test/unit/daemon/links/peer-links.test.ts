@@ -355,7 +355,7 @@ async function twoLinkPair(mode: "passive" | "active") {
   const port = await freePort();
   const relay = new Relay();
   await relay.listen(port);
-  // With several links, the dial timeout follows the token. A short one would expire on a busy machine.
+  // With several links, the dial timeout is derived from the token timeout. A short one would expire on a busy machine.
   const tokenMs = 20_000;
   const lb2 = await node(settings("lb2", port, { mode, tokenMs, nodes: nodesAt(twoLinks) }));
   const lb1 = await node(settings("lb1", port, { mode, tokenMs, nodes: nodesAt(twoLinksRelayed) }));
@@ -465,7 +465,7 @@ test("a peer is dialled at its new address", async () => {
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
-test("a path that drops large packets shows no progress at either end until it is repaired", async (t) => {
+test("over a path that drops large packets, neither end counts received bytes until the path is repaired", async (t) => {
   const port = await freePort();
   const relay = new Relay();
   relay.mtu = 4000;

@@ -37,7 +37,7 @@ test("idle connections are limited, and do not lock out a client from the same a
   assert.equal(await received(dial()), "hello");
 });
 
-test("an earlier TLS session does not replace the key", async (context) => {
+test("resuming an earlier TLS session does not bypass the key check", async (context) => {
   const { dial } = await listen(context);
   const first = dial();
   const [[session], greeting] = await Promise.all([once(first, "session"), received(first)]);

@@ -48,7 +48,7 @@ test("--check confirms a valid configuration and reports errors", async (context
   assert.equal((await start(context, "quorate-witness.js", "--port", "1").ended).code, 64);
 });
 
-test("the witness starts, keeps a second one off its port, and stops on SIGTERM", async (context) => {
+test("the witness starts, a second one on the same port fails, and SIGTERM stops it", async (context) => {
   const { config } = await setUp(context);
   const first = start(context, "quorate-witness.js", "--config", config);
   while (!first.hasPrinted("starting quorate-witness")) await once(first.child.stderr, "data");

@@ -64,7 +64,7 @@ describe("network faults", () => {
 });
 
 describe("a power cut", () => {
-  it("of all machines is followed by a boot of all", () => {
+  it("can take down all machines, which all boot when it ends", () => {
     const { world, faults } = faultyWorld();
     faults.begin({ kind: "blackout" });
     assert.deepEqual(
