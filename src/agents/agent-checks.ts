@@ -23,7 +23,7 @@ import { readAgentMetadata } from "./metadata-run.js";
 
 export interface AgentLookup {
   /** By full agent name, such as `ocf:quorate:vip`. */
-  readonly known: ReadonlyMap<string, MetadataLookup>;
+  readonly byAgent: ReadonlyMap<string, MetadataLookup>;
   /** Full names of all installed agents, for suggestions. Empty unless an agent is missing. */
   readonly installed: readonly string[];
 }
@@ -39,27 +39,27 @@ export async function lookUpAgents(
   for (const resource of allResources(configuration))
     if (resource.kind === "primitive") agents.set(formatAgent(resource.agent), resource.agent);
   const queue = [...agents];
-  const known = new Map<string, MetadataLookup>();
-  const work = async () => {
-    for (let next = queue.shift(); next; next = queue.shift()) known.set(next[0], await read(next[1]));
+  const byAgent = new Map<string, MetadataLookup>();
+  const processQueue = async () => {
+    for (let next = queue.shift(); next; next = queue.shift()) byAgent.set(next[0], await read(next[1]));
   };
-  await Promise.all(Array.from({ length: MAX_CONCURRENT }, work));
-  const missing = [...known.values()].some(({ kind }) => kind === "not-installed");
-  return { known, installed: missing ? installedAgents().map(formatAgent) : [] };
+  await Promise.all(Array.from({ length: MAX_CONCURRENT }, processQueue));
+  const isAnyMissing = [...byAgent.values()].some(({ kind }) => kind === "not-installed");
+  return { byAgent, installed: isAnyMissing ? installedAgents().map(formatAgent) : [] };
 }
 
-/** If `configuration` is a fragment, `whole` is the configuration that contains it. */
+/** If `configuration` is a fragment, `fullConfiguration` is the configuration that contains it. */
 export function checkAgainstAgents(
   configuration: Configuration,
   lookup: AgentLookup,
-  whole = configuration,
+  fullConfiguration = configuration,
 ): readonly Issue[] {
   const issues = new Issues();
   const warned = new Set<string>();
   for (const { path, resource } of resourcesWithPaths(configuration)) {
     if (resource.kind !== "primitive") continue;
     const name = formatAgent(resource.agent);
-    const result = lookup.known.get(name) ?? { kind: "not-installed" };
+    const result = lookup.byAgent.get(name) ?? { kind: "not-installed" };
     switch (result.kind) {
       case "not-installed":
         reportMissingAgent(issues, [...path, "agent"], resource.agent, lookup.installed);
@@ -72,7 +72,7 @@ export function checkAgainstAgents(
         break;
       case "metadata":
         checkParameters(issues, path, resource, parameterNames(resource, configuration), result.metadata);
-        checkAddresses(issues, path, resource, whole, result.metadata);
+        checkAddresses(issues, path, resource, fullConfiguration, result.metadata);
         break;
     }
   }
@@ -95,8 +95,8 @@ const TRACE_PARAMS: readonly string[] = ["trace_ra", "trace_dir"];
 /** The names of all parameters of a primitive and its template, regardless of rules. */
 function parameterNames(primitive: Primitive, { templates = [] }: Configuration): readonly string[] {
   const template = templates.find(({ id }) => id === primitive.template);
-  const own = [primitive, ...(template ? [template] : [])];
-  return own.flatMap(({ params, paramSets = [] }) =>
+  const definitions = [primitive, ...(template ? [template] : [])];
+  return definitions.flatMap(({ params, paramSets = [] }) =>
     [params, ...paramSets.map(({ values }) => values)].flatMap((values) => Object.keys(values)),
   );
 }
@@ -109,14 +109,19 @@ function checkParameters(
   metadata: AgentMetadata,
 ): void {
   const { agent } = primitive;
-  const fencing = agent.class === "stonith";
-  const known = metadata.parameters.map(({ name }) => name);
-  const others = fencing ? FENCE_DEVICE_PARAMS.map(({ name }) => name) : TRACE_PARAMS;
+  const isFenceAgent = agent.class === "stonith";
+  const declaredParams = metadata.parameters.map(({ name }) => name);
+  const implicitParams = isFenceAgent ? FENCE_DEVICE_PARAMS.map(({ name }) => name) : TRACE_PARAMS;
   for (const name of params) {
-    if (known.includes(name) || others.includes(name) || (fencing && CLUSTER_SUPPLIED_PARAMS.includes(name))) continue;
+    if (
+      declaredParams.includes(name) ||
+      implicitParams.includes(name) ||
+      (isFenceAgent && CLUSTER_SUPPLIED_PARAMS.includes(name))
+    )
+      continue;
     reportUnknownName(issues, [...path, "params", name], "key", `parameter of ${formatAgent(agent)}`, name, [
-      ...known,
-      ...others,
+      ...declaredParams,
+      ...implicitParams,
     ]);
   }
   for (const name of missingParameters(agent, params, metadata))
@@ -126,11 +131,11 @@ function checkParameters(
 /** The required parameters that have no default and are set under neither their current nor their deprecated name. */
 function missingParameters(agent: AgentName, params: readonly string[], { parameters }: AgentMetadata): string[] {
   const clusterSupplied = agent.class === "stonith" ? CLUSTER_SUPPLIED_PARAMS : [];
-  const old = parameters.map(({ obsoletes }) => obsoletes);
+  const deprecatedNames = parameters.map(({ obsoletes }) => obsoletes);
   return parameters.flatMap(({ name, required, defaultValue, obsoletes }) => {
-    const needed = required && !defaultValue && !clusterSupplied.includes(name) && !old.includes(name);
-    const set = params.includes(name) || (obsoletes !== undefined && params.includes(obsoletes));
-    return needed && !set ? [name] : [];
+    const isRequired = required && !defaultValue && !clusterSupplied.includes(name) && !deprecatedNames.includes(name);
+    const isSet = params.includes(name) || (obsoletes !== undefined && params.includes(obsoletes));
+    return isRequired && !isSet ? [name] : [];
   });
 }
 
@@ -142,17 +147,17 @@ function checkAddresses(
   issues: Issues,
   path: Path,
   { id, agent, params }: Primitive,
-  whole: Configuration,
+  fullConfiguration: Configuration,
   { parameters }: AgentMetadata,
 ): void {
   for (const { name } of parameters.filter(({ unique }) => unique)) {
-    const own = parseAddresses(params[name]);
-    const duplicate = allResources(whole).find(
+    const addresses = parseAddresses(params[name]);
+    const duplicate = allResources(fullConfiguration).find(
       (other) =>
         other.kind === "primitive" &&
         other.id !== id &&
         formatAgent(other.agent) === formatAgent(agent) &&
-        parseAddresses(other.params[name]).some((address) => own.includes(address)),
+        parseAddresses(other.params[name]).some((address) => addresses.includes(address)),
     );
     if (duplicate)
       issues.error([...path, "params", name], `${id} and ${duplicate.id} use the same address: ${params[name]}`);

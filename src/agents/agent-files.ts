@@ -135,16 +135,18 @@ function systemdServices(): string[] {
 }
 
 function fenceAgents(): string[] {
-  const all = fenceDirectories().flatMap((directory) => listExecutables(directory));
+  const executables = fenceDirectories().flatMap((directory) => listExecutables(directory));
   // fence_ack_manual is an administration tool, not an agent.
-  return sortedNames(new Set(all.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual")));
+  return sortedNames(new Set(executables.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual")));
 }
 
 export function ocfProviders(): string[] {
-  const others = listDirectory(join(ocfRoot(), "resource.d")).filter(
+  const entries = listDirectory(join(ocfRoot(), "resource.d")).filter(
     (entry) => entry.isDirectory() || entry.isSymbolicLink(),
   );
-  return sortedNames(new Set([OWN_PROVIDER, ...others.map(({ name }) => name)])).filter((name) => SAFE_NAME.test(name));
+  return sortedNames(new Set([OWN_PROVIDER, ...entries.map(({ name }) => name)])).filter((name) =>
+    SAFE_NAME.test(name),
+  );
 }
 
 function providerDirectory(provider: string): string {

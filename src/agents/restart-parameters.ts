@@ -24,8 +24,8 @@ export class RestartParameters {
   lookUp(agent: AgentName): Promise<readonly string[] | undefined> {
     const name = formatAgent(agent);
     const modified = modifiedAt(agent);
-    const known = this.cache.get(name);
-    if (known?.modified === modified) return known.names;
+    const cached = this.cache.get(name);
+    if (cached?.modified === modified) return cached.names;
     const names = readRestartNames(agent);
     this.cache.set(name, { modified, names });
     return names;

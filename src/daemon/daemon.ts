@@ -7,7 +7,7 @@
  */
 
 import type { NodeName } from "../core/model/names.js";
-import { type TraceEvent } from "../core/model/trace.js";
+import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeSettings } from "../core/protocol/host-io.js";
 import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
@@ -60,7 +60,7 @@ interface Components {
   readonly ipc: IpcProxy;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
-  readonly file: MembershipFileSync;
+  readonly membershipFile: MembershipFileSync;
 }
 
 export class Daemon {
@@ -129,9 +129,9 @@ export class Daemon {
     const { epoch, revisions } = store.disk;
     const fields = { incarnation: store.incarnation, epoch, revisions: revisions.length };
     this.logger.info(fields, `starting quorated ${version}`);
-    const file = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
-    this.closers.unshift(() => file.close());
-    loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, file }));
+    const membershipFile = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
+    this.closers.unshift(() => membershipFile.close());
+    loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, membershipFile }));
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
@@ -186,8 +186,9 @@ export class Daemon {
       PeerLinks.open(
         { ...common, tokenMs, mode, joinServer },
         this.logger,
-        (from, sender, message) => loop.input({ kind: "message", from, incarnation: sender, message }),
-        (peer, ended) => loop.input({ kind: "connection-closed", peer, incarnation: ended }),
+        (from, senderIncarnation, message) =>
+          loop.input({ kind: "message", from, incarnation: senderIncarnation, message }),
+        (peer, closedIncarnation) => loop.input({ kind: "connection-closed", peer, incarnation: closedIncarnation }),
       ),
     );
     const heartbeats = await this.register(
@@ -202,7 +203,17 @@ export class Daemon {
   }
 
   private effectHost(components: Components): EffectHost {
-    const { store, messages, heartbeats, carriers, executor, ipc, witness, watchdog, file } = components;
+    const {
+      store,
+      messages,
+      heartbeats,
+      carriers,
+      executor,
+      ipc,
+      witness,
+      watchdog,
+      membershipFile: file,
+    } = components;
     const { config, clusterKey } = this.settings;
     const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
     this.closers.unshift(() => keyFile.close());
@@ -214,7 +225,7 @@ export class Daemon {
       runFenceAgent: (run) => executor.runFenceAgent(run),
       runScheduler: (job) => store.runScheduler(job),
       reply: (id, response) => ipc.reply(id, response),
-      askWitness: (options, query) => witness.ask(options, query),
+      askWitness: (options, query) => witness.query(options, query),
       updateWitnessKey: (update) => witness.updateKey(update),
       setKeyring: (keyring) => {
         const keys = toLinkKeys(keyring);
@@ -231,7 +242,7 @@ export class Daemon {
         messages.setNodes(nodes);
         carriers.setNodes(nodes);
       },
-      controlWatchdog: (act, empty) => watchdog?.act(act, empty),
+      controlWatchdog: (action, empty) => watchdog?.control(action, empty),
       reboot: () => {
         const { reboot } = this.settings.config;
         if (reboot) rebootMachine(reboot, this.logger);

@@ -59,8 +59,8 @@ interface Subject {
  */
 export class RateLimitedLog {
   private readonly subjects = new Map<string, Subject>();
-  private intervalAt = Number.NEGATIVE_INFINITY;
-  private lines = 0;
+  private intervalStartedAt = Number.NEGATIVE_INFINITY;
+  private linesInInterval = 0;
   private droppedLines = 0;
 
   constructor(
@@ -70,28 +70,28 @@ export class RateLimitedLog {
 
   /** `subject` identifies repetitions, typically by reason and source address. */
   warn(subject: string, fields: Readonly<Record<string, unknown>>, text: string): void {
-    const before = this.subjects.get(subject);
+    const previous = this.subjects.get(subject);
     const now = this.nowMs();
-    if (before && now - before.lastMs < MIN_INTERVAL_MS) {
-      this.subjects.set(subject, { ...before, suppressed: before.suppressed + 1 });
+    if (previous && now - previous.lastMs < MIN_INTERVAL_MS) {
+      this.subjects.set(subject, { ...previous, suppressed: previous.suppressed + 1 });
       return;
     }
     if (!this.mayWrite(now)) return;
     if (this.subjects.size >= MAX_SUBJECTS) this.subjects.clear();
     this.subjects.set(subject, { lastMs: now, suppressed: 0 });
-    const suppressed = before?.suppressed ? { suppressed: before.suppressed } : {};
+    const suppressed = previous?.suppressed ? { suppressed: previous.suppressed } : {};
     const others = this.droppedLines > 0 ? { othersSuppressed: this.droppedLines } : {};
     this.droppedLines = 0;
     this.logger.warn({ ...fields, ...suppressed, ...others }, text);
   }
 
   private mayWrite(now: number): boolean {
-    if (now - this.intervalAt >= MIN_INTERVAL_MS) {
-      this.intervalAt = now;
-      this.lines = 0;
+    if (now - this.intervalStartedAt >= MIN_INTERVAL_MS) {
+      this.intervalStartedAt = now;
+      this.linesInInterval = 0;
     }
-    this.lines += 1;
-    if (this.lines > MAX_LINES) this.droppedLines += 1;
-    return this.lines <= MAX_LINES;
+    this.linesInInterval += 1;
+    if (this.linesInInterval > MAX_LINES) this.droppedLines += 1;
+    return this.linesInInterval <= MAX_LINES;
   }
 }

@@ -66,7 +66,7 @@ export interface EffectHost {
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;
   /** Returns an error message, or undefined on success. */
-  readonly controlWatchdog: (act: WatchdogAction, empty: boolean) => string | undefined;
+  readonly controlWatchdog: (action: WatchdogAction, noResourcesRunning: boolean) => string | undefined;
   readonly reboot: () => void;
   readonly notifyChanged: () => void;
   readonly trace: (event: TraceEvent) => void;
@@ -77,15 +77,15 @@ export interface EffectHost {
 }
 
 export class Loop {
-  private readonly waiting: NodeInput[] = [];
-  private readonly urgent: NodeInput[] = [];
+  private readonly normalInputs: NodeInput[] = [];
+  private readonly urgentInputs: NodeInput[] = [];
   private continuation: NodeJS.Immediate | undefined;
   private node: NodeState;
   private host: EffectHost | undefined;
   private stepping = false;
-  private ended = false;
+  private stopped = false;
   private timer: NodeJS.Timeout | undefined;
-  private timerFor = Number.POSITIVE_INFINITY;
+  private timerDeadline = Number.POSITIVE_INFINITY;
 
   /** The node can be queried at once, but no effect is executed before `run`. */
   constructor(
@@ -104,7 +104,7 @@ export class Loop {
 
   /** Inputs are handled in order, except that heartbeats and the timer overtake the others. */
   input(input: NodeInput): void {
-    (input.kind === "heartbeat" || input.kind === "time" ? this.urgent : this.waiting).push(input);
+    (input.kind === "heartbeat" || input.kind === "time" ? this.urgentInputs : this.normalInputs).push(input);
     this.drain();
   }
 
@@ -129,23 +129,23 @@ export class Loop {
   }
 
   stop(): void {
-    this.ended = true;
+    this.stopped = true;
     clearTimeout(this.timer);
   }
 
   private drain(): void {
-    while (this.host && !this.stepping && !this.ended) {
-      const input = this.urgent.shift() ?? this.nextWithinSlice();
+    while (this.host && !this.stepping && !this.stopped) {
+      const input = this.urgentInputs.shift() ?? this.nextWithinSlice();
       if (!input) return;
       this.step(this.host, () => stepNode(this.node, input, now()));
     }
   }
 
   private nextWithinSlice(): NodeInput | undefined {
-    if (this.waiting.length === 0) return undefined;
+    if (this.normalInputs.length === 0) return undefined;
     if (!isSliceUsedUp()) {
       startSlice();
-      return this.waiting.shift();
+      return this.normalInputs.shift();
     }
     this.continuation ??= setImmediate(() => {
       this.continuation = undefined;
@@ -159,7 +159,7 @@ export class Loop {
     try {
       const { state, effects } = compute();
       this.node = state;
-      for (const effect of effects) if (!this.ended) this.execute(effect, host);
+      for (const effect of effects) if (!this.stopped) this.execute(effect, host);
       this.armTimer(nextDeadline(state));
     } catch (error) {
       this.stop();
@@ -170,10 +170,10 @@ export class Loop {
   }
 
   private armTimer(deadline: number): void {
-    if (this.ended || (deadline === this.timerFor && this.timer)) return;
+    if (this.stopped || (deadline === this.timerDeadline && this.timer)) return;
     clearTimeout(this.timer);
     this.timer = undefined;
-    this.timerFor = deadline;
+    this.timerDeadline = deadline;
     if (deadline === Number.POSITIVE_INFINITY) return;
     const delay = Math.min(Math.max(0, Math.ceil(deadline - clock.now())), MAX_TIMER_MS);
     this.timer = setTimeout(() => {
@@ -206,8 +206,8 @@ export class Loop {
         });
         break;
       case "run-scheduler":
-        this.inputWhenDone(host.runScheduler(effect.job), (answer) => {
-          return { kind: "scheduler-finished", correlationId: effect.correlationId, result: answer };
+        this.inputWhenDone(host.runScheduler(effect.job), (result) => {
+          return { kind: "scheduler-finished", correlationId: effect.correlationId, result: result };
         });
         break;
       case "query-witness":
@@ -248,7 +248,7 @@ export class Loop {
         host.runAlert(effect.run);
         break;
       case "watchdog":
-        this.watchdog(effect.action, effect.empty ?? false, host);
+        this.controlWatchdog(effect.action, effect.empty ?? false, host);
         break;
       case "reboot":
         host.reboot();
@@ -268,9 +268,10 @@ export class Loop {
     }
   }
 
-  private watchdog(act: WatchdogAction, empty: boolean, host: EffectHost): void {
-    const error = host.controlWatchdog(act, empty);
-    if (act === "open") this.waiting.push({ kind: "watchdog-opened", ...(error === undefined ? {} : { error }) });
+  private controlWatchdog(action: WatchdogAction, noResourcesRunning: boolean, host: EffectHost): void {
+    const error = host.controlWatchdog(action, noResourcesRunning);
+    if (action === "open")
+      this.normalInputs.push({ kind: "watchdog-opened", ...(error === undefined ? {} : { error }) });
   }
 
   private inputWhenDone<T>(result: Promise<T>, toInput: (value: T) => NodeInput): void {

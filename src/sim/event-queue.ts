@@ -64,7 +64,7 @@ export class EventQueue {
     while (hole > 0) {
       const parentIndex = (hole - 1) >> 1;
       const parent = heap[parentIndex] as Entry;
-      if (!before(entry, parent)) break;
+      if (!isEarlier(entry, parent)) break;
       heap[hole] = parent;
       hole = parentIndex;
     }
@@ -77,10 +77,10 @@ export class EventQueue {
     for (;;) {
       let childIndex = 2 * hole + 1;
       if (childIndex >= heap.length) break;
-      if (childIndex + 1 < heap.length && before(heap[childIndex + 1] as Entry, heap[childIndex] as Entry))
+      if (childIndex + 1 < heap.length && isEarlier(heap[childIndex + 1] as Entry, heap[childIndex] as Entry))
         childIndex++;
       const child = heap[childIndex] as Entry;
-      if (!before(child, entry)) break;
+      if (!isEarlier(child, entry)) break;
       heap[hole] = child;
       hole = childIndex;
     }
@@ -88,6 +88,6 @@ export class EventQueue {
   }
 }
 
-function before(a: Entry, b: Entry): boolean {
+function isEarlier(a: Entry, b: Entry): boolean {
   return a.at !== b.at ? a.at < b.at : a.order < b.order;
 }

@@ -80,8 +80,9 @@ export function foldTrace(lines: readonly FormattedLine[]): readonly FormattedLi
   const folded: { readonly line: FormattedLine; readonly also: NodeName[] }[] = [];
   const latest = new Map<string, (typeof folded)[number]>();
   for (const line of lines) {
-    const same = latest.get(line.event);
-    if (same && same.line.node !== line.node && line.at - same.line.at <= FOLD_WINDOW_MS) same.also.push(line.node);
+    const previous = latest.get(line.event);
+    if (previous && previous.line.node !== line.node && line.at - previous.line.at <= FOLD_WINDOW_MS)
+      previous.also.push(line.node);
     else {
       const entry = { line, also: [] };
       folded.push(entry);

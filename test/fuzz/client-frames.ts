@@ -53,7 +53,7 @@ export class ClientFrameFuzz {
     this.helloAccepted = false;
     this.openRequestIds = new Set();
     this.client = new IpcClient(this.socket, this.random.chance(0.3), {
-      authenticate: ({ user }) => ({ name: user, isProven: true }),
+      authenticate: ({ user }) => ({ name: user, isAuthenticated: true }),
       onRefused: () => undefined,
       onRequest: (_client, id) => this.forwarded.push(id),
       stateFor: () => undefined,

@@ -60,7 +60,7 @@ export class PeerFrameFuzz {
 
   private queueOutgoing(): void {
     this.session.outgoing.push(this.random.pick(this.messages));
-    this.connection?.pump();
+    this.connection?.sendPending();
     this.sentCount += 1;
   }
 

@@ -70,24 +70,24 @@ export class SystemdBus {
   }
 
   private open(): Promise<MessageBus> {
-    const lost = () => {
+    const onLost = () => {
       if (this.opened !== opening) return;
       this.opened = undefined;
       this.events.lost();
     };
-    const opening = connect((message) => this.handleMessage(message), lost);
-    opening.catch(lost);
+    const opening = connect((message) => this.handleMessage(message), onLost);
+    opening.catch(onLost);
     return opening;
   }
 
   private handleMessage({ type, member, interface: from, body = [] }: Message): void {
     const [, , unit, result] = body;
-    const ended = type === SIGNAL && member === "JobRemoved" && from === MANAGER.interface;
-    if (ended && typeof unit === "string" && typeof result === "string") this.events.jobRemoved(unit, result);
+    const isJobRemoved = type === SIGNAL && member === "JobRemoved" && from === MANAGER.interface;
+    if (isJobRemoved && typeof unit === "string" && typeof result === "string") this.events.jobRemoved(unit, result);
   }
 }
 
-async function connect(onMessage: (message: Message) => void, lost: () => void): Promise<MessageBus> {
+async function connect(onMessage: (message: Message) => void, onLost: () => void): Promise<MessageBus> {
   const { createClient } = await import("dbus-native");
   const busAddress = process.env.DBUS_SYSTEM_BUS_ADDRESS || SYSTEM_BUS;
   // Without `direct` the library sends Hello itself, and an error reply would be an uncaught exception.
@@ -99,17 +99,17 @@ async function connect(onMessage: (message: Message) => void, lost: () => void):
     throw unreachable(error);
   }
   const { connection } = bus;
-  const ended = new Promise<never>((_, reject) => {
-    const end = (cause?: Error) => {
+  const closed = new Promise<never>((_, reject) => {
+    const handleClose = (cause?: Error) => {
       reject(unreachable(cause));
-      lost();
+      onLost();
       disconnect(bus);
     };
-    connection.on("error", end).on("close", end).on("handlerError", end);
+    connection.on("error", handleClose).on("close", handleClose).on("handlerError", handleClose);
   });
   connection.on("message", onMessage);
   try {
-    await Promise.race([subscribe(bus), ended]);
+    await Promise.race([subscribe(bus), closed]);
     return bus;
   } catch (error) {
     disconnect(bus);
@@ -171,8 +171,8 @@ function disconnect({ connection }: MessageBus): void {
 /** Rejects with a timeout BusFailure at the deadline. */
 export async function withDeadline<T>(promise: Promise<T>, deadline: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const expired = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(timedOut()), Math.min(Math.max(deadline - performance.now(), 0), MAX_TIMER_MS));
   });
-  return Promise.race([promise, late]).finally(() => clearTimeout(timer));
+  return Promise.race([promise, expired]).finally(() => clearTimeout(timer));
 }

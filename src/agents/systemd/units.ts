@@ -47,7 +47,7 @@ export function isSteady({ active }: UnitState): boolean {
   return active !== "activating" && active !== "deactivating";
 }
 
-export function isDone(state: UnitState): boolean {
+export function isIdle(state: UnitState): boolean {
   return !state.hasJob && isSteady(state);
 }
 
@@ -92,11 +92,11 @@ export class SystemdUnits {
 
   /** Waits until the job finishes or the deadline passes. Like `systemctl start`, replaces a conflicting job. */
   start(unit: string, deadline: number): Promise<JobOutcome> {
-    return this.wait(unit, isDone, deadline, "StartUnit");
+    return this.wait(unit, isIdle, deadline, "StartUnit");
   }
 
   stop(unit: string, deadline: number): Promise<JobOutcome> {
-    return this.wait(unit, isDone, deadline, "StopUnit");
+    return this.wait(unit, isIdle, deadline, "StopUnit");
   }
 
   /** Runs `daemon-reload` if the unit's files have changed. Concurrent callers share one reload. */
@@ -122,10 +122,10 @@ export class SystemdUnits {
       for (;;) {
         const countBefore = listener.count;
         const state = await this.state(unit, deadline);
-        const left = deadline - performance.now();
+        const remainingMs = deadline - performance.now();
         if (isFinished(state)) return { state, result: listener.result };
-        const woken = listener.count !== countBefore || (await listener.next(Math.min(left, POLL_INTERVAL_MS)));
-        if (!woken && left <= POLL_INTERVAL_MS) return { state, result: listener.result };
+        const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
+        if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, result: listener.result };
       }
     } finally {
       listener.close();
@@ -148,9 +148,9 @@ class UnitListener {
 
   constructor(
     private readonly events: EventEmitter,
-    private readonly removed: string,
+    private readonly removedEvent: string,
   ) {
-    events.on(removed, this.onEvent).on("lost", this.onEvent);
+    events.on(removedEvent, this.onEvent).on("lost", this.onEvent);
   }
 
   /** Resolves with whether an event arrived before the timeout. */
@@ -165,7 +165,7 @@ class UnitListener {
   }
 
   close(): void {
-    this.events.off(this.removed, this.onEvent).off("lost", this.onEvent);
+    this.events.off(this.removedEvent, this.onEvent).off("lost", this.onEvent);
   }
 
   private readonly onEvent = (result?: string) => {

@@ -15,8 +15,8 @@ export class RefusalBudget {
    * Returns the message to journal, or undefined if the budget is used up. Callers whose name is not proven share one
    * bucket. `now` is monotonic time in milliseconds.
    */
-  admit(caller: { readonly name: string; readonly isProven: boolean }, message: string, now: Millis) {
-    const key = caller.isProven ? caller.name : "";
+  admit(caller: { readonly name: string; readonly isAuthenticated: boolean }, message: string, now: Millis) {
+    const key = caller.isAuthenticated ? caller.name : "";
     const { tokens: storedTokens, at, skipped } = this.buckets.get(key) ?? { tokens: BURST, at: now, skipped: 0 };
     const tokens = Math.min(BURST, storedTokens + (now - at) / REFILL_MS);
     if (tokens < 1) {

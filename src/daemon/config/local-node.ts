@@ -19,15 +19,15 @@ export function thisMachine(): Machine {
 
 export function findLocalNode(config: QuorateConfig, machine: Machine): LocalNodeResult {
   if (config.node !== undefined) return { ok: true, name: config.node };
-  const short = machine.hostname.split(".")[0];
+  const shortHostname = machine.hostname.split(".")[0];
   const { nodes } = config.membership;
   const names = sortedKeys(nodes);
-  const byName = names.filter((name) => name === machine.hostname || name === short);
+  const byName = names.filter((name) => name === machine.hostname || name === shortHostname);
   const byAddress = names.filter((name) =>
     nodes[name]?.addresses.some((address) => machine.addresses.includes(address)),
   );
-  const [found, ...others] = byName.length > 0 ? byName : byAddress;
-  if (found !== undefined && others.length === 0) return { ok: true, name: found };
-  const problem = found ? "several configured nodes match this machine" : "no configured node matches this machine";
+  const [match, ...others] = byName.length > 0 ? byName : byAddress;
+  if (match !== undefined && others.length === 0) return { ok: true, name: match };
+  const problem = match ? "several configured nodes match this machine" : "no configured node matches this machine";
   return { ok: false, reason: `${problem} (host name ${machine.hostname}): add "node: NAME" to the configuration` };
 }

@@ -25,7 +25,7 @@ export interface AddressEvents {
 export class AddressWatch {
   private readonly watched = new Map<ResourceId, readonly WatchedAddress[]>();
   /** Interfaces that are known to have no carrier. */
-  private readonly down = new Set<string>();
+  private readonly downInterfaces = new Set<string>();
   private readonly monitor = new NetworkMonitor((line) => this.handleLine(line));
 
   constructor(private readonly events: AddressEvents) {}
@@ -52,12 +52,12 @@ export class AddressWatch {
       return;
     }
     this.monitor.close();
-    this.down.clear();
+    this.downInterfaces.clear();
   }
 
   private handleLine(line: string): void {
-    const lost = DELETED.exec(line)?.groups;
-    if (lost) this.handleRemoval(lost.nic ?? "", lost.address ?? "");
+    const deleted = DELETED.exec(line)?.groups;
+    if (deleted) this.handleRemoval(deleted.nic ?? "", deleted.address ?? "");
     const link = LINK.exec(line)?.groups;
     if (link) this.handleLinkState(link.nic ?? "", (link.flags ?? "").split(",").includes("LOWER_UP"));
   }
@@ -70,8 +70,8 @@ export class AddressWatch {
   }
 
   private handleLinkState(nic: string, up: boolean): void {
-    if (!up) this.down.add(nic);
-    else if (this.down.delete(nic)) {
+    if (!up) this.downInterfaces.add(nic);
+    else if (this.downInterfaces.delete(nic)) {
       for (const resource of this.findResources((entry) => entry.nic === nic)) this.events.linkUp(resource);
     }
   }

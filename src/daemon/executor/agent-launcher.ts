@@ -37,7 +37,7 @@ export interface LaunchEvents {
   /** The program could not be started; no other event follows. `code` is an errno name such as ENOENT. */
   readonly failed: (code: string) => void;
   readonly output: (descriptor: number, chunk: Buffer) => void;
-  readonly exited: (end: ExitStatus) => void;
+  readonly exited: (status: ExitStatus) => void;
   /** All output of the process and its descendants has been delivered. */
   readonly closed: () => void;
 }
@@ -196,9 +196,9 @@ class Launcher {
     const unwatched = [...this.watches.values()];
     this.watches.clear();
     for (const { failed } of unwatched) failed();
-    const lost = [...this.runs.values()];
+    const lostRuns = [...this.runs.values()];
     this.runs.clear();
-    for (const { events, group, startTimer } of lost) {
+    for (const { events, group, startTimer } of lostRuns) {
       clearTimeout(startTimer);
       if (startTimer) events.failed(code);
       else if (group !== undefined) {
@@ -221,8 +221,8 @@ export function signalGroup(group: number, signal: NodeJS.Signals): void {
 
 /** Decodes a wait(2) status. */
 function decodeWaitStatus(status: number): ExitStatus {
-  const id = status & 0x7f;
-  if (id === 0) return { rc: (status >> 8) & 0xff };
-  const [signal = "SIGKILL"] = Object.entries(constants.signals).find(([, each]) => each === id) ?? [];
+  const signalNumber = status & 0x7f;
+  if (signalNumber === 0) return { rc: (status >> 8) & 0xff };
+  const [signal = "SIGKILL"] = Object.entries(constants.signals).find(([, each]) => each === signalNumber) ?? [];
   return { signal: signal as NodeJS.Signals };
 }

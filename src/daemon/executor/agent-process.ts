@@ -46,7 +46,7 @@ export type AgentResult =
   | { readonly kind: "not-run"; readonly code: string; readonly reason: string };
 
 /** Process groups of running agents, so that they can be terminated when the daemon exits. */
-const running = new Set<number>();
+const runningGroups = new Set<number>();
 
 /** Errors of fork and exec that are usually temporary: resource shortages, and a program that is being replaced. */
 const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "EAGAIN", "ETXTBSY"];
@@ -85,7 +85,7 @@ function runOnce(run: AgentRun): Promise<AgentResult> {
 
 /** Sends SIGTERM to all running agents. Called when the daemon exits and can no longer process their results. */
 export function terminateRunningAgents(): void {
-  for (const group of running) signalGroup(group, "SIGTERM");
+  for (const group of runningGroups) signalGroup(group, "SIGTERM");
 }
 
 class RunningAgent implements LaunchEvents {
@@ -99,13 +99,13 @@ class RunningAgent implements LaunchEvents {
   constructor(
     private readonly run: AgentRun,
     /** Only the first call counts. */
-    private readonly resolve: (end: AgentResult) => void,
+    private readonly resolve: (result: AgentResult) => void,
   ) {
     this.stdout = new BoundedOutput(run.keptBytes);
   }
 
   started(group: number): void {
-    running.add(group);
+    runningGroups.add(group);
     this.limit = new TimeLimit(group, this.run.timeoutMs);
   }
 
@@ -133,7 +133,7 @@ class RunningAgent implements LaunchEvents {
   }
 
   private markExited(): void {
-    if (this.limit) running.delete(this.limit.group);
+    if (this.limit) runningGroups.delete(this.limit.group);
     this.limit?.finish();
   }
 
@@ -148,7 +148,7 @@ class RunningAgent implements LaunchEvents {
 
 class TimeLimit {
   reached = false;
-  private ended = false;
+  private hasExited = false;
   private timer: NodeJS.Timeout;
 
   constructor(
@@ -160,14 +160,14 @@ class TimeLimit {
   }
 
   finish(): void {
-    this.ended = true;
+    this.hasExited = true;
     clearTimeout(this.timer);
     // Kill any process in the group that ignored SIGTERM.
     if (this.reached) signalGroup(this.group, "SIGKILL");
   }
 
   private terminate(): void {
-    if (this.ended) return;
+    if (this.hasExited) return;
     this.reached = true;
     signalGroup(this.group, "SIGTERM");
     this.timer = setTimeout(() => signalGroup(this.group, "SIGKILL"), KILL_GRACE_MS);

@@ -18,29 +18,29 @@ const USER = "hacluster";
 const DATE_TIMEOUT_MS = 5000;
 
 export class AlertRunner {
-  private waiting: AlertRun[] = [];
-  private readonly busy = new Set<string>();
-  private dropped = 0;
+  private queue: AlertRun[] = [];
+  private readonly busyRecipients = new Set<string>();
+  private droppedCount = 0;
 
   constructor(private readonly logger: WorkerLogger) {}
 
   run(run: AlertRun): void {
-    this.waiting.push(run);
-    if (this.waiting.length > MAX_QUEUED) {
-      this.waiting.shift();
-      this.dropped += 1;
+    this.queue.push(run);
+    if (this.queue.length > MAX_QUEUED) {
+      this.queue.shift();
+      this.droppedCount += 1;
     }
     this.startQueued();
   }
 
   private startQueued(): void {
-    while (this.busy.size < MAX_CONCURRENT) {
-      const next = this.waiting.find((run) => !this.busy.has(formatAlert(run)));
+    while (this.busyRecipients.size < MAX_CONCURRENT) {
+      const next = this.queue.find((run) => !this.busyRecipients.has(formatAlert(run)));
       if (!next) return;
-      this.waiting = this.waiting.filter((run) => run !== next);
-      this.busy.add(formatAlert(next));
+      this.queue = this.queue.filter((run) => run !== next);
+      this.busyRecipients.add(formatAlert(next));
       void this.execute(next).then(() => {
-        this.busy.delete(formatAlert(next));
+        this.busyRecipients.delete(formatAlert(next));
         this.startQueued();
       });
     }
@@ -54,9 +54,9 @@ export class AlertRunner {
         { alert, recipient },
         `alert ${formatAlert(run)} failed: ${exitReason(result, timeoutMs) || "no reason given"}`,
       );
-    if (this.dropped === 0 || this.waiting.length > 0) return;
-    this.logger.warn(`${this.dropped} alerts were dropped because the alert agents could not keep up`);
-    this.dropped = 0;
+    if (this.droppedCount === 0 || this.queue.length > 0) return;
+    this.logger.warn(`${this.droppedCount} alerts were dropped because the alert agents could not keep up`);
+    this.droppedCount = 0;
   }
 }
 

@@ -13,14 +13,14 @@ export class BoundedOutput {
   ) {}
 
   add(chunk: Buffer): void {
-    const room = this.headBytes - this.head.length;
-    if (room > 0) this.head = Buffer.concat([this.head, chunk.subarray(0, room)]);
-    const rest = chunk.subarray(Math.max(0, room));
+    const headSpace = this.headBytes - this.head.length;
+    if (headSpace > 0) this.head = Buffer.concat([this.head, chunk.subarray(0, headSpace)]);
+    const rest = chunk.subarray(Math.max(0, headSpace));
     if (rest.length === 0) return;
     // Copy only the end of a large chunk, to keep a flood of output cheap.
-    const all = Buffer.concat([this.tail, rest.subarray(-this.tailBytes)]);
-    this.omittedBytes += this.tail.length + rest.length - Math.min(all.length, this.tailBytes);
-    this.tail = all.subarray(-this.tailBytes);
+    const combined = Buffer.concat([this.tail, rest.subarray(-this.tailBytes)]);
+    this.omittedBytes += this.tail.length + rest.length - Math.min(combined.length, this.tailBytes);
+    this.tail = combined.subarray(-this.tailBytes);
   }
 
   text(): string {

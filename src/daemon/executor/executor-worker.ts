@@ -19,16 +19,16 @@ export type ExecutorEvents = Required<Omit<ExecutorCallbacks, "warn">>;
 export function runExecutorWorker(): void {
   let executor: Executor | undefined;
   let tools: ToolProcess | undefined;
-  const opened = () => executor as Executor;
+  const requireExecutor = () => executor as Executor;
   const service: ExecutorService = {
     open: (paths, activeDevices) => {
       tools = new ToolProcess(join(paths.runDirectory, "tools"), paths.socket, logger);
       executor = new Executor({ ...paths, tools }, events, activeDevices);
     },
-    runOperation: (operation) => opened().runOperation(operation),
-    runFenceAgent: (run) => opened().runFenceAgent(run),
-    announceAddresses: () => opened().announceAddresses(),
-    storeHandoverData: (resource, text) => opened().storeHandoverData(resource, text),
+    runOperation: (operation) => requireExecutor().runOperation(operation),
+    runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
+    announceAddresses: () => requireExecutor().announceAddresses(),
+    storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),
     alert: (run) => alerts.run(run),
     close: () => {
       executor?.close();

@@ -123,13 +123,13 @@ export class Executor {
   /** Never rejects. */
   runOperation(spec: OperationRun): Promise<OperationResult> {
     const queuedAt = performance.now();
-    const before = this.queues.get(spec.resource) ?? Promise.resolve();
-    const done = before.then(() => this.runThrottled(spec, queuedAt));
-    this.queues.set(spec.resource, done);
-    void done.then(() => {
-      if (this.queues.get(spec.resource) === done) this.queues.delete(spec.resource);
+    const previous = this.queues.get(spec.resource) ?? Promise.resolve();
+    const result = previous.then(() => this.runThrottled(spec, queuedAt));
+    this.queues.set(spec.resource, result);
+    void result.then(() => {
+      if (this.queues.get(spec.resource) === result) this.queues.delete(spec.resource);
     });
-    return done;
+    return result;
   }
 
   /** Never rejects. */
@@ -173,7 +173,7 @@ export class Executor {
   }
 
   private async runThrottled(spec: OperationRun, queuedAt: number): Promise<OperationResult> {
-    const release = isProgram(spec.agent)
+    const release = runsAsProcess(spec.agent)
       ? await this.throttle.acquire(spec.operation === "monitor" ? "monitors" : "actions")
       : undefined;
     return this.execute(spec, Math.round(performance.now() - queuedAt)).finally(release);
@@ -205,7 +205,7 @@ export class Executor {
       case "lsb":
         return this.runScript(spec);
       case "service":
-        return isProgram(spec.agent) ? this.runScript(spec) : this.runUnitOperation(spec);
+        return runsAsProcess(spec.agent) ? this.runScript(spec) : this.runUnitOperation(spec);
       case "systemd":
         return this.runUnitOperation(spec);
       default:
@@ -286,8 +286,8 @@ export class Executor {
   }
 
   private announce(resource: ResourceId): void {
-    const known = this.announced.get(resource);
-    if (known) void this.runOperation({ ...known.spec, operation: "announce", interval: 0 });
+    const announcement = this.announced.get(resource);
+    if (announcement) void this.runOperation({ ...announcement.spec, operation: "announce", interval: 0 });
   }
 }
 
@@ -327,6 +327,6 @@ function notRun(message: string): AgentResult {
 }
 
 /** False for systemd units, which are controlled over D-Bus. */
-function isProgram(agent: AgentName): boolean {
+function runsAsProcess(agent: AgentName): boolean {
   return agent.class === "service" ? isInstalled(agent) : agent.class !== "systemd";
 }

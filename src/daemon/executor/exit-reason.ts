@@ -9,7 +9,7 @@ import type { AgentResult } from "./agent-process.js";
 
 const MAX_LENGTH = 300;
 /** Exit codes for which ordinary output is not an exit reason. */
-const EXPECTED: readonly number[] = [OcfRc.ok, OcfRc.notRunning, OcfRc.promoted];
+const NORMAL_EXIT_CODES: readonly number[] = [OcfRc.ok, OcfRc.notRunning, OcfRc.promoted];
 
 export function exitReason(result: AgentResult, timeoutMs: number): string {
   switch (result.kind) {
@@ -22,7 +22,8 @@ export function exitReason(result: AgentResult, timeoutMs: number): string {
     case "exited": {
       const reported = reportedReason(result);
       return oneLine(
-        reported ?? (EXPECTED.includes(result.rc) ? "" : (lastError(result.stderr) ?? lastLine(result.stderr) ?? "")),
+        reported ??
+          (NORMAL_EXIT_CODES.includes(result.rc) ? "" : (lastError(result.stderr) ?? lastLine(result.stderr) ?? "")),
       );
     }
   }

@@ -10,7 +10,7 @@ import type { ResourceId } from "../../core/model/names.js";
 const MAX_LENGTH = 100_000;
 
 export class HandoverFiles {
-  private readonly known = new Map<ResourceId, string>();
+  private readonly lastContent = new Map<ResourceId, string>();
 
   constructor(private readonly directory: string) {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -19,13 +19,13 @@ export class HandoverFiles {
   /** Returns the file's content if it has changed since the last read or write. */
   readIfChanged(resource: ResourceId): string | undefined {
     const text = this.read(resource);
-    if (text === (this.known.get(resource) ?? "")) return undefined;
-    this.known.set(resource, text);
+    if (text === (this.lastContent.get(resource) ?? "")) return undefined;
+    this.lastContent.set(resource, text);
     return text;
   }
 
   write(resource: ResourceId, text: string): void {
-    this.known.set(resource, text);
+    this.lastContent.set(resource, text);
     try {
       writeFileSync(join(this.directory, resource), text, { mode: 0o600 });
     } catch {
@@ -37,7 +37,7 @@ export class HandoverFiles {
     try {
       return readFileSync(join(this.directory, resource), "utf8").slice(0, MAX_LENGTH);
     } catch (error) {
-      return (error as NodeJS.ErrnoException).code === "ENOENT" ? "" : (this.known.get(resource) ?? "");
+      return (error as NodeJS.ErrnoException).code === "ENOENT" ? "" : (this.lastContent.get(resource) ?? "");
     }
   }
 }

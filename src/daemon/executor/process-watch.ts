@@ -32,15 +32,15 @@ export class ProcessWatch {
 
   /** Replaces the watched processes of a resource. */
   watch(resource: ResourceId, pids: readonly number[]): void {
-    const before = this.watched.get(resource) ?? [];
+    const previous = this.watched.get(resource) ?? [];
     // A listed process has exited during or after the agent's check. Report the exit after the agent's own result.
-    if (before.some((each) => pids.includes(each.pid) && hasExited(each))) {
+    if (previous.some((each) => pids.includes(each.pid) && hasExited(each))) {
       this.unwatch(resource);
       setImmediate(() => this.onExit(resource));
       return;
     }
-    const alive = pids.flatMap((pid) => before.find((each) => each.pid === pid) ?? this.startWatching(pid) ?? []);
-    for (const each of before) if (!alive.includes(each)) each.stop();
+    const alive = pids.flatMap((pid) => previous.find((each) => each.pid === pid) ?? this.startWatching(pid) ?? []);
+    for (const each of previous) if (!alive.includes(each)) each.stop();
     if (alive.length === 0) this.watched.delete(resource);
     else this.watched.set(resource, alive);
     this.updateTimer();
@@ -59,7 +59,7 @@ export class ProcessWatch {
   private startWatching(pid: number): WatchedProcess | undefined {
     const startTime = processStartTime(pid);
     if (startTime === undefined) return undefined;
-    const failed = () => {
+    const fallBackToPolling = () => {
       watched.hasPidfd = false;
       this.updateTimer();
     };
@@ -67,17 +67,17 @@ export class ProcessWatch {
       pid,
       startTime,
       hasPidfd: true,
-      stop: watchProcess(pid, { exited: () => this.poll(), failed }),
+      stop: watchProcess(pid, { exited: () => this.poll(), failed: fallBackToPolling }),
     };
     return watched;
   }
 
   private updateTimer(): void {
-    const all = [...this.watched.values()].flat();
-    const everyMs = all.every(({ hasPidfd: isTold }) => isTold) ? SLOW_POLL_MS : FAST_POLL_MS;
-    if (all.length > 0 && this.timer?.everyMs === everyMs) return;
+    const processes = [...this.watched.values()].flat();
+    const everyMs = processes.every(({ hasPidfd }) => hasPidfd) ? SLOW_POLL_MS : FAST_POLL_MS;
+    if (processes.length > 0 && this.timer?.everyMs === everyMs) return;
     clearInterval(this.timer?.interval);
-    this.timer = all.length === 0 ? undefined : { everyMs, interval: setInterval(() => this.poll(), everyMs) };
+    this.timer = processes.length === 0 ? undefined : { everyMs, interval: setInterval(() => this.poll(), everyMs) };
   }
 
   private poll(): void {

@@ -53,8 +53,8 @@ function runName({ resource, operation, interval }: OperationRun): string {
 async function writeTrace(directory: string, name: string, startedAt: Date, text: string): Promise<void> {
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
-  const older = (await readdir(directory)).filter(isTrace).sort();
-  for (const file of older.slice(0, Math.max(0, older.length + 1 - MAX_TRACES)))
+  const existingTraces = (await readdir(directory)).filter(isTrace).sort();
+  for (const file of existingTraces.slice(0, Math.max(0, existingTraces.length + 1 - MAX_TRACES)))
     await rm(join(directory, file), { force: true });
   await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
 }
@@ -68,13 +68,13 @@ function formatStamp(time: Date): string {
 
 const STAMP = /^\d{8}T\d{6}\.\d{3}Z$/;
 
-function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, startedAt: Date, ended: Date): string {
+function formatTrace(run: AgentRun, spec: OperationRun, result: AgentResult, startedAt: Date, endedAt: Date): string {
   const environment = Object.entries(run.environment).map(([name, value]) => `${name}=${value}`);
   const { stdout = "", stderr = "", trace = "" } = result.kind === "not-run" ? {} : result;
   return [
     `command: ${[run.path, ...run.args].join(" ")}`,
     `began:   ${startedAt.toISOString()}`,
-    `ended:   ${ended.toISOString()}, ${formatResult(result, spec)}`,
+    `ended:   ${endedAt.toISOString()}, ${formatResult(result, spec)}`,
     ...section("environment", environment.sort().join("\n")),
     ...section("standard output", stdout),
     ...section("standard error", stderr),

@@ -11,7 +11,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
-import { isDone, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
+import { isIdle, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { processStartTime } from "../system/process-start-time.js";
@@ -48,7 +48,7 @@ export class SystemdExecutor {
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
     const action = Object.hasOwn(this.actions, operation) ? this.actions[operation] : undefined;
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
-    if (!isSystemdRunning()) return missing(operation, "systemd is not running on this machine");
+    if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
     const deadline = performance.now() + timeoutMs;
     try {
       return await withReconnect(() => action(unit, deadline), deadline);
@@ -65,7 +65,7 @@ export class SystemdExecutor {
     const { state, pids } = await this.readState(unit, deadline);
     if (!isSteady(state)) return stillPending(unit, state);
     if (RUNNING.includes(state.active)) return { ...exited(OcfRc.ok), pids };
-    if (state.load === "not-found") return missing("monitor", `unit ${unit} not found`);
+    if (state.load === "not-found") return missingUnitResult("monitor", `unit ${unit} not found`);
     if (!NOT_RUNNING.includes(state.active)) return exited(OcfRc.error, `${unit} is ${state.active}`);
     const reason = state.active === "inactive" ? "" : await this.describe(unit, state, deadline);
     return exited(OcfRc.notRunning, reason);
@@ -73,24 +73,24 @@ export class SystemdExecutor {
 
   /** Reads the unit's state and main pid. Reads again if that process has exited, possibly between the two calls. */
   private async readState(unit: string, deadline: number): Promise<{ state: UnitState; pids: readonly number[] }> {
-    const until = Math.min(deadline, performance.now() + EXIT_NOTICE_MS);
+    const rereadDeadline = Math.min(deadline, performance.now() + EXIT_NOTICE_MS);
     for (let attempt = 1; ; attempt++) {
       const state = await this.units.steadyState(unit, deadline);
       if (!RUNNING.includes(state.active)) return { state, pids: [] };
       const { mainPid } = await this.units.service(state, deadline);
       if (mainPid > 0 && processStartTime(mainPid) !== undefined) return { state, pids: [mainPid] };
-      if ((mainPid === 0 && attempt > 1) || performance.now() >= until) return { state, pids: [] };
+      if ((mainPid === 0 && attempt > 1) || performance.now() >= rereadDeadline) return { state, pids: [] };
       if (mainPid > 0) await delay(RETRY_INTERVAL_MS);
     }
   }
 
   private async start(unit: string, deadline: number): Promise<UnitResult> {
     const { load } = await this.units.state(unit, deadline);
-    if (load === "not-found") return missing("start", `unit ${unit} not found`);
+    if (load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
     addDropIn(unit);
     await this.units.reloadIfNeeded(unit, deadline);
     const outcome = await this.units.start(unit, deadline);
-    if (!isDone(outcome.state)) return stillPending(unit, outcome.state);
+    if (!isIdle(outcome.state)) return stillPending(unit, outcome.state);
     if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
     return exited(
       OcfRc.error,
@@ -99,10 +99,10 @@ export class SystemdExecutor {
   }
 
   private async stop(unit: string, deadline: number): Promise<UnitResult> {
-    const before = await this.units.state(unit, deadline);
-    const isStopped = isDone(before) && NOT_RUNNING.includes(before.active);
-    const outcome = isStopped ? { state: before, result: undefined } : await this.units.stop(unit, deadline);
-    if (!isDone(outcome.state)) return stillPending(unit, outcome.state);
+    const initialState = await this.units.state(unit, deadline);
+    const isStopped = isIdle(initialState) && NOT_RUNNING.includes(initialState.active);
+    const outcome = isStopped ? { state: initialState, result: undefined } : await this.units.stop(unit, deadline);
+    if (!isIdle(outcome.state)) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
     await this.releaseUnit(unit, deadline);
@@ -134,13 +134,13 @@ function formatJobResult({ result }: JobOutcome): string {
 }
 
 async function withReconnect(action: () => Promise<UnitResult>, deadline: number): Promise<UnitResult> {
-  for (let until: number | undefined; ; ) {
+  for (let retryDeadline: number | undefined; ; ) {
     try {
       return await action();
     } catch (error) {
       const now = performance.now();
-      until ??= Math.min(now + RETRY_WINDOW_MS, deadline);
-      if (!(error instanceof BusFailure && error.kind === "unreachable") || now + RETRY_INTERVAL_MS >= until)
+      retryDeadline ??= Math.min(now + RETRY_WINDOW_MS, deadline);
+      if (!(error instanceof BusFailure && error.kind === "unreachable") || now + RETRY_INTERVAL_MS >= retryDeadline)
         throw error;
       await delay(RETRY_INTERVAL_MS);
     }
@@ -162,7 +162,7 @@ function timedOut(reason: string): UnitResult {
 }
 
 /** A unit that does not exist is already stopped. */
-function missing(operation: string, reason: string): UnitResult {
+function missingUnitResult(operation: string, reason: string): UnitResult {
   return operation === "stop" ? exited(OcfRc.ok) : notRun("ENOENT", reason);
 }
 

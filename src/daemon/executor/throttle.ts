@@ -22,14 +22,14 @@ export class AgentThrottle {
     let released = false;
     const release = () => {
       clearTimeout(timer);
-      if (!released) this.next();
+      if (!released) this.passSlotOn();
       released = true;
     };
     const timer = setTimeout(release, MAX_HOLD_MS);
     return release;
   }
 
-  private next(): void {
+  private passSlotOn(): void {
     const resume = this.waiting.actions.shift() ?? this.waiting.monitors.shift();
     if (resume) resume();
     else this.running--;

@@ -39,7 +39,7 @@ export class ToolProcess {
     try {
       rmSync(this.directory, { recursive: true, force: true });
       mkdirSync(this.directory, { mode: 0o700 });
-      this.server = createServer({ pauseOnConnect: true }, (connection) => this.pass(connection));
+      this.server = createServer({ pauseOnConnect: true }, (connection) => this.passToHelper(connection));
       this.server.on("error", (error) => this.warn(error)).listen(this.path);
     } catch (error) {
       this.warn(error as Error);
@@ -51,7 +51,7 @@ export class ToolProcess {
     this.helper?.kill();
   }
 
-  private pass(connection: Socket): void {
+  private passToHelper(connection: Socket): void {
     this.inTransit.add(connection.on("error", () => undefined));
     const release = () => this.inTransit.delete(connection.destroy());
     try {

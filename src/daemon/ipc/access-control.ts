@@ -72,10 +72,10 @@ export class AccessControl {
         "invalid",
       );
     if (!permissions) return { kind: "allowed", request };
-    const writes = request.kind === "replace-configuration" || request.kind === "edit";
+    const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
     const decision = this.checkRestricted(name, permissions, request);
     // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
-    if (writes && decision.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
+    if (isWrite && decision.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
       return denied(name, "change the configuration", "write");
     return decision;
   }
@@ -104,13 +104,13 @@ export class AccessControl {
   }
 
   /** The part of a response that the caller may see. */
-  filterResponse(caller: Caller, full: Response): Response {
-    if (!["state", "history", "journal"].includes(full.kind)) return full;
+  filterResponse(caller: Caller, unfiltered: Response): Response {
+    if (!["state", "history", "journal"].includes(unfiltered.kind)) return unfiltered;
     const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
-    const response = withoutStashedValues(full, this.state().revision);
-    if (!permissions || (writesCib(permissions) && readsAll(permissions))) return response;
+    const response = withoutStashedValues(unfiltered, this.state().revision);
+    if (!permissions || (canWriteCib(permissions) && canReadAll(permissions))) return response;
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
     if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)
       return denied(name, "read the journal, which covers hidden resources", "read cib");
@@ -121,7 +121,7 @@ export class AccessControl {
     const { secrets } = referencedSecrets(revision.configuration, response.state.revision.secrets);
     const state = {
       ...readable.state,
-      revision: secrets && writesCib(permissions) ? { ...revision, secrets } : revision,
+      revision: secrets && canWriteCib(permissions) ? { ...revision, secrets } : revision,
       status: visibleStatus(status, hidden),
     };
     return { kind: "state", state };
@@ -140,10 +140,10 @@ export class AccessControl {
       return mapParams(visible, (owner, param, value) => {
         if (lookUpSecret(secrets, owner, param) !== undefined) return SECRET_PLACEHOLDER;
         // Permissions follow a renamed object, so they no longer protect it under its old name.
-        return readsAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
+        return canReadAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
       });
     };
-    if (!readsAll(permissions)) return { ...PUBLIC_PROJECTION, configuration };
+    if (!canReadAll(permissions)) return { ...PUBLIC_PROJECTION, configuration };
     const output = credentialMask(current);
     const secretNames = Object.values(secrets).flatMap((values) => Object.keys(values));
     const comment = (text: string) => (secretNames.some((param) => text.includes(param)) ? "" : output(text));
@@ -164,11 +164,11 @@ export class AccessControl {
 
   private resolveUser({
     name,
-    isProven,
+    isAuthenticated,
   }: Caller): { kind: "user"; name: string; permissions?: readonly Permission[] } | Refused {
     const { configuration } = this.state().revision;
     if (!isAclEnabled(configuration)) return { kind: "user", name };
-    if (!isProven) return refused(UNAUTHENTICATED);
+    if (!isAuthenticated) return refused(UNAUTHENTICATED);
     const permissions = userPermissions(name, configuration);
     return { kind: "user", name, ...(permissions ? { permissions } : {}) };
   }
@@ -176,9 +176,9 @@ export class AccessControl {
   private checkPermission(
     name: string,
     permissions: readonly Permission[],
-    needed: RequiredAccess,
+    required: RequiredAccess,
   ): Refused | undefined {
-    switch (needed) {
+    switch (required) {
       case "read":
         return undefined;
       case "status":
@@ -186,9 +186,9 @@ export class AccessControl {
           ? undefined
           : denied(name, "change the status", "write status");
       case "cib":
-        return writesCib(permissions) ? undefined : denied(name, "perform this operation", "write cib");
+        return canWriteCib(permissions) ? undefined : denied(name, "perform this operation", "write cib");
       default:
-        return this.checkEditTargets(name, permissions, needed);
+        return this.checkEditTargets(name, permissions, required);
     }
   }
 
@@ -211,16 +211,20 @@ export class AccessControl {
     const { message } = edited;
     // Check the edit with impossible values first, so that the outcome cannot confirm a guess at a hidden value. Skip
     // this for users who can read everything, because an XPath permission may allow them only certain values.
-    const probed =
-      !readsAll(permissions) && this.checkEditTargets(name, permissions, withImpossibleValues(request.edit));
-    if (probed) return probed;
+    const targetDenial =
+      !canReadAll(permissions) && this.checkEditTargets(name, permissions, withImpossibleValues(request.edit));
+    if (targetDenial) return targetDenial;
     if (edited.configuration === configuration)
       return { kind: "allowed", request: confirmationRequest(this.state()), message };
     const denial = this.checkChange(name, permissions, edited.configuration);
     if (denial) return denial;
     const { comment } = request;
-    const replaced = { kind: "replace-configuration", configuration: edited.configuration, base, comment } as const;
-    return { kind: "allowed", request: { ...replaced, ...(request.attempt && { attempt: request.attempt }) }, message };
+    const replacement = { kind: "replace-configuration", configuration: edited.configuration, base, comment } as const;
+    return {
+      kind: "allowed",
+      request: { ...replacement, ...(request.attempt && { attempt: request.attempt }) },
+      message,
+    };
   }
 
   /** Merges a configuration that the user edited, based on the visible part, into the complete one. */
@@ -229,15 +233,15 @@ export class AccessControl {
     permissions: readonly Permission[],
     request: Extract<Request, { kind: "replace-configuration" }>,
   ): AccessDecision {
-    const { configuration: now, version } = this.currentRevision();
+    const { configuration: current, version } = this.currentRevision();
     if (request.base && compareVersions(request.base, version) !== 0)
       return refused("the configuration has changed since it was read: reload it and try again", "conflict");
-    const shown = this.filterConfiguration(now, name, permissions);
+    const shown = this.filterConfiguration(current, name, permissions);
     // Checked first, because the outcome of merging would reveal whether a guess at a hidden value is right.
-    const visibleDenial = shown !== now && checkElements(name, permissions, shown, request.configuration);
+    const visibleDenial = shown !== current && checkElements(name, permissions, shown, request.configuration);
     if (visibleDenial) return visibleDenial;
     const { xmlNotes: _, ...submitted } = request.configuration;
-    const merged = threeWayMerge(shown, submitted, now);
+    const merged = threeWayMerge(shown, submitted, current);
     if (merged.kind === "conflict")
       return refused(
         `${merged.paths.map(formatPath).join(", ")}: ${name} may not change an object that is partly hidden by ACLs`,
@@ -251,12 +255,12 @@ export class AccessControl {
     const before = this.currentRevision().configuration;
     const denial = checkElements(name, permissions, before, after);
     if (denial) return denial;
-    const privileged = !writesCib(permissions) && privilegedChange(before, after);
+    const privileged = !canWriteCib(permissions) && privilegedChange(before, after);
     if (privileged) return denied(name, privileged, "write cib");
-    if (writesCib(permissions) && permissions.every(({ kind }) => kind === "write")) return undefined;
+    if (canWriteCib(permissions) && permissions.every(({ kind }) => kind === "write")) return undefined;
     const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
     const path = [...newValues.keys(), ...oldValues.keys()].find(
-      (at) => oldValues.has(at) !== newValues.has(at) || !deepEqual(oldValues.get(at), newValues.get(at)),
+      (key) => oldValues.has(key) !== newValues.has(key) || !deepEqual(oldValues.get(key), newValues.get(key)),
     );
     return path === undefined
       ? undefined
@@ -276,12 +280,12 @@ export class AccessControl {
     permissions: readonly Permission[],
   ): Configuration {
     const { configuration: active, nodes } = this.currentRevision();
-    const known = unfiltered === active ? this.visibleCache.get(unfiltered)?.get(name) : undefined;
-    if (known) return known;
+    const cached = unfiltered === active ? this.visibleCache.get(unfiltered)?.get(name) : undefined;
+    if (cached) return cached;
     const visible = visibleConfiguration(unfiltered, toCib(unfiltered), nodes, permissions);
     if (unfiltered === active) {
-      const others = this.visibleCache.get(unfiltered) ?? new Map<string, Configuration>();
-      this.visibleCache.set(unfiltered, others.set(name, visible));
+      const byUser = this.visibleCache.get(unfiltered) ?? new Map<string, Configuration>();
+      this.visibleCache.set(unfiltered, byUser.set(name, visible));
     }
     return visible;
   }
@@ -306,11 +310,11 @@ function checkElements(
   return chain && denied(name, `change ${describeElement(chain)}`, `write ${suggestSubject(chain, cib)}`);
 }
 
-function writesCib(permissions: readonly Permission[]): boolean {
+function canWriteCib(permissions: readonly Permission[]): boolean {
   return accessAt(permissions, "cib") === "write";
 }
 
-function readsAll(permissions: readonly Permission[]): boolean {
+function canReadAll(permissions: readonly Permission[]): boolean {
   return accessAt(permissions, "cib") !== "deny" && permissions.every(({ kind }) => kind !== "deny");
 }
 
@@ -337,19 +341,22 @@ function visibleConfiguration(
 ): Configuration {
   const readable = filterReadable(permissions, cib);
   // Drop the XML notes, which can quote values that have since been hidden or made secret.
-  const { xmlNotes, ...written } = unfiltered;
-  if (readable === cib) return xmlNotes ? written : unfiltered;
-  const [all, left] = [cib, readable].map((root) => childOf(root, "configuration"));
-  if (!all || !left) return EMPTY_CONFIGURATION;
-  return pruneInvalid(restoreOriginal(readConfigurationElement(left), readConfigurationElement(all), written), {
-    nodes,
-  }).configuration;
+  const { xmlNotes, ...withoutNotes } = unfiltered;
+  if (readable === cib) return xmlNotes ? withoutNotes : unfiltered;
+  const [fullElement, readableElement] = [cib, readable].map((root) => childOf(root, "configuration"));
+  if (!fullElement || !readableElement) return EMPTY_CONFIGURATION;
+  return pruneInvalid(
+    restoreOriginal(readConfigurationElement(readableElement), readConfigurationElement(fullElement), withoutNotes),
+    {
+      nodes,
+    },
+  ).configuration;
 }
 
 function hiddenResources(unfiltered: Configuration, visible: Configuration): ReadonlySet<string> {
   if (unfiltered === visible) return new Set();
-  const left = new Set(allResources(visible).map(({ id }) => id));
-  return new Set(allResources(unfiltered).flatMap(({ id }) => (left.has(id) ? [] : [id])));
+  const visibleIds = new Set(allResources(visible).map(({ id }) => id));
+  return new Set(allResources(unfiltered).flatMap(({ id }) => (visibleIds.has(id) ? [] : [id])));
 }
 
 /** Names the last element of the chain, for example `nvpair target-role` or `primitive vip`. */

@@ -9,40 +9,40 @@ export class FairQueue {
 
   /** Resolves with the job's duration in milliseconds. */
   run(job: () => void): Promise<number> {
-    const done = this.tail.then(async () => {
+    const duration = this.tail.then(async () => {
       await nextTurn();
       await this.prepare();
       const start = performance.now();
       job();
       return performance.now() - start;
     });
-    this.tail = done;
-    return done;
+    this.tail = duration;
+    return duration;
   }
 }
 
-export interface Owner {
+export interface JobOwner {
   /** Closes the connection at once and frees its buffers. */
   evict(reason: string): void;
 }
 
 /** The jobs of one user. Only one at a time is in the shared queue, which is what makes that queue fair. */
-export class Lane {
-  private jobs: { readonly owner: Owner; readonly run: () => void }[] = [];
+export class UserQueue {
+  private jobs: { readonly owner: JobOwner; readonly run: () => void }[] = [];
   private draining = false;
 
-  /** A throttled lane pauses after each job for as long as the job took, and for at least 1 ms. */
+  /** A throttled queue pauses after each job for as long as the job took, and for at least 1 ms. */
   constructor(
     private readonly queue: FairQueue,
     private readonly throttled: boolean,
   ) {}
 
-  add(owner: Owner, run: () => void): void {
+  add(owner: JobOwner, run: () => void): void {
     this.jobs.push({ owner, run });
     if (!this.draining) void this.drain();
   }
 
-  cancel(owner: Owner): void {
+  cancel(owner: JobOwner): void {
     this.jobs = this.jobs.filter((job) => job.owner !== owner);
   }
 

@@ -46,7 +46,7 @@ export class IpcClient {
   private identifying = false;
   private closed = false;
   /** Subscriptions that have not been sent the latest state. */
-  private readonly stale = new Set<number>();
+  private readonly staleWatches = new Set<number>();
   private readonly helloTimer: NodeJS.Timeout;
   /** A complete frame that waits for its turn. */
   private nextFrame: Buffer | undefined;
@@ -71,7 +71,7 @@ export class IpcClient {
 
   /** Anonymous until the client has sent its hello. */
   get caller(): Caller {
-    return this.identity ?? { name: "", isProven: false };
+    return this.identity ?? { name: "", isAuthenticated: false };
   }
 
   get bufferedBytes(): number {
@@ -95,7 +95,7 @@ export class IpcClient {
 
   /** A subscriber that reads slowly skips states and gets the latest one when it is ready. */
   stateChanged(): void {
-    for (const id of this.watches) this.stale.add(id);
+    for (const id of this.watches) this.staleWatches.add(id);
     this.advance();
   }
 
@@ -134,7 +134,7 @@ export class IpcClient {
     if (this.nextFrame) this.socket.pause();
     else this.socket.resume();
     if (this.scheduled || this.awaitedId !== undefined || this.socket.writableLength > 0) return;
-    if (!this.nextFrame && this.stale.size === 0) return;
+    if (!this.nextFrame && this.staleWatches.size === 0) return;
     this.scheduled = true;
     // Handle the hello at once: the user, and so the queue to wait in, is not known before it.
     if (this.identity) this.events.schedule(() => this.processNext());
@@ -154,14 +154,14 @@ export class IpcClient {
   /** Alternates between requests and subscriptions, so that neither starves the other. */
   private processNext(): void {
     if (this.closed) return;
-    const [watch] = this.stale;
+    const [watch] = this.staleWatches;
     const bytes = this.nextFrame;
     if (bytes && (watch === undefined || this.sentStateLast)) {
       this.nextFrame = undefined;
       this.sentStateLast = false;
       this.receive(bytes);
     } else if (watch !== undefined) {
-      this.stale.delete(watch);
+      this.staleWatches.delete(watch);
       this.sentStateLast = true;
       const state = this.events.stateFor(this);
       if (state) this.write({ kind: "state", id: watch, state });
@@ -194,9 +194,9 @@ export class IpcClient {
     }
     this.identifying = true;
     this.socket.pause();
-    void caller.then((found) => {
+    void caller.then((authenticated) => {
       this.identifying = false;
-      this.identify(found);
+      this.identify(authenticated);
       this.advance();
     });
   }
@@ -243,7 +243,7 @@ export class IpcClient {
       return;
     }
     this.watches.add(id);
-    this.stale.add(id);
+    this.staleWatches.add(id);
   }
 
   private write(message: ServerFrame): void {

@@ -21,7 +21,7 @@ export type IpcProxyHost = IpcHost & Queryable;
 export class IpcProxy {
   private readonly pending = new Map<number, (response: Response) => void>();
   private worker: WorkerProcess<IpcService> | undefined;
-  private restart: NodeJS.Timeout | undefined;
+  private restartTimer: NodeJS.Timeout | undefined;
   private lastId = 0;
   private changeAnnounced = false;
   private closed = false;
@@ -62,7 +62,7 @@ export class IpcProxy {
 
   async close(): Promise<void> {
     this.closed = true;
-    clearTimeout(this.restart);
+    clearTimeout(this.restartTimer);
     // Let the replies of the node's last step reach the worker before it closes the connections.
     await new Promise(setImmediate);
     await this.worker?.call("close").catch(() => undefined);
@@ -98,7 +98,10 @@ export class IpcProxy {
     this.worker = undefined;
     if (this.closed) return;
     this.logger.error({ err: error }, `the IPC worker failed and will be restarted: ${error.message}`);
-    clearTimeout(this.restart);
-    this.restart = setTimeout(() => this.start().catch((next) => this.restartAfter(next)), RESTART_DELAY_MS);
+    clearTimeout(this.restartTimer);
+    this.restartTimer = setTimeout(
+      () => this.start().catch((startError) => this.restartAfter(startError)),
+      RESTART_DELAY_MS,
+    );
   }
 }

@@ -17,7 +17,7 @@ import type { Revision } from "../../core/cib/revision.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
 import { AccessControl } from "./access-control.js";
-import { FairQueue, Lane } from "./fair-queue.js";
+import { FairQueue, UserQueue } from "./fair-queue.js";
 import { IpcClient, QUERY_KINDS } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
 import { type Caller, ClientAuthenticator } from "./peer-credentials.js";
@@ -108,7 +108,7 @@ export class IpcServer {
         requester.answer(id, denial ?? { kind: "done", message: await this.host.invite(caller.name) });
       },
       stateFor: (subscriber) => this.stateFor(subscriber),
-      schedule: (job) => this.clients.get(client)?.lane.add(client, job),
+      schedule: (job) => this.clients.get(client)?.userQueue.add(client, job),
       onBuffered: () => this.clients.get(client)?.enforceBufferLimit(client),
       onClosed: () => {
         const quota = this.clients.get(client);
@@ -124,7 +124,7 @@ export class IpcServer {
   private assignQuota(client: IpcClient, caller: Caller | undefined): void {
     const { readOnly } = client;
     const key = quotaKey(readOnly, caller);
-    const quota = this.quotas.get(key) ?? new Quota(limitsFor(readOnly, caller), new Lane(this.queue, readOnly));
+    const quota = this.quotas.get(key) ?? new Quota(limitsFor(readOnly, caller), new UserQueue(this.queue, readOnly));
     this.quotas.set(key, quota);
     this.clients.get(client)?.release(client);
     this.clients.set(client, quota);
@@ -132,8 +132,8 @@ export class IpcServer {
   }
 
   private recordDenial(caller: Caller, request: Request, message: string): void {
-    const admitted = this.refusals.admit(caller, message, performance.now());
-    if (admitted !== undefined) this.host.refused(caller.name, request, admitted);
+    const messageToRecord = this.refusals.admit(caller, message, performance.now());
+    if (messageToRecord !== undefined) this.host.refused(caller.name, request, messageToRecord);
   }
 
   /** Checks quota and permissions, then forwards the request to the node. */
@@ -161,7 +161,7 @@ export class IpcServer {
       const reply = message !== undefined && response.kind === "done" ? { ...response, message } : response;
       const answer = () => client.answer(id, this.filterResponse(client, reply));
       if (reply.kind === "history") quota.addBulkJob(client, this.sendHistory(client, id, reply.revisions));
-      else if (isQuery) quota.lane.add(client, answer);
+      else if (isQuery) quota.userQueue.add(client, answer);
       else answer();
     });
     this.host.request(this.lastId, caller.name, decision.request);

@@ -18,14 +18,14 @@ import { ADMINISTRATORS, changeGroup, READERS } from "./ipc-sockets.js";
 
 const MAX_USER_LENGTH = 64;
 /** The group can create entries, only root can list them, and the sticky bit protects them from other users. */
-const MODE = 0o1730;
+const PROOF_DIRECTORY_MODE = 0o1730;
 /** The proof directory of each group. */
-const GROUPS = { [ADMINISTRATORS]: PROOF_DIRECTORIES[0], [READERS]: PROOF_DIRECTORIES[1] };
+const PROOF_DIRECTORY_BY_GROUP = { [ADMINISTRATORS]: PROOF_DIRECTORIES[0], [READERS]: PROOF_DIRECTORIES[1] };
 
 export interface Caller {
   /** The user name, followed by "(unverified)" if the client gave no valid proof. */
   readonly name: string;
-  readonly isProven: boolean;
+  readonly isAuthenticated: boolean;
 }
 
 export class ClientAuthenticator {
@@ -33,12 +33,12 @@ export class ClientAuthenticator {
 
   static async open(runDirectory: string): Promise<ClientAuthenticator> {
     const directories: string[] = [];
-    for (const [group, name] of Object.entries(GROUPS)) {
+    for (const [group, name] of Object.entries(PROOF_DIRECTORY_BY_GROUP)) {
       const directory = join(runDirectory, name);
       await rm(directory, { recursive: true, force: true });
       await mkdir(directory, { mode: 0o700 });
       await changeGroup(group, directory);
-      await chmod(directory, MODE);
+      await chmod(directory, PROOF_DIRECTORY_MODE);
       directories.push(directory);
     }
     return new ClientAuthenticator(directories);
@@ -47,8 +47,8 @@ export class ClientAuthenticator {
   /** Never rejects. */
   async authenticate({ user, proof }: { readonly user: string; readonly proof: string }): Promise<Caller> {
     const uid = this.provenUid(proof);
-    if (uid !== undefined) return { name: await userName(uid), isProven: true };
-    return { name: `${oneLine(user).slice(0, MAX_USER_LENGTH) || "unknown"} (unverified)`, isProven: false };
+    if (uid !== undefined) return { name: await userName(uid), isAuthenticated: true };
+    return { name: `${oneLine(user).slice(0, MAX_USER_LENGTH) || "unknown"} (unverified)`, isAuthenticated: false };
   }
 
   private provenUid(proof: string): number | undefined {

@@ -1,6 +1,6 @@
 /** Limits on what one user's connections may consume together. SECURITY.md lists them. */
 import { MAX_FRAME_BYTES } from "../../wire/framing.js";
-import type { Lane, Owner } from "./fair-queue.js";
+import type { JobOwner, UserQueue } from "./fair-queue.js";
 import type { Caller } from "./peer-credentials.js";
 
 const MIB = 1024 * 1024;
@@ -23,16 +23,16 @@ const ROOT: Limits = { connections: 256, frameBytes: MAX_FRAME_BYTES, bufferedBy
 export function limitsFor(readOnly: boolean, caller: Caller | undefined): Limits {
   if (!caller) return BEFORE_HELLO;
   if (readOnly) return READER;
-  return caller.isProven && caller.name === "root" ? ROOT : ADMINISTRATOR;
+  return caller.isAuthenticated && caller.name === "root" ? ROOT : ADMINISTRATOR;
 }
 
 /** Clients that cannot prove their name share one quota per socket, whatever name they claim. */
 export function quotaKey(readOnly: boolean, caller: Caller | undefined): string {
-  const user = !caller ? "new" : caller.isProven ? `user ${caller.name}` : "anonymous";
+  const user = !caller ? "new" : caller.isAuthenticated ? `user ${caller.name}` : "anonymous";
   return `${readOnly ? "ro" : "rw"} ${user}`;
 }
 
-export interface Connection extends Owner {
+export interface Connection extends JobOwner {
   readonly bufferedBytes: number;
 }
 
@@ -47,7 +47,7 @@ export class Quota {
 
   constructor(
     readonly limits: Limits,
-    readonly lane: Lane,
+    readonly userQueue: UserQueue,
   ) {}
 
   /**
@@ -64,7 +64,7 @@ export class Quota {
   release(connection: Connection): void {
     this.connections.delete(connection);
     this.buffering.delete(connection);
-    this.lane.cancel(connection);
+    this.userQueue.cancel(connection);
     const running = this.bulkJobs[0];
     this.bulkJobs = this.bulkJobs.filter(({ owner }) => owner !== connection);
     if (running?.owner === connection) this.continueBulkJob();
@@ -92,7 +92,7 @@ export class Quota {
   private continueBulkJob(): void {
     const job = this.bulkJobs[0];
     if (!job) return;
-    this.lane.add(job.owner, () => {
+    this.userQueue.add(job.owner, () => {
       if (job.steps.next().done) this.bulkJobs.shift();
       this.continueBulkJob();
     });

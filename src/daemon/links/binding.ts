@@ -8,20 +8,20 @@ import type { Logger } from "../log.js";
 
 const RETRY_MS = 1000;
 
-export interface Bound {
+export interface Listener {
   close(): void;
 }
 
-export type Bind<T extends Bound> = (address: string, link: number) => Promise<T>;
+export type Bind<T extends Listener> = (address: string, link: number) => Promise<T>;
 
 interface Slot<T> {
   readonly address: string;
-  bound?: T;
+  listener?: T;
 }
 
-export class Bindings<T extends Bound> {
+export class Bindings<T extends Listener> {
   private slots: Slot<T>[] = [];
-  private retry: NodeJS.Timeout | undefined;
+  private retryTimer: NodeJS.Timeout | undefined;
   private closed = false;
 
   private constructor(
@@ -32,7 +32,7 @@ export class Bindings<T extends Bound> {
   ) {}
 
   /** Rejects if an address is in use, or if none of the addresses is local. */
-  static async open<T extends Bound>(
+  static async open<T extends Listener>(
     addresses: readonly string[],
     purpose: string,
     logger: Logger,
@@ -43,7 +43,8 @@ export class Bindings<T extends Bound> {
     bindings.slots = slots;
     const results = await Promise.allSettled(slots.map((slot, link) => bindings.bindSlot(slot, link)));
     const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
-    const fatal = errors.find((error) => !isMissing(error)) ?? (errors.length === slots.length ? errors[0] : undefined);
+    const fatal =
+      errors.find((error) => !isAddressNotLocal(error)) ?? (errors.length === slots.length ? errors[0] : undefined);
     if (fatal !== undefined) {
       bindings.close();
       throw fatal;
@@ -54,35 +55,35 @@ export class Bindings<T extends Bound> {
 
   /** The listener on a link. Undefined while the machine does not have that link's address. */
   at(link: number): T | undefined {
-    return this.slots[link]?.bound;
+    return this.slots[link]?.listener;
   }
 
   /** Switches to new addresses. Listeners whose address and link are unchanged stay open. */
   setAddresses(addresses: readonly string[]): void {
-    const before = this.slots;
+    const previousSlots = this.slots;
     this.slots = addresses.map((address, link) => {
-      const slot = before[link];
+      const slot = previousSlots[link];
       return slot?.address === address ? slot : { address };
     });
-    for (const slot of before) if (!this.slots.includes(slot)) slot.bound?.close();
+    for (const slot of previousSlots) if (!this.slots.includes(slot)) slot.listener?.close();
     this.retryNow();
   }
 
   close(): void {
     this.closed = true;
-    clearTimeout(this.retry);
-    for (const { bound } of this.slots) bound?.close();
+    clearTimeout(this.retryTimer);
+    for (const { listener } of this.slots) listener?.close();
     this.slots = [];
   }
 
   private async bindSlot(slot: Slot<T>, link: number): Promise<void> {
-    const bound = await this.bind(slot.address, link);
-    if (this.slots[link] === slot && !this.closed) slot.bound = bound;
-    else bound.close();
+    const listener = await this.bind(slot.address, link);
+    if (this.slots[link] === slot && !this.closed) slot.listener = listener;
+    else listener.close();
   }
 
   private retryMissing(): void {
-    const missing = this.slots.flatMap(({ bound, address }, link) => (bound ? [] : [{ address, link }]));
+    const missing = this.slots.flatMap(({ listener, address }, link) => (listener ? [] : [{ address, link }]));
     if (missing.length === 0 || this.closed) return;
     for (const { address, link } of missing) {
       this.logger.warn(
@@ -90,15 +91,15 @@ export class Bindings<T extends Bound> {
         `link ${link}: cannot listen for ${this.purpose}: ${address} is not a local address; retrying`,
       );
     }
-    this.retry = setTimeout(() => this.retryNow(), RETRY_MS);
+    this.retryTimer = setTimeout(() => this.retryNow(), RETRY_MS);
   }
 
   private retryNow(): void {
-    clearTimeout(this.retry);
-    const missing = this.slots.flatMap((slot, link) => (slot.bound ? [] : [{ slot, link }]));
+    clearTimeout(this.retryTimer);
+    const missing = this.slots.flatMap((slot, link) => (slot.listener ? [] : [{ slot, link }]));
     void Promise.allSettled(missing.map((each) => this.retrySlot(each.slot, each.link))).then(() => {
-      if (this.slots.every(({ bound }) => bound) || this.closed) return;
-      this.retry = setTimeout(() => this.retryNow(), RETRY_MS);
+      if (this.slots.every(({ listener }) => listener) || this.closed) return;
+      this.retryTimer = setTimeout(() => this.retryNow(), RETRY_MS);
     });
   }
 
@@ -116,6 +117,6 @@ export class Bindings<T extends Bound> {
   }
 }
 
-function isMissing(error: unknown): boolean {
+function isAddressNotLocal(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === "EADDRNOTAVAIL";
 }

@@ -55,7 +55,7 @@ export class HeartbeatLink {
   async bind(address: string, port: number, isPeerAddress: (address: string) => boolean): Promise<Socket> {
     const family = isIPv6(address) ? 6 : 4;
     // Peers are configured by IP address, so bypass the resolver.
-    const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, found) => found(null, ip, family) });
+    const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, callback) => callback(null, ip, family) });
     await bindSocket(socket, port, address);
     socket.on("message", (datagram, source) => {
       if (
@@ -113,7 +113,8 @@ export class HeartbeatLink {
   }
 
   private isKnownSource({ address, port }: Source): boolean {
-    for (const known of this.sources.values()) if (known.port === port && known.address === address) return true;
+    for (const peerSource of this.sources.values())
+      if (peerSource.port === port && peerSource.address === address) return true;
     return false;
   }
 

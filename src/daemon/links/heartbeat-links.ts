@@ -41,13 +41,14 @@ export class HeartbeatLinks {
     logger: Logger,
     deliver: DeliverHeartbeat,
   ): Promise<HeartbeatLinks> {
-    const all = new HeartbeatLinks(settings, logger, deliver);
-    const own = settings.nodes[settings.self]?.addresses ?? [];
-    all.bindings = await Bindings.open(own, "heartbeats", logger, (address, link) => {
-      const isPeer = (source: string) => Object.values(all.nodes).some(({ addresses }) => addresses[link] === source);
-      return all.linkAt(link).bind(address, settings.port, isPeer);
+    const heartbeatLinks = new HeartbeatLinks(settings, logger, deliver);
+    const ownAddresses = settings.nodes[settings.self]?.addresses ?? [];
+    heartbeatLinks.bindings = await Bindings.open(ownAddresses, "heartbeats", logger, (address, link) => {
+      const isPeer = (source: string) =>
+        Object.values(heartbeatLinks.nodes).some(({ addresses }) => addresses[link] === source);
+      return heartbeatLinks.linkAt(link).bind(address, settings.port, isPeer);
     });
-    return all;
+    return heartbeatLinks;
   }
 
   send(to: readonly NodeName[], heartbeat: Heartbeat): void {
@@ -67,8 +68,8 @@ export class HeartbeatLinks {
   setNodes(nodes: NodeAddresses): void {
     this.nodes = nodes;
     for (const link of this.links) link.setNodeIds(nodeIdsByName(nodes));
-    const own = nodes[this.settings.self]?.addresses;
-    if (own) this.bindings?.setAddresses(own);
+    const ownAddresses = nodes[this.settings.self]?.addresses;
+    if (ownAddresses) this.bindings?.setAddresses(ownAddresses);
   }
 
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {

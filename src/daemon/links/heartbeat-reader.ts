@@ -8,14 +8,14 @@ import type { NodeName } from "../../core/model/names.js";
 import { type Decoded, heartbeatCodec } from "../../wire/message-codecs.js";
 
 export class HeartbeatReader {
-  private readonly latest = new Map<NodeName, { readonly payload: Buffer; readonly read: Decoded<Heartbeat> }>();
+  private readonly latest = new Map<NodeName, { readonly payload: Buffer; readonly decoded: Decoded<Heartbeat> }>();
 
   /** `from` must be a configured node, which bounds the cache. */
   read(from: NodeName, payload: Buffer): Decoded<Heartbeat> {
-    const before = this.latest.get(from);
-    if (before?.payload.equals(payload)) return before.read;
-    const read = heartbeatCodec.decode(payload);
-    this.latest.set(from, { payload, read });
-    return read;
+    const previous = this.latest.get(from);
+    if (previous?.payload.equals(payload)) return previous.decoded;
+    const decoded = heartbeatCodec.decode(payload);
+    this.latest.set(from, { payload, decoded });
+    return decoded;
   }
 }

@@ -32,11 +32,11 @@ import { acceptedKeys, deriveKey, type LinkKeys } from "../config/cluster-key.js
 const MAGIC = 0x5148;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-const COUNTER_AT = 12;
-const SALT_AT = 18;
-const INCARNATION_AT = 34;
+const COUNTER_OFFSET = 12;
+const SALT_OFFSET = 18;
+const INCARNATION_OFFSET = 34;
 const HEADER_BYTES = 40;
-const WINDOW = 64n;
+const REPLAY_WINDOW = 64n;
 
 export type DropReason =
   | "not a heartbeat"
@@ -60,7 +60,7 @@ export interface SealSettings extends LinkKeys {
 
 /** Encrypts outgoing heartbeats on one link. Holds the nonce counter, so it must live as long as the daemon. */
 export class HeartbeatSealer {
-  private readonly salt = randomBytes(INCARNATION_AT - SALT_AT);
+  private readonly salt = randomBytes(INCARNATION_OFFSET - SALT_OFFSET);
   private key: KeyObject;
   private readonly header: Buffer;
   private counter = 0;
@@ -76,8 +76,8 @@ export class HeartbeatSealer {
     this.header.writeUInt8(PROTOCOL.minor, 3);
     this.header.writeUInt32BE(clusterTag(settings.cluster), 4);
     this.header.writeUInt32BE(settings.nodeIds[settings.self] ?? 0, 8);
-    this.salt.copy(this.header, SALT_AT);
-    this.header.writeUIntBE(settings.incarnation, INCARNATION_AT, 6);
+    this.salt.copy(this.header, SALT_OFFSET);
+    this.header.writeUIntBE(settings.incarnation, INCARNATION_OFFSET, 6);
   }
 
   setKeys(keys: LinkKeys): void {
@@ -90,8 +90,8 @@ export class HeartbeatSealer {
 
   seal(payload: Uint8Array): Buffer {
     this.counter += 1;
-    this.header.writeUIntBE(this.counter, COUNTER_AT, 6);
-    const nonce = this.header.subarray(COUNTER_AT, COUNTER_AT + NONCE_BYTES);
+    this.header.writeUIntBE(this.counter, COUNTER_OFFSET, 6);
+    const nonce = this.header.subarray(COUNTER_OFFSET, COUNTER_OFFSET + NONCE_BYTES);
     const cipher = createCipheriv("aes-256-gcm", this.key, nonce).setAAD(this.header);
     const sealed = [cipher.update(payload), cipher.final()];
     return Buffer.concat([this.header, ...sealed, cipher.getAuthTag()]);
@@ -104,11 +104,11 @@ interface Sender {
   keys: readonly Buffer[];
   salt: Buffer;
   /** Caches `keys` combined with `salt`. */
-  salted: readonly KeyObject[] | undefined;
+  saltedKeys: readonly KeyObject[] | undefined;
   incarnation: number;
-  highest: bigint;
-  /** Bit n: the counter `highest - n` was seen. */
-  seen: bigint;
+  highestCounter: bigint;
+  /** Bit n: the counter `highestCounter - n` was seen. */
+  seenBitmap: bigint;
 }
 
 /** Authenticates and decrypts incoming heartbeats on one link. */
@@ -126,9 +126,9 @@ export class HeartbeatOpener {
 
   /** Applies a new node list. Remaining nodes keep their replay windows. */
   setNodeIds(nodeIds: SealSettings["nodeIds"]): void {
-    const known = new Map([...this.senders.values()].map((sender) => [sender.name, sender]));
+    const previousSenders = new Map([...this.senders.values()].map((sender) => [sender.name, sender]));
     const peers = Object.entries(nodeIds).filter(([name]) => name !== this.settings.self);
-    this.senders = new Map(peers.map(([name, id]) => [id, known.get(name) ?? this.newSender(name)]));
+    this.senders = new Map(peers.map(([name, id]) => [id, previousSenders.get(name) ?? this.newSender(name)]));
   }
 
   /** The replay windows are kept, because a sender's counter continues across a key rotation. */
@@ -136,7 +136,7 @@ export class HeartbeatOpener {
     this.settings = { ...this.settings, clusterKey, alternateKey };
     for (const sender of this.senders.values()) {
       sender.keys = this.deriveKeys(sender.name);
-      sender.salted = undefined;
+      sender.saltedKeys = undefined;
     }
   }
 
@@ -146,7 +146,15 @@ export class HeartbeatOpener {
 
   private newSender(name: NodeName): Sender {
     const keys = this.deriveKeys(name);
-    return { name, keys, salt: Buffer.alloc(0), salted: undefined, incarnation: 0, highest: 0n, seen: 0n };
+    return {
+      name,
+      keys,
+      salt: Buffer.alloc(0),
+      saltedKeys: undefined,
+      incarnation: 0,
+      highestCounter: 0n,
+      seenBitmap: 0n,
+    };
   }
 
   open(datagram: Buffer): OpenResult {
@@ -154,18 +162,18 @@ export class HeartbeatOpener {
     if (headerError) return { ok: false, reason: headerError };
     const sender = this.senders.get(datagram.readUInt32BE(8));
     if (!sender) return { ok: false, reason: "unknown node" };
-    const salt = datagram.subarray(SALT_AT, INCARNATION_AT);
+    const salt = datagram.subarray(SALT_OFFSET, INCARNATION_OFFSET);
     const isKnownSalt = salt.equals(sender.salt);
-    const keys = (isKnownSalt && sender.salted) || sender.keys.map((key) => saltedKey(key, salt));
+    const keys = (isKnownSalt && sender.saltedKeys) || sender.keys.map((key) => saltedKey(key, salt));
     let payload: Buffer | undefined;
     for (const key of keys) payload ??= decrypt(key, datagram);
     if (!payload) return { ok: false, reason: "wrong key" };
-    const incarnation = datagram.readUIntBE(INCARNATION_AT, 6);
+    const incarnation = datagram.readUIntBE(INCARNATION_OFFSET, 6);
     if (incarnation === sender.incarnation && !isKnownSalt) return { ok: false, reason: "outdated incarnation" };
-    const stale = checkReplay(sender, incarnation, BigInt(datagram.readUIntBE(COUNTER_AT, 6)));
-    if (stale) return { ok: false, reason: stale };
+    const replayError = checkReplay(sender, incarnation, BigInt(datagram.readUIntBE(COUNTER_OFFSET, 6)));
+    if (replayError) return { ok: false, reason: replayError };
     if (!isKnownSalt) sender.salt = Buffer.from(salt);
-    sender.salted = keys;
+    sender.saltedKeys = keys;
     return { ok: true, from: sender.name, incarnation, payload };
   }
 
@@ -178,7 +186,7 @@ export class HeartbeatOpener {
 }
 
 function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
-  const nonce = datagram.subarray(COUNTER_AT, COUNTER_AT + NONCE_BYTES);
+  const nonce = datagram.subarray(COUNTER_OFFSET, COUNTER_OFFSET + NONCE_BYTES);
   const decipher = createDecipheriv("aes-256-gcm", key, nonce, { authTagLength: TAG_BYTES });
   decipher.setAAD(datagram.subarray(0, HEADER_BYTES));
   decipher.setAuthTag(datagram.subarray(-TAG_BYTES));
@@ -197,19 +205,22 @@ function decrypt(key: KeyObject, datagram: Buffer): Buffer | undefined {
 function checkReplay(sender: Sender, incarnation: number, counter: bigint): DropReason | undefined {
   if (incarnation < sender.incarnation) return "outdated incarnation";
   if (incarnation > sender.incarnation) {
-    Object.assign(sender, { incarnation, highest: counter, seen: 1n });
+    Object.assign(sender, { incarnation, highestCounter: counter, seenBitmap: 1n });
     return undefined;
   }
-  if (counter > sender.highest) {
-    const shifted = BigInt.asUintN(Number(WINDOW), sender.seen << min(counter - sender.highest, WINDOW));
-    Object.assign(sender, { highest: counter, seen: shifted | 1n });
+  if (counter > sender.highestCounter) {
+    const shifted = BigInt.asUintN(
+      Number(REPLAY_WINDOW),
+      sender.seenBitmap << min(counter - sender.highestCounter, REPLAY_WINDOW),
+    );
+    Object.assign(sender, { highestCounter: counter, seenBitmap: shifted | 1n });
     return undefined;
   }
   // Checked before the shift, which for an old recording would allocate megabytes or throw.
-  if (sender.highest - counter >= WINDOW) return "replayed datagram";
-  const bit = 1n << (sender.highest - counter);
-  if ((sender.seen & bit) !== 0n) return "replayed datagram";
-  sender.seen |= bit;
+  if (sender.highestCounter - counter >= REPLAY_WINDOW) return "replayed datagram";
+  const bit = 1n << (sender.highestCounter - counter);
+  if ((sender.seenBitmap & bit) !== 0n) return "replayed datagram";
+  sender.seenBitmap |= bit;
   return undefined;
 }
 

@@ -72,7 +72,7 @@ export class JoinServer implements ListenerHost {
 
   /** Serves a connection that has proved a token's secret. Never rejects. */
   async accept(socket: TLSSocket, { keyId: id }: PskIdentity): Promise<void> {
-    const from = socket.remoteAddress ?? "";
+    const remoteAddress = socket.remoteAddress ?? "";
     const quota = this.quotaFor(id);
     quota.connections += 1;
     try {
@@ -82,13 +82,17 @@ export class JoinServer implements ListenerHost {
       if (request.value.kind !== "request") throw new Error(`unexpected ${request.value.kind} frame`);
       const answer: JoinResponse = quota.refusals.isExhausted
         ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
-        : await this.redeem(id, request.value, from);
+        : await this.redeem(id, request.value, remoteAddress);
       if (answer.kind === "refused" && !["try-again", "not-connected"].includes(answer.code))
         quota.refusals.recordFailure();
       socket.write(frame(joinFrameCodec.encode(answer)));
       socket.destroySoon();
     } catch (error) {
-      this.limitedLog.warn(from, { from }, `dropped a join request from ${from}: ${(error as Error).message}`);
+      this.limitedLog.warn(
+        remoteAddress,
+        { from: remoteAddress },
+        `dropped a join request from ${remoteAddress}: ${(error as Error).message}`,
+      );
       socket.destroy();
     } finally {
       quota.connections -= 1;
@@ -105,27 +109,34 @@ export class JoinServer implements ListenerHost {
     return quota;
   }
 
-  private async redeem(id: string, joiner: JoiningNode & ProtocolVersion, from: string): Promise<JoinResponse> {
-    const invalid = checkProtocolVersion(joiner) ?? checkJoiningNode(joiner, from);
-    if (invalid !== undefined) return { kind: "refused", code: "invalid", message: invalid };
+  private async redeem(
+    id: string,
+    joiner: JoiningNode & ProtocolVersion,
+    remoteAddress: string,
+  ): Promise<JoinResponse> {
+    const validationError = checkProtocolVersion(joiner) ?? checkJoiningNode(joiner, remoteAddress);
+    if (validationError !== undefined) return { kind: "refused", code: "invalid", message: validationError };
     const { node, addresses } = joiner;
-    const response = await this.host.request(`${node}@${from}`, {
+    const response = await this.host.request(`${node}@${remoteAddress}`, {
       kind: "change-credentials",
       change: { kind: "redeem-token", id, node, addresses },
       comment: `crm cluster join (token ${id})`,
     });
     if (response.kind === "refused") return response;
     if (response.kind !== "done") throw new Error(`unexpected ${response.kind} response`);
-    this.logger.info({ node, from }, `sent the cluster key to ${node} at ${from} (join token ${id})`);
+    this.logger.info(
+      { node, from: remoteAddress },
+      `sent the cluster key to ${node} at ${remoteAddress} (join token ${id})`,
+    );
     const { cluster, tokenMs, port, linkMode } = this.settings;
     const key = Buffer.from(this.host.keyring().current, "hex");
-    const knownKeyIds = knownKeys(this.host.credentials().keys).map((known) => keyId(Buffer.from(known, "hex")));
+    const knownKeyIds = knownKeys(this.host.credentials().keys).map((knownKey) => keyId(Buffer.from(knownKey, "hex")));
     return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, layout: this.host.membership() };
   }
 }
 
-function checkJoiningNode({ node, addresses }: JoiningNode, from: string): string | undefined {
+function checkJoiningNode({ node, addresses }: JoiningNode, remoteAddress: string): string | undefined {
   if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
-  if (addresses.includes(from)) return undefined;
-  return `${node} claims the address ${addresses.join(", ")} but connects from ${from}: nodes must reach each other directly`;
+  if (addresses.includes(remoteAddress)) return undefined;
+  return `${node} claims the address ${addresses.join(", ")} but connects from ${remoteAddress}: nodes must reach each other directly`;
 }

@@ -5,7 +5,7 @@
  * is dropped and a stream with a new number begins, so the peer can detect the loss. The layer above notices missed
  * messages through the acknowledgements that each view waits for.
  */
-const MAX_WAITING_BYTES = 32 * 1024 * 1024;
+const MAX_UNACKNOWLEDGED_BYTES = 32 * 1024 * 1024;
 
 export interface NumberedMessage {
   readonly number: number;
@@ -15,50 +15,50 @@ export interface NumberedMessage {
 export class OutgoingStream {
   /** The stream number. Incremented by `restart`, and never 0. */
   stream = 1;
-  private waiting: NumberedMessage[] = [];
-  private waitingBytes = 0;
+  private unacknowledged: NumberedMessage[] = [];
+  private unacknowledgedBytes = 0;
   private lastNumber = 0;
 
-  constructor(private readonly limitBytes: number = MAX_WAITING_BYTES) {}
+  constructor(private readonly limitBytes: number = MAX_UNACKNOWLEDGED_BYTES) {}
 
   /** Returns false on overflow. The message and the whole buffer are then dropped, and a new stream begins. */
   push(message: Uint8Array): boolean {
-    if (this.waitingBytes + message.length > this.limitBytes) {
+    if (this.unacknowledgedBytes + message.length > this.limitBytes) {
       this.restart();
       return false;
     }
     this.lastNumber += 1;
-    this.waiting.push({ number: this.lastNumber, message });
-    this.waitingBytes += message.length;
+    this.unacknowledged.push({ number: this.lastNumber, message });
+    this.unacknowledgedBytes += message.length;
     return true;
   }
 
   /** Releases all messages up to and including `number`. */
   acknowledge(number: number): void {
-    let arrived = 0;
-    for (const entry of this.waiting) {
+    let acknowledgedCount = 0;
+    for (const entry of this.unacknowledged) {
       if (entry.number > number) break;
-      arrived += 1;
-      this.waitingBytes -= entry.message.length;
+      acknowledgedCount += 1;
+      this.unacknowledgedBytes -= entry.message.length;
     }
-    this.waiting.splice(0, arrived);
+    this.unacknowledged.splice(0, acknowledgedCount);
   }
 
   /** The next message after that number, if there is one. */
   after(number: number): NumberedMessage | undefined {
-    const first = this.waiting[0];
-    return first && this.waiting[Math.max(0, number + 1 - first.number)];
+    const first = this.unacknowledged[0];
+    return first && this.unacknowledged[Math.max(0, number + 1 - first.number)];
   }
 
   /** Drops all messages, so that none reaches a later incarnation of the peer. */
   restart(): void {
     this.stream += 1;
-    this.waiting = [];
-    this.waitingBytes = 0;
+    this.unacknowledged = [];
+    this.unacknowledgedBytes = 0;
     this.lastNumber = 0;
   }
 
   get isEmpty(): boolean {
-    return this.waiting.length === 0;
+    return this.unacknowledged.length === 0;
   }
 }

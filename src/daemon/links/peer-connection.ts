@@ -27,7 +27,7 @@ const KEEPALIVE_PADDING = new Uint8Array(1500);
 /** Time for the goodbye frame to be sent before the socket is destroyed. */
 const GOODBYE_TIMEOUT_MS = 200;
 /** Errors that follow a TCP reset from the peer. */
-const RESET: readonly string[] = ["ECONNRESET", "EPIPE"];
+const RESET_ERRORS: readonly string[] = ["ECONNRESET", "EPIPE"];
 
 export interface ConnectionEvents {
   /** Identifies the peer. Returns the session to resume, or the reason for refusing the connection. */
@@ -52,10 +52,10 @@ export class PeerConnection {
     private readonly events: ConnectionEvents,
   ) {
     socket.on("data", (chunk: Buffer) => this.read(chunk));
-    socket.on("drain", () => this.pump());
+    socket.on("drain", () => this.sendPending());
     socket.on("end", () => this.closeAfterPeer("closed by the peer"));
     socket.on("error", (error: NodeJS.ErrnoException) => {
-      if (RESET.includes(error.code ?? "")) this.closeAfterPeer(error.message);
+      if (RESET_ERRORS.includes(error.code ?? "")) this.closeAfterPeer(error.message);
       else this.close(error.message);
     });
     socket.on("close", () => this.close("socket closed"));
@@ -80,7 +80,7 @@ export class PeerConnection {
   }
 
   /** Writes pending messages of the session until the socket's buffer is full. */
-  pump(): void {
+  sendPending(): void {
     if (!this.session) return;
     while (!this.closed && this.socket.writableLength < MAX_UNSENT_BYTES) {
       const next = this.session.outgoing.after(this.sentUpTo);
@@ -164,19 +164,19 @@ export class PeerConnection {
   private confirm(): void {
     if (this.confirmed) return;
     this.confirmed = true;
-    this.pump();
+    this.sendPending();
   }
 
   private handleHello(hello: PeerHello): void {
-    const answer = this.session ? { refused: "duplicate hello" } : this.events.onHello(this, hello);
-    if ("refused" in answer) {
-      this.refuse(answer.refused);
+    const sessionOrRejection = this.session ? { refused: "duplicate hello" } : this.events.onHello(this, hello);
+    if ("refused" in sessionOrRejection) {
+      this.refuse(sessionOrRejection.refused);
       return;
     }
-    this.session = answer;
+    this.session = sessionOrRejection;
     this.reader.setLimit(MAX_FRAME_BYTES);
     this.acknowledge();
-    this.pump();
+    this.sendPending();
   }
 
   private handleData(session: PeerSession, number: number, message: Uint8Array): void {

@@ -61,7 +61,7 @@ interface Dial {
   readonly keyId: string;
   readonly link: number;
   readonly socket: TLSSocket;
-  readonly sinceMs: number;
+  readonly startedAt: number;
   /** Set once the TLS handshake is complete. */
   connection?: PeerConnection;
 }
@@ -76,7 +76,7 @@ interface Peer {
   readonly dials: Map<number, Dial>;
   /** Dials that failed since the last connection or change of the route. */
   failures: number;
-  redial?: NodeJS.Timeout;
+  redialTimer?: NodeJS.Timeout;
 }
 
 /** Metadata of a connection. `peer` and `incarnation` are set by the hello. */
@@ -85,7 +85,7 @@ interface ConnectionInfo {
   readonly keyId: string;
   readonly link: number;
   /** For a dialled connection: the stream number in our hello, sent before the peer's incarnation was known. */
-  readonly announced?: number;
+  readonly announcedStream?: number;
   peer?: Peer;
   incarnation?: number;
 }
@@ -96,7 +96,7 @@ export class PeerLinks {
   private readonly sessions = new Map<NodeName, PeerSession>();
   private nodes: NodeAddresses;
   private listeners: Bindings<PskListener> | undefined;
-  private accepted: ReadonlyMap<string, Buffer>;
+  private acceptedKeys: ReadonlyMap<string, Buffer>;
   private readonly limitedLog: RateLimitedLog;
   private readonly connectionInfo = new Map<PeerConnection, ConnectionInfo>();
   private readonly ticker: NodeJS.Timeout;
@@ -110,7 +110,7 @@ export class PeerLinks {
   ) {
     this.limitedLog = new RateLimitedLog(logger);
     this.nodes = settings.nodes;
-    this.accepted = acceptedMessageKeys(settings);
+    this.acceptedKeys = acceptedMessageKeys(settings);
     this.ticker = setInterval(() => this.tick(), settings.tokenMs);
   }
 
@@ -167,8 +167,9 @@ export class PeerLinks {
   sample(name: NodeName): ConnectionSample | undefined {
     const peer = this.peers.get(name);
     if (!peer) return undefined;
-    const connects = peer.connections.size === 0 && [...peer.dials.values()].some(({ socket }) => !socket.connecting);
-    const symptom = connects
+    const isTcpConnected =
+      peer.connections.size === 0 && [...peer.dials.values()].some(({ socket }) => !socket.connecting);
+    const symptom = isTcpConnected
       ? "connects and then stalls; check the MTU"
       : "does not answer; check the firewall and the MTU";
     return { receivedBytes: peer.session.receivedBytes, diagnosis: `TCP port ${this.settings.port} ${symptom}` };
@@ -176,13 +177,13 @@ export class PeerLinks {
 
   /** Applies a new list of nodes and addresses. */
   setNodes(nodes: NodeAddresses): void {
-    const before = this.nodes;
+    const oldNodes = this.nodes;
     this.nodes = nodes;
-    const own = nodes[this.settings.self]?.addresses;
-    if (own) this.listeners?.setAddresses(own);
+    const ownAddresses = nodes[this.settings.self]?.addresses;
+    if (ownAddresses) this.listeners?.setAddresses(ownAddresses);
     for (const peer of this.peers.values()) {
       if (!Object.hasOwn(nodes, peer.name)) this.removePeer(peer);
-      else this.updateAddresses(peer, before);
+      else this.updateAddresses(peer, oldNodes);
     }
     this.addNewPeers();
   }
@@ -190,13 +191,13 @@ export class PeerLinks {
   /** Closes the connections whose key is no longer accepted. Their sessions continue on new connections. */
   setKeys({ clusterKey, alternateKey }: LinkKeys): void {
     this.settings = { ...this.settings, clusterKey, alternateKey };
-    this.accepted = acceptedMessageKeys(this.settings);
+    this.acceptedKeys = acceptedMessageKeys(this.settings);
     for (const [connection, { keyId }] of this.connectionInfo) {
-      if (!this.accepted.has(keyId)) connection.refuse("the cluster key was rotated");
+      if (!this.acceptedKeys.has(keyId)) connection.refuse("the cluster key was rotated");
     }
     for (const peer of this.peers.values()) {
       for (const dial of peer.dials.values()) {
-        if (this.accepted.has(dial.keyId)) continue;
+        if (this.acceptedKeys.has(dial.keyId)) continue;
         if (dial.connection) peer.dials.delete(dial.link);
         else this.abortDials(peer, [dial]);
       }
@@ -211,7 +212,7 @@ export class PeerLinks {
     clearInterval(this.ticker);
     this.listeners?.close();
     for (const peer of this.peers.values()) {
-      clearTimeout(peer.redial);
+      clearTimeout(peer.redialTimer);
       for (const dial of peer.dials.values()) if (!dial.connection) dial.socket.destroy();
     }
     await Promise.all([...this.connectionInfo.keys()].map((connection) => connection.finish()));
@@ -219,7 +220,7 @@ export class PeerLinks {
 
   private enqueue(peer: Peer, bytes: Uint8Array): void {
     if (peer.session.outgoing.push(bytes)) {
-      for (const connection of this.sendingConnections(peer)) connection.pump();
+      for (const connection of this.sendingConnections(peer)) connection.sendPending();
       return;
     }
     this.limitedLog.warn(
@@ -232,10 +233,10 @@ export class PeerLinks {
 
   /** The connections to send on. In passive mode this is the newest confirmed one, which is the dialer's choice. */
   private sendingConnections(peer: Peer): readonly PeerConnection[] {
-    const all = [...peer.connections.values()];
-    if (this.settings.mode === "active") return all;
-    const confirmed = all.filter((connection) => connection.isConfirmed);
-    return (confirmed.length > 0 ? confirmed : all).slice(-1);
+    const connections = [...peer.connections.values()];
+    if (this.settings.mode === "active") return connections;
+    const confirmed = connections.filter((connection) => connection.isConfirmed);
+    return (confirmed.length > 0 ? confirmed : connections).slice(-1);
   }
 
   private tick(): void {
@@ -265,7 +266,7 @@ export class PeerLinks {
   private removePeer(peer: Peer): void {
     this.peers.delete(peer.name);
     peer.session.outgoing.restart();
-    clearTimeout(peer.redial);
+    clearTimeout(peer.redialTimer);
     this.abortDials(
       peer,
       [...peer.dials.values()].filter((dial) => !dial.connection),
@@ -273,18 +274,18 @@ export class PeerLinks {
     for (const connection of peer.connections.values()) connection.refuse(`${peer.name} is no longer in the node list`);
   }
 
-  private updateAddresses(peer: Peer, before: NodeAddresses): void {
+  private updateAddresses(peer: Peer, oldNodes: NodeAddresses): void {
     const { self } = this.settings;
-    const [mine, theirs] = [this.nodes[self]?.addresses, this.nodes[peer.name]?.addresses ?? []];
-    const [mineBefore, theirsBefore] = [before[self]?.addresses, before[peer.name]?.addresses ?? []];
-    const links = Math.max(theirs.length, theirsBefore.length);
-    for (let link = 0; link < links; link++) {
-      if (theirs[link] === theirsBefore[link] && mine?.[link] === mineBefore?.[link]) continue;
+    const [ownAddresses, peerAddresses] = [this.nodes[self]?.addresses, this.nodes[peer.name]?.addresses ?? []];
+    const [oldOwnAddresses, oldPeerAddresses] = [oldNodes[self]?.addresses, oldNodes[peer.name]?.addresses ?? []];
+    const linkCount = Math.max(peerAddresses.length, oldPeerAddresses.length);
+    for (let link = 0; link < linkCount; link++) {
+      if (peerAddresses[link] === oldPeerAddresses[link] && ownAddresses?.[link] === oldOwnAddresses?.[link]) continue;
       peer.connections.get(link)?.close("the link's address has changed");
       const dial = peer.dials.get(link);
       if (dial) this.abortDials(peer, [dial]);
     }
-    if (theirs.length !== theirsBefore.length) peer.route = theirs.map((_, link) => link);
+    if (peerAddresses.length !== oldPeerAddresses.length) peer.route = peerAddresses.map((_, link) => link);
     this.updateDials(peer);
   }
 
@@ -292,8 +293,8 @@ export class PeerLinks {
 
   private async listen(): Promise<void> {
     const { nodes, port, self } = this.settings;
-    const own = nodes[self]?.addresses ?? [];
-    this.listeners = await Bindings.open(own, "messages", this.logger, (address, link) => {
+    const ownAddresses = nodes[self]?.addresses ?? [];
+    this.listeners = await Bindings.open(ownAddresses, "messages", this.logger, (address, link) => {
       const host: ListenerHost = {
         keyFor: (identity) => this.keyFor(identity),
         accept: (socket, identity) => {
@@ -308,7 +309,7 @@ export class PeerLinks {
   private keyFor(identity: PskIdentity): Buffer | undefined {
     if (identity.cluster !== this.settings.cluster) return undefined;
     if (identity.name === JOINING_NODE_NAME) return this.settings.joinServer?.keyFor(identity);
-    return Object.hasOwn(this.nodes, identity.name) ? this.accepted.get(identity.keyId) : undefined;
+    return Object.hasOwn(this.nodes, identity.name) ? this.acceptedKeys.get(identity.keyId) : undefined;
   }
 
   private accept(socket: TLSSocket, link: number, keyId: string): void {
@@ -336,7 +337,7 @@ export class PeerLinks {
   /** Dials the links that should be connected, and aborts dials on other links. */
   private updateDials(peer: Peer): void {
     if (!this.isDialer(peer) || this.closed || this.peers.get(peer.name) !== peer) return;
-    clearTimeout(peer.redial);
+    clearTimeout(peer.redialTimer);
     const links = this.settings.mode === "active" ? peer.route : this.bestLink(peer);
     const dials = [...peer.dials.values()];
     const obsolete = dials.filter((dial) => !dial.connection && !links.includes(dial.link));
@@ -365,7 +366,7 @@ export class PeerLinks {
     const route = { host, port, localAddress };
     const socket = connect({ ...clientOptions(this.settings), ...route });
     socket.setNoDelay(true);
-    const dial: Dial = { link, socket, keyId: clientKeyId(this.settings), sinceMs: performance.now() };
+    const dial: Dial = { link, socket, keyId: clientKeyId(this.settings), startedAt: performance.now() };
     peer.dials.set(link, dial);
     let timeout = setTimeout(() => socket.destroy(new Error("connect timeout")), this.connectTimeout(peer));
     socket.once("connect", () => {
@@ -399,8 +400,8 @@ export class PeerLinks {
   private connectTimeout(peer: Peer): number {
     const { length } = peer.route;
     if (length < 2) return CONNECT_TIMEOUT_MS;
-    const first = Math.max(MIN_CONNECT_TIMEOUT_MS, this.settings.tokenMs / 4);
-    return Math.min(CONNECT_TIMEOUT_MS, first * 2 ** Math.floor(peer.failures / length));
+    const initialTimeoutMs = Math.max(MIN_CONNECT_TIMEOUT_MS, this.settings.tokenMs / 4);
+    return Math.min(CONNECT_TIMEOUT_MS, initialTimeoutMs * 2 ** Math.floor(peer.failures / length));
   }
 
   private startDialledConnection(peer: Peer, { link, socket, keyId }: Dial): PeerConnection {
@@ -412,7 +413,7 @@ export class PeerLinks {
         return refused === undefined ? peer.session : { refused };
       },
     });
-    this.connectionInfo.set(connection, { link, keyId, announced: peer.session.outgoing.stream });
+    this.connectionInfo.set(connection, { link, keyId, announcedStream: peer.session.outgoing.stream });
     connection.sendHello(this.hello(peer));
     return connection;
   }
@@ -422,8 +423,8 @@ export class PeerLinks {
     peer.failures += 1;
     this.logger.debug({ peer: peer.name, link, reason }, `no connection to ${peer.name} over link ${link}: ${reason}`);
     if (this.closed) return;
-    clearTimeout(peer.redial);
-    peer.redial = setTimeout(() => this.updateDials(peer), redialDelay(peer));
+    clearTimeout(peer.redialTimer);
+    peer.redialTimer = setTimeout(() => this.updateDials(peer), redialDelay(peer));
   }
 
   // Both directions
@@ -445,7 +446,7 @@ export class PeerLinks {
     const refused = this.checkHello(hello, peer);
     if (refused !== undefined || !peer || !info) return refused ?? "unknown";
     const { streamKey } = peer.session;
-    const resumeError = peer.session.resume(hello, info.announced ?? peer.session.outgoing.stream);
+    const resumeError = peer.session.resume(hello, info.announcedStream ?? peer.session.outgoing.stream);
     // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
     if (peer.session.streamKey !== streamKey) this.disconnect(peer, "the peer has restarted");
     if (resumeError !== undefined) return resumeError;
@@ -469,8 +470,8 @@ export class PeerLinks {
       [...peer.dials.values()].filter((dial) => dial.link !== link && !dial.connection && link === peer.route[0]),
     );
     if (link === peer.route[0]) return;
-    clearTimeout(peer.redial);
-    peer.redial = setTimeout(() => this.updateDials(peer), FAILBACK_INTERVAL_MS);
+    clearTimeout(peer.redialTimer);
+    peer.redialTimer = setTimeout(() => this.updateDials(peer), FAILBACK_INTERVAL_MS);
   }
 
   private disconnect(peer: Peer, reason: string): void {
@@ -507,16 +508,16 @@ export class PeerLinks {
     }
     if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);
     this.logger.info({ peer: peer.name, link: info.link, reason }, `connection to ${peer.name} lost: ${reason}`);
-    const last = peer.connections.size === 0;
-    if (connection.closedByPeer && last && !this.closed) this.onPeerExit(peer.name, info.incarnation ?? 0);
+    const wasLastConnection = peer.connections.size === 0;
+    if (connection.closedByPeer && wasLastConnection && !this.closed) this.onPeerExit(peer.name, info.incarnation ?? 0);
     // Continue sending on the remaining connections.
-    for (const carrier of this.sendingConnections(peer)) carrier.pump();
+    for (const remaining of this.sendingConnections(peer)) remaining.sendPending();
   }
 }
 
 /** Only an unanswered TCP connect is stale. On a busy machine, a handshake can outlast the heartbeat interval. */
-function isStale({ socket, sinceMs }: Dial): boolean {
-  return socket.connecting && performance.now() - sinceMs >= STALE_DIAL_MS;
+function isStale({ socket, startedAt }: Dial): boolean {
+  return socket.connecting && performance.now() - startedAt >= STALE_DIAL_MS;
 }
 
 function redialDelay({ connections, failures, route }: Peer): number {

@@ -63,15 +63,15 @@ export class PeerSession {
   }
 
   /**
-   * Resumes from the peer's position, or returns the reason why that is impossible. `announced` is the stream number
-   * that we sent on this connection; no other stream may use the connection.
+   * Resumes from the peer's position, or returns the reason why that is impossible. `announcedStream` is the stream
+   * number that we sent on this connection; no other stream may use the connection.
    */
-  resume(peerPosition: SessionPosition, announced: number): string | undefined {
+  resume(peerPosition: SessionPosition, announcedStream: number): string | undefined {
     if (peerPosition.incarnation < this.peerIncarnation)
       return "outdated incarnation: a newer one is known for this node";
     this.observeIncarnation(peerPosition.incarnation);
     if (peerPosition.stream < this.peerStream) return "outdated message stream: a newer one is known for this daemon";
-    if (announced !== this.outgoing.stream) return "the message stream was restarted during the handshake";
+    if (announcedStream !== this.outgoing.stream) return "the message stream was restarted during the handshake";
     if (peerPosition.stream !== this.peerStream) {
       this.peerStream = peerPosition.stream;
       this.received = 0;

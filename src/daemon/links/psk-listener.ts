@@ -91,11 +91,11 @@ export class PskListener {
 
   /** Aborts the oldest handshake of the address that has the most. Those that have named a valid key go last. */
   private evict(): void {
-    const all = [...this.handshakes.values()];
+    const handshakes = [...this.handshakes.values()];
     const counts = new Map<string, number>();
-    for (const { address } of all) counts.set(address, (counts.get(address) ?? 0) + 1);
-    const most = Math.max(...counts.values());
-    const candidates = all.filter(({ address }) => counts.get(address) === most);
+    for (const { address } of handshakes) counts.set(address, (counts.get(address) ?? 0) + 1);
+    const maxCount = Math.max(...counts.values());
+    const candidates = handshakes.filter(({ address }) => counts.get(address) === maxCount);
     const victim = candidates.find(({ identity }) => !identity) ?? candidates[0];
     if (!victim) return;
     this.limitedLog.warn("handshakes", { address: victim.address }, "too many unfinished connections: dropped one");
@@ -109,12 +109,12 @@ export class PskListener {
     handshake.socket.destroy();
   }
 
-  private findKey(socket: TLSSocket, offered: string): Buffer | null {
+  private findKey(socket: TLSSocket, identityText: string): Buffer | null {
     const handshake = this.handshakes.get(endpointKey(socket));
     // A ClientHello can list thousands of identities. Only the first is looked up.
     if (!handshake || handshake.isLookedUp) return null;
     handshake.isLookedUp = true;
-    const identity = parseIdentity(offered);
+    const identity = parseIdentity(identityText);
     const key = identity && this.host.keyFor(identity);
     if (!key) return null;
     handshake.identity = identity;

@@ -23,7 +23,7 @@ function isWorthSaving(result: SchedulerResult): boolean {
 }
 
 export class SchedulerInputArchive {
-  private waiting: SchedulerJob[] = [];
+  private queue: SchedulerJob[] = [];
   private writing: Promise<void> = Promise.resolve();
   private timer: NodeJS.Timeout | undefined;
   private lastError: string | undefined;
@@ -41,7 +41,7 @@ export class SchedulerInputArchive {
 
   record(job: SchedulerJob, result: SchedulerResult): void {
     if (!isWorthSaving(result)) return;
-    this.waiting.push(job);
+    this.queue.push(job);
     this.timer ??= setTimeout(() => void this.write(), WRITE_DELAY_MS).unref();
   }
 
@@ -49,8 +49,8 @@ export class SchedulerInputArchive {
   write(): Promise<void> {
     clearTimeout(this.timer);
     this.timer = undefined;
-    const jobs = this.waiting;
-    this.waiting = [];
+    const jobs = this.queue;
+    this.queue = [];
     this.writing = this.writing.then(() => this.writeAll(jobs)).catch((error) => this.reportError(error));
     return this.writing;
   }

@@ -2,11 +2,11 @@
 import { parentPort } from "node:worker_threads";
 import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../../core/planner/scheduler-job.js";
 
-export type Reply = { readonly answer: SchedulerResult } | { readonly error: unknown };
+export type Reply = { readonly result: SchedulerResult } | { readonly error: unknown };
 
 parentPort?.on("message", (job: SchedulerJob) => {
   try {
-    parentPort?.postMessage({ answer: runSchedulerJob(job) } satisfies Reply);
+    parentPort?.postMessage({ result: runSchedulerJob(job) } satisfies Reply);
   } catch (error) {
     parentPort?.postMessage({ error } satisfies Reply);
   }

@@ -24,7 +24,7 @@ export class SchedulerWorker {
   private readonly settings: typeof DEFAULTS;
   private worker: Worker | undefined;
   /** The first entry is running. */
-  private readonly queue: { readonly job: SchedulerJob; readonly resolve: (answer: SchedulerResult) => void }[] = [];
+  private readonly queue: { readonly job: SchedulerJob; readonly resolve: (result: SchedulerResult) => void }[] = [];
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -63,7 +63,7 @@ export class SchedulerWorker {
   private finish(reply: Reply): void {
     clearTimeout(this.timer);
     if ("error" in reply) this.logger.error({ err: reply.error }, "error in the scheduler thread");
-    this.queue.shift()?.resolve("error" in reply ? { kind: "failed", error: errorSummary(reply.error) } : reply.answer);
+    this.queue.shift()?.resolve("error" in reply ? { kind: "failed", error: errorSummary(reply.error) } : reply.result);
     if (this.queue[0]) this.run(this.queue[0].job);
   }
 
@@ -76,10 +76,10 @@ export class SchedulerWorker {
   private startWorker(): Worker {
     const { script, heapMiB } = this.settings;
     const worker = new Worker(script, { resourceLimits: { maxOldGenerationSizeMb: heapMiB } });
-    const failed = (error: Error) => this.worker === worker && this.abort(error);
+    const onFailure = (error: Error) => this.worker === worker && this.abort(error);
     worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));
-    worker.on("error", failed).on("messageerror", failed);
-    worker.on("exit", (code) => failed(new Error(`the scheduler thread exited with code ${code}`)));
+    worker.on("error", onFailure).on("messageerror", onFailure);
+    worker.on("exit", (code) => onFailure(new Error(`the scheduler thread exited with code ${code}`)));
     worker.unref();
     return worker;
   }

@@ -56,7 +56,7 @@ export class HistoryFile {
 
   /** Reads the file. Throws StateDirectoryError if it is unreadable, too new, or belongs to another node. */
   static async load(path: string, owner: StateOwner): Promise<LoadedHistory> {
-    const { content, damage: replaced } = await readStateFile(path);
+    const { content, damage: readDamage } = await readStateFile(path);
     const { lines, tornBytes } = splitLines(content ?? Buffer.alloc(0));
     const header = formatHeader(owner);
     const hasHeader = readHeader(path, owner, lines);
@@ -68,7 +68,7 @@ export class HistoryFile {
     for (const { line, revision } of entries) if (!revision) refuseNewerFormat(path, line);
     const revisions = entries.flatMap(({ revision }) => revision ?? []);
     const damage = [
-      ...(replaced ? [replaced] : []),
+      ...(readDamage ? [readDamage] : []),
       ...(content && !hasHeader ? [`${path} has no valid header`] : []),
       ...entries.filter(({ revision }) => !revision).map(({ line }) => `${path} is damaged at byte ${line.offset}`),
     ];
@@ -82,8 +82,8 @@ export class HistoryFile {
       const file = await AppendOnlyFile.open(path, isIntact ? content.length - tornBytes : repaired.length);
       return new HistoryFile(path, header, file, buildIndex(valid));
     };
-    const kept = buildHistory(revisions).filter(({ version }) => !isEmptyVersion(version));
-    return { revisions: kept, missing: content === undefined && !replaced, damage, open };
+    const retained = buildHistory(revisions).filter(({ version }) => !isEmptyVersion(version));
+    return { revisions: retained, missing: content === undefined && !readDamage, damage, open };
   }
 
   /** Appends the revisions with one sync, or rejects. Calls must not overlap. */
@@ -106,12 +106,12 @@ export class HistoryFile {
     const content = await readFile(this.path);
     const expectedBytes = this.index.reduce((sum, { length }) => sum + length, this.header.length);
     if (content.length < expectedBytes) throw new Error(`${this.path} was truncated by another program`);
-    const kept = newestEntries(content.subarray(this.header.length), this.index);
-    const compacted = Buffer.concat([this.header, ...kept.map(({ bytes }) => bytes)]);
+    const retained = newestEntries(content.subarray(this.header.length), this.index);
+    const compacted = Buffer.concat([this.header, ...retained.map(({ bytes }) => bytes)]);
     await replaceFile(this.path, compacted);
     const oldFile = this.file;
     this.file = await AppendOnlyFile.open(this.path, compacted.length);
-    this.index = buildIndex(kept);
+    this.index = buildIndex(retained);
     this.compactAt = 2 * HISTORY_LIMIT;
     await oldFile.close();
   }
@@ -176,10 +176,10 @@ function readRevision(record: unknown): Revision | undefined {
  * Throws if an undecodable line has a valid checksum. Such a line was written by a newer version, and discarding it as
  * damage would lose an acknowledged change.
  */
-function refuseNewerFormat(path: string, { record, offset: at }: Line): void {
+function refuseNewerFormat(path: string, { record, offset }: Line): void {
   if (!isRevisionRecord(record)) return;
   throw new StateDirectoryError(
-    `${path}: the revision at byte ${at} was written by a newer version of Quorate. Install that version again. ` +
+    `${path}: the revision at byte ${offset} was written by a newer version of Quorate. Install that version again. ` +
       "To downgrade, remove the newer features from the configuration on another node, then move this state " +
       "directory away; the node will fetch the configuration from its peers",
   );

@@ -53,8 +53,8 @@ export class JournalFile {
   ): Promise<{ file: JournalFile; entries: readonly JournalEntry[] }> {
     const rotated = await readEntries(rotatedPath(path), logger);
     const current = await readEntries(path, logger);
-    const found = [...rotated.entries, ...current.entries];
-    const entries = mergeEntries([], selectNewEntries([], found)).slice(-KEPT_ENTRIES);
+    const storedEntries = [...rotated.entries, ...current.entries];
+    const entries = mergeEntries([], selectNewEntries([], storedEntries)).slice(-KEPT_ENTRIES);
     const file = await openToAppend(path);
     if ((await file.stat()).size > current.validBytes) await file.truncate(current.validBytes);
     return { file: new JournalFile(path, fileBytes, file, current.validBytes), entries };

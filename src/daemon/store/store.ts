@@ -170,8 +170,8 @@ export class Store {
   /** Dequeues the leading records of the same kind. */
   private takeBatch(): readonly QueuedWrite[] {
     const kind = this.queue[0]?.record.kind;
-    const other = this.queue.findIndex(({ record }) => record.kind !== kind);
-    return this.queue.splice(0, other < 0 ? this.queue.length : other);
+    const otherKindIndex = this.queue.findIndex(({ record }) => record.kind !== kind);
+    return this.queue.splice(0, otherKindIndex < 0 ? this.queue.length : otherKindIndex);
   }
 
   private async tryWrite(records: readonly DiskRecord[]): Promise<string | undefined> {
@@ -265,13 +265,13 @@ function assessStorage(
       ? [`${historyPath} ends before revision ${formatVersion(recorded.newest)}, which was stored earlier`]
       : []),
   ];
-  const lost = losses.length > 0 || (epoch.record && !recorded);
+  const hasLostData = losses.length > 0 || (epoch.record && !recorded);
   return {
     epochRecord: {
       epoch: Math.max(recorded?.epoch ?? 0, ...history.revisions.map(({ version }) => version.epoch)),
       storageHealth: isNew
         ? "empty"
-        : lost && recorded?.storageHealth !== "empty"
+        : hasLostData && recorded?.storageHealth !== "empty"
           ? "damaged"
           : (recorded?.storageHealth ?? "damaged"),
       newest,

@@ -8,14 +8,14 @@ import type { Logger } from "../log.js";
 
 export function rebootMachine(command: string, logger: Logger): void {
   logger.error({ command }, "rebooting this machine");
-  const failed = (reason: string) => logger.error({ command }, `cannot reboot this machine: ${reason}`);
+  const logFailure = (reason: string) => logger.error({ command }, `cannot reboot this machine: ${reason}`);
   const shell = trySpawn(() => spawn("/bin/sh", ["-c", command], { detached: true, stdio: "ignore", cwd: "/" }));
   if (shell instanceof Error) {
-    failed(shell.message);
+    logFailure(shell.message);
     return;
   }
-  shell.once("error", (error) => failed(error.message));
+  shell.once("error", (error) => logFailure(error.message));
   shell.once("exit", (code, signal) => {
-    if (code !== 0) failed(`the reboot command in quorate.yaml failed with ${signal ?? `exit code ${code}`}`);
+    if (code !== 0) logFailure(`the reboot command in quorate.yaml failed with ${signal ?? `exit code ${code}`}`);
   });
 }

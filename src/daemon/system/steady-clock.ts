@@ -26,7 +26,7 @@ const SYSTEM_CLOCKS: Clocks = { monotonic: () => performance.now(), sinceBoot: (
 export class SteadyClock {
   private readonly bootOffset: Millis;
   private wallOffset: Millis;
-  private suspended: Millis = 0;
+  private suspendedMs: Millis = 0;
 
   constructor(private readonly clocks: Clocks = SYSTEM_CLOCKS) {
     this.bootOffset = clocks.sinceBoot() - clocks.monotonic();
@@ -40,11 +40,11 @@ export class SteadyClock {
       this.wallOffset = wallOffset;
       this.countSuspended(monotonic);
     }
-    return monotonic + this.suspended;
+    return monotonic + this.suspendedMs;
   }
 
   private countSuspended(monotonic: Millis): void {
     const suspended = this.clocks.sinceBoot() - monotonic - this.bootOffset;
-    if (suspended - this.suspended > ROUNDING_MS) this.suspended = suspended;
+    if (suspended - this.suspendedMs > ROUNDING_MS) this.suspendedMs = suspended;
   }
 }

@@ -46,15 +46,15 @@ export class WatchdogDevice {
 
   /** Throws if the timeout is unknown. Does not open the device. */
   static prepare({ device, timeoutMs: configured }: WatchdogConfig, runDir: string, logger: Logger): WatchdogDevice {
-    const driver = driverTimeout(device);
-    const timeoutMs = driver ?? configured;
+    const driverTimeoutMs = driverTimeout(device);
+    const timeoutMs = driverTimeoutMs ?? configured;
     if (timeoutMs === undefined) {
       throw new Error(
         `cannot read the timeout of the watchdog ${device} from ${SYSFS}: set the watchdog's timeout in quorate.yaml`,
       );
     }
-    if (driver !== undefined && configured !== undefined && driver !== configured) {
-      const text = `the watchdog ${device} has a timeout of ${formatDuration(driver)}; ignoring the value in quorate.yaml`;
+    if (driverTimeoutMs !== undefined && configured !== undefined && driverTimeoutMs !== configured) {
+      const text = `the watchdog ${device} has a timeout of ${formatDuration(driverTimeoutMs)}; ignoring the value in quorate.yaml`;
       logger.warn({ configured }, text);
     }
     const emptyAtStart = !existsSync(join(runDir, MARKER_FILE));
@@ -62,20 +62,20 @@ export class WatchdogDevice {
     return new WatchdogDevice(device, { timeoutMs, emptyAtStart }, runDir, logger);
   }
 
-  /** Returns an error message, or undefined on success. `empty` means that no resources run on this node. */
-  act(act: WatchdogAction, empty: boolean): string | undefined {
+  /** Returns an error message, or undefined on success. */
+  control(action: WatchdogAction, noResourcesRunning: boolean): string | undefined {
     try {
-      this.perform(act, empty);
+      this.perform(action, noResourcesRunning);
       return undefined;
     } catch (error) {
-      const text = `cannot ${act} the watchdog ${this.device}: ${(error as Error).message}`;
+      const text = `cannot ${action} the watchdog ${this.device}: ${(error as Error).message}`;
       this.logger.error(text);
       return text;
     }
   }
 
-  private perform(act: WatchdogAction, empty: boolean): void {
-    switch (act) {
+  private perform(action: WatchdogAction, noResourcesRunning: boolean): void {
+    switch (action) {
       case "open":
         this.fd = openSync(this.device, constants.O_WRONLY | constants.O_NONBLOCK);
         writeSync(this.fd, FEED);
@@ -84,12 +84,12 @@ export class WatchdogDevice {
         if (this.fd !== undefined) writeSync(this.fd, FEED);
         return;
       case "disarm":
-        if (empty) rmSync(this.marker, { force: true });
-        this.stop();
+        if (noResourcesRunning) rmSync(this.marker, { force: true });
+        this.disarm();
     }
   }
 
-  private stop(): void {
+  private disarm(): void {
     if (this.fd === undefined) return;
     writeSync(this.fd, MAGIC_CLOSE);
     closeSync(this.fd);

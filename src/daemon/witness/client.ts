@@ -20,7 +20,7 @@ const MAX_BACKOFF_MS = 1000;
 const KEY_UPDATE_TIMEOUT_MS = 10_000;
 
 interface PendingRequest {
-  readonly settle: (outcome: WitnessQueryOutcome) => void;
+  readonly resolve: (outcome: WitnessQueryOutcome) => void;
   readonly timeout: NodeJS.Timeout;
 }
 
@@ -32,7 +32,7 @@ interface Connection {
 
 export class WitnessClient {
   private connection: Connection | undefined;
-  private readonly waiting = new Map<number, PendingRequest>();
+  private readonly pendingRequests = new Map<number, PendingRequest>();
   /** Unanswered key updates, by number. */
   private readonly keyUpdates = new Map<number, (stored: boolean) => void>();
   private lastKeyUpdate = 0;
@@ -47,16 +47,16 @@ export class WitnessClient {
   ) {}
 
   /** Sends the query and resolves with the response or the reason for the failure. Never rejects. */
-  ask(witness: WitnessOptions, query: WitnessRequest): Promise<WitnessQueryOutcome> {
-    return new Promise((settle) => {
+  query(witness: WitnessOptions, query: WitnessRequest): Promise<WitnessQueryOutcome> {
+    return new Promise((resolve) => {
       const stream = this.streamTo(witness);
       if (!stream) {
-        settle({ kind: "failed", reason: this.lastError });
+        resolve({ kind: "failed", reason: this.lastError });
         return;
       }
       const timeoutMs = query.leaseMs / 3;
       const timeout = setTimeout(() => stream.end(`no answer within ${Math.round(timeoutMs)} ms`), timeoutMs);
-      this.waiting.set(query.number, { settle, timeout });
+      this.pendingRequests.set(query.number, { resolve, timeout });
       stream.send({ kind: "request", ...query });
     });
   }
@@ -75,8 +75,8 @@ export class WitnessClient {
     if (!stream) return false;
     const number = ++this.lastKeyUpdate;
     const timeout = setTimeout(() => stream.end("the key update timed out"), KEY_UPDATE_TIMEOUT_MS);
-    const stored = await new Promise<boolean>((settle) => {
-      this.keyUpdates.set(number, settle);
+    const stored = await new Promise<boolean>((resolve) => {
+      this.keyUpdates.set(number, resolve);
       stream.send({ kind: `${action}-key`, number, key: witnessKey(this.identity.cluster, Buffer.from(key, "hex")) });
     });
     clearTimeout(timeout);
@@ -117,12 +117,12 @@ export class WitnessClient {
       return;
     }
     if (frame.kind === "response") {
-      const waiting = this.waiting.get(frame.number);
-      if (!waiting) return;
-      clearTimeout(waiting.timeout);
-      this.waiting.delete(frame.number);
+      const pending = this.pendingRequests.get(frame.number);
+      if (!pending) return;
+      clearTimeout(pending.timeout);
+      this.pendingRequests.delete(frame.number);
       this.backoffMs = 0;
-      waiting.settle({ kind: "answered", answer: frame });
+      pending.resolve({ kind: "answered", answer: frame });
       return;
     }
     const error =
@@ -139,11 +139,11 @@ export class WitnessClient {
     this.backoffMs = Math.min(MAX_BACKOFF_MS, Math.max(MIN_BACKOFF_MS, 2 * this.backoffMs));
     if (reason !== this.lastError) this.logger.info({ address, reason }, `connection to the witness lost: ${reason}`);
     this.lastError = reason;
-    for (const { settle, timeout } of this.waiting.values()) {
+    for (const { resolve, timeout } of this.pendingRequests.values()) {
       clearTimeout(timeout);
-      settle({ kind: "failed", reason });
+      resolve({ kind: "failed", reason });
     }
-    this.waiting.clear();
-    for (const settle of this.keyUpdates.values()) settle(false);
+    this.pendingRequests.clear();
+    for (const resolve of this.keyUpdates.values()) resolve(false);
   }
 }

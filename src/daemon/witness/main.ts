@@ -48,12 +48,12 @@ async function readConfig(file: string): Promise<WitnessConfig> {
 
 async function readKeys(config: WitnessConfig, file: string): Promise<ReadonlyMap<string, Buffer>> {
   const hint = "print it on a node of that cluster with: quorated --witness-key";
-  const read = await Promise.all(
+  const results = await Promise.all(
     config.clusters.map(async ({ name, keyFile }) => ({ name, key: await readClusterKey(keyFile, hint) })),
   );
-  const errors = read.flatMap(({ name, key }) => (key.ok ? [] : [`${file}: cluster ${name}: ${key.reason}`]));
+  const errors = results.flatMap(({ name, key }) => (key.ok ? [] : [`${file}: cluster ${name}: ${key.reason}`]));
   if (errors.length > 0) throw new StartupError(ExitCode.configuration, errors.join("\n"));
-  return new Map(read.flatMap(({ name, key }) => (key.ok ? [[name, key.key] as const] : [])));
+  return new Map(results.flatMap(({ name, key }) => (key.ok ? [[name, key.key] as const] : [])));
 }
 
 async function run(config: WitnessConfig, keys: WitnessSettings["keys"]): Promise<void> {

@@ -37,7 +37,7 @@ export class RevisionsFile {
     return new RevisionsFile(path, text === undefined ? {} : parse(path, text));
   }
 
-  get oldest(): MinRevisions {
+  get minRevisions(): MinRevisions {
     return this.latest;
   }
 
@@ -45,8 +45,8 @@ export class RevisionsFile {
     return this.saved === this.latest;
   }
 
-  update(oldest: MinRevisions): void {
-    this.latest = oldest;
+  update(minRevisions: MinRevisions): void {
+    this.latest = minRevisions;
   }
 
   /** Resolves when the latest values are on disk. After a rejection, the next call tries again. */
@@ -75,7 +75,7 @@ function parse(path: string, text: string): MinRevisions {
 }
 
 function corruptFileError(path: string): CorruptRevisionsFile {
-  const safe =
+  const advice =
     "remove it when all nodes of every cluster that uses this witness are online and show the same node list";
-  return new CorruptRevisionsFile(`${path} is damaged: ${safe}`);
+  return new CorruptRevisionsFile(`${path} is damaged: ${advice}`);
 }

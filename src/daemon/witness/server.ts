@@ -53,14 +53,14 @@ export class WitnessServer {
     private readonly logger: Logger,
   ) {
     this.limitedLog = new RateLimitedLog(logger);
-    this.arbiter = createArbiter(settings.longestLeaseMs, revisionsFile.oldest, performance.now());
+    this.arbiter = createArbiter(settings.longestLeaseMs, revisionsFile.minRevisions, performance.now());
   }
 
   /** Rejects if the address cannot be bound or the state directory is unusable. */
   static async open(settings: WitnessSettings, logger: Logger): Promise<WitnessServer> {
-    const oldest = await RevisionsFile.open(settings.stateDir);
+    const revisionsFile = await RevisionsFile.open(settings.stateDir);
     const keys = await WitnessKeyStore.open(settings.stateDir, settings.keys);
-    const witness = new WitnessServer(settings, oldest, keys, logger);
+    const witness = new WitnessServer(settings, revisionsFile, keys, logger);
     const host: ListenerHost = {
       keyFor: ({ cluster, keyId }) => keys.find(cluster, keyId),
       accept: (socket, identity) => witness.accept(socket, identity),
@@ -77,8 +77,8 @@ export class WitnessServer {
   private accept(socket: TLSSocket, identity: PskIdentity): void {
     const client = { cluster: identity.cluster, node: identity.name };
     const name = formatClient(client);
-    const known = this.streams.get(name);
-    if (!known && this.streams.size >= MAX_CONNECTIONS) {
+    const previousStream = this.streams.get(name);
+    if (!previousStream && this.streams.size >= MAX_CONNECTIONS) {
       socket.destroy();
       return;
     }
@@ -91,9 +91,9 @@ export class WitnessServer {
     });
     this.streams.set(name, stream);
     this.identities.set(stream, identity);
-    known?.refuse("replaced by a newer connection");
+    previousStream?.refuse("replaced by a newer connection");
     socket.setTimeout(IDLE_MS, () => stream.refuse("idle for 60 s"));
-    if (!known) this.logger.info({ ...client, address: socket.remoteAddress }, `${name} connected`);
+    if (!previousStream) this.logger.info({ ...client, address: socket.remoteAddress }, `${name} connected`);
     stream.send({ kind: "hello", ...PROTOCOL });
   }
 

@@ -45,7 +45,7 @@ export function shareStructure<T>(base: T | undefined, value: T): T {
 function diff(before: unknown, after: unknown): Delta {
   if (Object.is(before, after)) return undefined;
   if (Array.isArray(before) && Array.isArray(after)) return diffArray(before, after);
-  return isPlain(before) && isPlain(after) ? diffFields(before, after) : { value: after };
+  return isPlainObject(before) && isPlainObject(after) ? diffFields(before, after) : { value: after };
 }
 
 function diffArray(before: readonly unknown[], after: readonly unknown[]): Delta {
@@ -67,7 +67,7 @@ function diffFields(before: Fields, after: Fields): Delta {
   const oldKeys = Object.keys(before);
   let fields: Map<string, Delta> | undefined;
   for (const key of keys) {
-    const delta = diff(own(before, key), after[key]);
+    const delta = diff(ownValue(before, key), after[key]);
     if (delta) fields = (fields ?? new Map()).set(key, delta);
   }
   const sameKeys = keys.length === oldKeys.length && keys.every((key, index) => key === oldKeys[index]);
@@ -80,13 +80,13 @@ function apply(before: unknown, delta: Delta): unknown {
   if ("bases" in delta)
     return delta.bases.map((base, index) => apply((before as unknown[])[base], delta.items.get(index)));
   const keys = delta.keys ?? Object.keys(before as Fields);
-  return Object.fromEntries(keys.map((key) => [key, apply(own(before as Fields, key), delta.fields.get(key))]));
+  return Object.fromEntries(keys.map((key) => [key, apply(ownValue(before as Fields, key), delta.fields.get(key))]));
 }
 
-function own(fields: Fields, key: string): unknown {
+function ownValue(fields: Fields, key: string): unknown {
   return Object.hasOwn(fields, key) ? fields[key] : undefined;
 }
 
-function isPlain(value: unknown): value is Fields {
+function isPlainObject(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }

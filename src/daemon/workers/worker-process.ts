@@ -69,9 +69,9 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
     this.exited = new Promise<string>((resolve) => {
       child.on("error", ({ message }) => resolve(`could not be started: ${message}`));
       child.on("exit", (code, signal) => resolve(`exited with ${signal ?? code}`));
-    }).then((how) => {
+    }).then((description) => {
       if (this.terminating) return;
-      const error = new Error(`${program} ${how}`);
+      const error = new Error(`${program} ${description}`);
       this.rejectPending(error);
       onDeath(error);
     });
@@ -106,10 +106,15 @@ export function connectToMain<Main>(served: object): { main: Channel<Main>; logg
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   process.on("disconnect", () => process.exit());
   const channel = new Channel<LogSink>(process, served);
-  const at =
+  const logAtLevel =
     (level: keyof WorkerLogger) =>
     (...args: unknown[]) =>
       channel.notify("log", level, args);
-  const logger = { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
+  const logger = {
+    debug: logAtLevel("debug"),
+    info: logAtLevel("info"),
+    warn: logAtLevel("warn"),
+    error: logAtLevel("error"),
+  };
   return { main: channel as unknown as Channel<Main>, logger };
 }

@@ -73,8 +73,8 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     dc: self,
     now,
   });
-  const left = graph.actions.filter((action) => action.kind !== "pseudo");
-  if (left.length > 0) return left.map((action) => `${self} would still ${formatAction(action)}`);
+  const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
+  if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
   const members = memberNames(state.view);
   return [
     ...Object.entries(placements).flatMap(([instance, placement]) =>
@@ -86,11 +86,11 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
 
 /** Compares the instances that the DC records as promoted on a node with those that really are promoted. */
 function roleMismatches<State>(world: World<State>, state: ClusterState, node: NodeName): readonly string[] {
-  const known = sortedNames(promotedOn(state, node)).join(" ");
+  const recorded = sortedNames(promotedOn(state, node)).join(" ");
   const actual = sortedNames(world.machine(node).resources.promoted).join(" ");
-  return known === actual
+  return recorded === actual
     ? []
-    : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${known || "nothing"}`];
+    : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${recorded || "nothing"}`];
 }
 
 function promotedOn(
@@ -101,7 +101,7 @@ function promotedOn(
   const input = { configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);
   const promoted = instances.filter(({ on }) =>
-    on.some((position) => position.node === node && position.role === "Promoted"),
+    on.some((entryIndex) => entryIndex.node === node && entryIndex.role === "Promoted"),
   );
   return new Set(promoted.map(({ historyId }) => historyId));
 }
@@ -137,18 +137,20 @@ function formatAction(action: Action): string {
 /** Empty if every member has the same journal entries as its DC, in the same order. */
 export function differingJournals<State>(world: World<State>): readonly string[] {
   return dcStates(world).flatMap(({ self, view }) => {
-    const own = world.journalOf(self);
+    const dcJournal = world.journalOf(self);
     return memberNames(view).flatMap((node) => {
-      const other = world.journalOf(node);
-      const at = own.findIndex((entry, index) => !isSame(entry, other[index]));
-      if (at < 0 && other.length === own.length) return [];
-      const position = at < 0 ? own.length : at;
-      const [dcEntry, memberEntry] = [own[position], other[position]].map((entry) => JSON.stringify(entry));
-      return [`the journals of ${self} and ${node} differ at entry ${position}: ${dcEntry} and ${memberEntry}`];
+      const memberJournal = world.journalOf(node);
+      const firstDifference = dcJournal.findIndex((entry, index) => !isSameEntry(entry, memberJournal[index]));
+      if (firstDifference < 0 && memberJournal.length === dcJournal.length) return [];
+      const entryIndex = firstDifference < 0 ? dcJournal.length : firstDifference;
+      const [dcEntry, memberEntry] = [dcJournal[entryIndex], memberJournal[entryIndex]].map((entry) =>
+        JSON.stringify(entry),
+      );
+      return [`the journals of ${self} and ${node} differ at entry ${entryIndex}: ${dcEntry} and ${memberEntry}`];
     });
   });
 }
 
-function isSame(a: JournalEntry, b: JournalEntry | undefined): boolean {
+function isSameEntry(a: JournalEntry, b: JournalEntry | undefined): boolean {
   return JSON.stringify(a) === JSON.stringify(b) || deepEqual(a, b);
 }

@@ -59,14 +59,14 @@ interface QuorumClaim {
   /** With two_node, both partitions may be quorate. */
   readonly twoNode: boolean;
   /** The node is a follower that relies on witness votes, and so learns slightly late that their lease has expired. */
-  readonly isIndirect: boolean;
+  readonly reliesOnWitness: boolean;
 }
 
 export class Invariants {
-  readonly #membersOf = new Map<string, string>();
+  readonly #membersByView = new Map<string, string>();
   readonly #lastView = new Map<NodeName, ViewId>();
   readonly #claims = new Map<NodeName, QuorumClaim>();
-  readonly #promised = new Map<NodeName, number>();
+  readonly #promisedEpochs = new Map<NodeName, number>();
   /** The view that each node was in when it stalled. */
   readonly #stalledIn = new Map<NodeName, ViewId>();
   /** Per resource, the machines that lost power while it was active there and are not yet known to be off. */
@@ -83,7 +83,7 @@ export class Invariants {
   readonly #refused = new Set<string>();
   #newest: RevisionVersion | undefined;
   #multiInstance: ReadonlySet<ResourceId> = new Set();
-  #promotedOnce: ReadonlySet<ResourceId> = new Set();
+  #singlyPromoted: ReadonlySet<ResourceId> = new Set();
   /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
   #unmanaged: ReadonlySet<ResourceId> = new Set();
@@ -107,7 +107,7 @@ export class Invariants {
   }
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
-    if (!this.#fencing || !this.#promotedOnce.has(resource)) return;
+    if (!this.#fencing || !this.#singlyPromoted.has(resource)) return;
     const elsewhere = this.truth.nodes.filter((other) => other !== node && this.truth.promoted(other).has(resource));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
     const unfenced = [...(this.#unfencedPromoted.get(resource) ?? [])].filter((other) => other !== node);
@@ -154,9 +154,9 @@ export class Invariants {
     }
     if (this.#claims.get(node)?.view !== view) this.#checkInstalledView(node, view);
     const { twoNode } = state.layout.quorum;
-    const isIndirect = view.id.node !== node && (state.witness?.lent ?? 0) > 0;
-    this.#claims.set(node, { view, quorate, twoNode, isIndirect });
-    if (quorate && !twoNode && !isIndirect) this.#checkSingleQuorum(node, view);
+    const reliesOnWitness = view.id.node !== node && (state.witness?.lent ?? 0) > 0;
+    this.#claims.set(node, { view, quorate, twoNode, reliesOnWitness });
+    if (quorate && !twoNode && !reliesOnWitness) this.#checkSingleQuorum(node, view);
   }
 
   /** The node has stalled for longer than the token timeout, whether or not it noticed. */
@@ -182,7 +182,7 @@ export class Invariants {
       case "propose":
       case "promise":
       case "install":
-        this.#promised.set(node, Math.max(message.view.epoch, this.#promised.get(node) ?? 0));
+        this.#promisedEpochs.set(node, Math.max(message.view.epoch, this.#promisedEpochs.get(node) ?? 0));
         return;
       case "refuse":
       case "unreadable-revision":
@@ -198,7 +198,7 @@ export class Invariants {
         throw new Violation("a node left with resources still active", { node, active });
       }
       default: {
-        const promised = this.#promised.get(node) ?? 0;
+        const promised = this.#promisedEpochs.get(node) ?? 0;
         if (message.view.epoch >= promised) return;
         const view = formatViewId(message.view);
         throw new Violation("S3: acted on an old epoch", { node, view, promised, message: message.kind });
@@ -208,9 +208,9 @@ export class Invariants {
 
   fences(node: NodeName, target: NodeName | undefined, memberStates: readonly ClusterState[]): void {
     if (node === target) throw new Violation("a node fenced itself", { node });
-    const known = ({ status }: ClusterState) =>
+    const hasPendingRecord = ({ status }: ClusterState) =>
       status.fencing.some((record) => record.target === target && record.state === "pending");
-    const unaware = memberStates.filter((state) => !known(state)).map(({ self }) => self);
+    const unaware = memberStates.filter((state) => !hasPendingRecord(state)).map(({ self }) => self);
     if (unaware.length > 0)
       throw new Violation("acted before all members had recorded the intent", { node, target, unaware });
   }
@@ -225,8 +225,8 @@ export class Invariants {
     memberStates: readonly ClusterState[],
   ): void {
     const key = operationKey(resource, operation, interval);
-    const own = memberStates.find(({ self }) => self === node);
-    if (operation === "start" && isActiveOnNode(own?.status.nodes[node], resource)) return;
+    const ownState = memberStates.find(({ self }) => self === node);
+    if (operation === "start" && isActiveOnNode(ownState?.status.nodes[node], resource)) return;
     const isKnown = ({ status }: ClusterState) => status.nodes[node]?.operations[key]?.outcome === "pending";
     const unaware = memberStates.filter((state) => !isKnown(state)).map(({ self }) => self);
     if (unaware.length > 0)
@@ -235,9 +235,9 @@ export class Invariants {
 
   persists(node: NodeName, revision: Revision): void {
     const version = formatVersion(revision.version);
-    const known = this.#revisions.get(version);
-    if (known && deepEqual(known, revision)) return;
-    if (known !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
+    const existing = this.#revisions.get(version);
+    if (existing && deepEqual(existing, revision)) return;
+    if (existing !== undefined) throw new Violation("S2: one version, two revisions", { node, version });
     this.#revisions.set(version, revision);
     this.#checkNewRevision(node, revision);
   }
@@ -265,10 +265,10 @@ export class Invariants {
   }
 
   /** The node's disk was wiped, rolled back or damaged. `before` holds its previous revisions. */
-  diskLostData(node: NodeName, before: readonly Revision[]): void {
+  diskLostData(node: NodeName, previous: readonly Revision[]): void {
     this.#lastView.delete(node);
-    this.#promised.delete(node);
-    const marks = new Set(before.flatMap(({ configuration }) => [...marksIn(configuration)]));
+    this.#promisedEpochs.delete(node);
+    const marks = new Set(previous.flatMap(({ configuration }) => [...marksIn(configuration)]));
     for (const mark of marks) {
       // A disk restored from a backup may have a change without its revert.
       this.#refused.delete(mark);
@@ -301,7 +301,7 @@ export class Invariants {
   /** Sets the configuration in force. */
   configured(configuration: Configuration): void {
     this.#multiInstance = multiInstanceResources(configuration);
-    this.#promotedOnce = singlyPromotedResources(configuration);
+    this.#singlyPromoted = singlyPromotedResources(configuration);
     this.#leased = leasedResources(configuration);
     this.#unmanaged = unmanagedResources(configuration);
     this.#fencing = clusterProperty(configuration, "stonith-enabled");
@@ -309,8 +309,8 @@ export class Invariants {
   }
 
   #checkNewRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
-    const before = parent && this.#revisions.get(formatVersion(parent));
-    if (before && marksIn(before.configuration).has(comment))
+    const previous = parent && this.#revisions.get(formatVersion(parent));
+    if (previous && marksIn(previous.configuration).has(comment))
       throw new Violation("S2: applied a write twice", { node, mark: comment });
     this.checkWrites(node, configuration);
     const view = this.#claims.get(node)?.view;
@@ -325,9 +325,9 @@ export class Invariants {
   #checkInstalledView(node: NodeName, view: View): void {
     const id = viewKey(view.id);
     const members = view.members.map((member) => `${member.node}#${member.incarnation}`).join(" ");
-    const known = this.#membersOf.get(id) ?? members;
+    const known = this.#membersByView.get(id) ?? members;
     if (known !== members) throw new Violation("S3: one view id, two sets of members", { id, node, members, known });
-    this.#membersOf.set(id, members);
+    this.#membersByView.set(id, members);
     this.#stalledIn.delete(node);
     const last = this.#lastView.get(node);
     if (last && compareViewIds(view.id, last) < 0) {
@@ -339,7 +339,7 @@ export class Invariants {
   #checkSingleQuorum(node: NodeName, view: View): void {
     const ownMembers = new Set(memberNames(view));
     for (const [other, claim] of this.#claims) {
-      if (!claim.quorate || claim.twoNode || claim.isIndirect || this.truth.isFrozen(other)) continue;
+      if (!claim.quorate || claim.twoNode || claim.reliesOnWitness || this.truth.isFrozen(other)) continue;
       if (memberNames(claim.view).some((member) => ownMembers.has(member))) continue;
       const views = { [node]: formatViewId(view.id), [other]: formatViewId(claim.view.id) };
       throw new Violation("S3: two partitions are quorate", views);
@@ -364,16 +364,16 @@ function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> 
 
 /** The primitives with `is-managed=false`. Values inherited from a parent or from defaults are not considered. */
 function unmanagedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
-  const left = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
-  return new Set(left.map(({ id }) => id));
+  const unmanaged = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
+  return new Set(unmanaged.map(({ id }) => id));
 }
 
 /** The primitives of clones with promoted-max=1, the default. */
 function singlyPromotedResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) => {
-      const once = resource.kind === "clone" && (resource.meta["promoted-max"] ?? "1") === "1";
-      return once ? primitivesOf(resource).map(({ id }) => id) : [];
+      const isSinglyPromoted = resource.kind === "clone" && (resource.meta["promoted-max"] ?? "1") === "1";
+      return isSinglyPromoted ? primitivesOf(resource).map(({ id }) => id) : [];
     }),
   );
 }
@@ -392,8 +392,8 @@ function multiInstanceResources(configuration: Configuration): ReadonlySet<Resou
 }
 
 /** Whether the resource was started or found active on the node, with no stop recorded since. */
-function isActiveOnNode(row: NodeStatus | undefined, resource: ResourceId): boolean {
-  const records = Object.values(row?.operations ?? {}).filter((record) => record.resource === resource);
+function isActiveOnNode(nodeStatus: NodeStatus | undefined, resource: ResourceId): boolean {
+  const records = Object.values(nodeStatus?.operations ?? {}).filter((record) => record.resource === resource);
   const lastCallId = (matches: (record: OperationRecord) => boolean) =>
     Math.max(-1, ...records.filter(matches).map(({ callId }) => callId));
   const lastSuccess = lastCallId(

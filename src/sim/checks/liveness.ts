@@ -23,28 +23,29 @@ export function checkLiveness<State>(world: World<State>): void {
   const random = new Random(seed, "liveness");
   const victim = random.pick(nodes);
   const fault = partialFailure(victim, nodes, world.network.linkCount, random);
-  const check = (holds: boolean, problem: string) => {
-    if (!holds) throw new Violation("the majority made no progress during a partial failure", { fault, problem });
+  const check = (condition: boolean, problem: string) => {
+    if (!condition) throw new Violation("the majority made no progress during a partial failure", { fault, problem });
   };
-  const view = () => dcStates(world).find(({ quorate }) => quorate)?.view;
+  const quorateView = () => dcStates(world).find(({ quorate }) => quorate)?.view;
   world.runFor(random.between(8000, 9000));
-  const began = world.now;
+  const faultStartedAt = world.now;
   new FaultInjector(world).begin(fault);
   // A disk or an executor is only seen to hang when it has work.
-  if (fault.kind === "hang" || random.chance(0.5)) world.mark(random.pick(nodes), "before");
-  const deadline = began + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.part : "tcp"];
-  const missing = () => nodes.filter((node) => !memberNames(view()).includes(node));
-  while (world.now < deadline && missing().length !== 1) world.runFor(tokenMs);
+  if (fault.kind === "hang" || random.chance(0.5)) world.writeMark(random.pick(nodes), "before");
+  const deadline =
+    faultStartedAt + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.component : "tcp"];
+  const missingNodes = () => nodes.filter((node) => !memberNames(quorateView()).includes(node));
+  while (world.now < deadline && missingNodes().length !== 1) world.runFor(tokenMs);
 
-  const evicted = missing();
-  const hasOtherLink = fault.kind === "bad-tcp" && fault.number !== undefined;
+  const evicted = missingNodes();
+  const hasOtherLink = fault.kind === "bad-tcp" && fault.linkNumber !== undefined;
   // If only one pair of nodes cannot communicate, either of the two may be evicted.
   const isAtFault = (node: NodeName) =>
     fault.kind === "hang" ? node === victim : fault.pairs.every((pair) => pair.includes(node));
   check(evicted.length === (hasOtherLink ? 0 : 1) && evicted.every(isAtFault), `evicted: [${evicted.join(" ")}]`);
 
   const survivors = nodes.filter((node) => !evicted.includes(node));
-  const viewAfterEviction = view();
+  const viewAfterEviction = quorateView();
   world.runFor(tokenMs);
   for (const node of evicted.length > 0 ? survivors : []) {
     check(
@@ -53,15 +54,15 @@ export function checkLiveness<State>(world: World<State>): void {
     );
     check(world.reportOf(node)?.faults !== undefined, `the status of ${node} does not report the fault`);
   }
-  world.mark(random.pick(survivors), "during");
+  world.writeMark(random.pick(survivors), "during");
   world.runFor(OBSERVATION_MS);
   check(
     world.trace.some(({ text }) => text.startsWith(`${MARK_PREFIX}during: done`)),
     "a write was not committed",
   );
   for (const { name, powered, poweredSince } of survivors.map((node) => world.machine(node))) {
-    check(powered && poweredSince < began, `${name} was fenced`);
+    check(powered && poweredSince < faultStartedAt, `${name} was fenced`);
   }
   // A reboot ends a hang, so in that case the node is expected to rejoin.
-  check(fault.kind === "hang" || sameViewId(view()?.id, viewAfterEviction?.id), "the view changed again");
+  check(fault.kind === "hang" || sameViewId(quorateView()?.id, viewAfterEviction?.id), "the view changed again");
 }

@@ -9,10 +9,10 @@ export class Violation extends Error {
   }
 }
 
-/** Runs `act` and returns the Violation that it throws, if any. Other errors propagate. */
-export function catchViolation(act: () => void): Violation | undefined {
+/** Calls `run` and returns the Violation that it throws, if any. Other errors propagate. */
+export function catchViolation(run: () => void): Violation | undefined {
   try {
-    act();
+    run();
     return undefined;
   } catch (error) {
     if (error instanceof Violation) return error;

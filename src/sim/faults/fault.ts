@@ -10,7 +10,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { DamagedFile } from "../world/disk.js";
 import type { DeviceBehaviour } from "../world/fence-devices.js";
-import type { HangingPart } from "../world/gate.js";
+import type { HangingComponent } from "../world/gate.js";
 import type { Link, TcpCondition } from "../world/network.js";
 import type { AgentFault } from "../world/resources.js";
 
@@ -38,33 +38,33 @@ export type DiskDamage =
 
 type DaemonFault =
   | { readonly kind: "daemon-killed"; readonly node: NodeName }
-  | { readonly kind: "hang"; readonly node: NodeName; readonly part: HangingPart }
+  | { readonly kind: "hang"; readonly node: NodeName; readonly component: HangingComponent }
   | { readonly kind: "frozen"; readonly node: NodeName }
   | { readonly kind: "slow-loop"; readonly node: NodeName; readonly lagMs: Millis }
   | { readonly kind: "clean-stop"; readonly node: NodeName };
 
 export type NetworkFault =
   | { readonly kind: "partition"; readonly groups: readonly (readonly NodeName[])[] }
-  /** One direction between two nodes, on link `number` or on all links. */
+  /** One direction between two nodes, on link `linkNumber` or on all links. */
   | {
       readonly kind: "bad-link";
       readonly from: NodeName;
       readonly to: NodeName;
-      readonly number?: number;
+      readonly linkNumber?: number;
       readonly link: Partial<Link>;
     }
-  | { readonly kind: "bad-network"; readonly number?: number; readonly link: Partial<Link> }
+  | { readonly kind: "bad-network"; readonly linkNumber?: number; readonly link: Partial<Link> }
   /** Heartbeats pass between these directed pairs, but TCP does not; on one link, or on all. */
   | {
       readonly kind: "bad-tcp";
       readonly pairs: readonly (readonly [from: NodeName, to: NodeName])[];
-      readonly number?: number;
+      readonly linkNumber?: number;
       readonly tcp: TcpCondition;
     }
   /** One interface of one node: that link fails to all peers, in both directions. */
-  | { readonly kind: "interface-down"; readonly node: NodeName; readonly number: number }
+  | { readonly kind: "interface-down"; readonly node: NodeName; readonly linkNumber: number }
   /** Exactly these directed pairs are cut, on all links. */
-  | { readonly kind: "partial-partition"; readonly broken: readonly (readonly [from: NodeName, to: NodeName])[] }
+  | { readonly kind: "partial-partition"; readonly cutPairs: readonly (readonly [from: NodeName, to: NodeName])[] }
   /** All links between two nodes go down and up repeatedly, in both directions. */
   | { readonly kind: "flapping-link"; readonly between: readonly [NodeName, NodeName]; readonly everyMs: Millis };
 
@@ -92,7 +92,7 @@ export type DeathDetection = "process" | "address" | "silent";
 type ResourceFault =
   | { readonly kind: "bad-agent"; readonly agentFault: AgentFault }
   | { readonly kind: "bad-device"; readonly device: ResourceId; readonly behaviour: DeviceBehaviour }
-  | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly how: DeathDetection }
+  | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly detection: DeathDetection }
   | { readonly kind: "standby"; readonly node: NodeName }
   | { readonly kind: "move"; readonly resource: ResourceId; readonly to: NodeName }
   | { readonly kind: "restart"; readonly resource: ResourceId }

@@ -21,7 +21,7 @@ interface ActiveFault {
 }
 
 export class FaultInjector<State> {
-  #network: ActiveFault[] = [];
+  #networkFaults: ActiveFault[] = [];
 
   constructor(private readonly world: World<State>) {}
 
@@ -38,7 +38,7 @@ export class FaultInjector<State> {
         if (world.machine(fault.node).daemon) world.killDaemon(fault.node);
         return;
       case "hang":
-        world.machine(fault.node).daemon?.gates[fault.part].hang();
+        world.machine(fault.node).daemon?.gates[fault.component].hang();
         return;
       case "frozen":
         if (world.machine(fault.node).daemon) world.freeze(fault.node);
@@ -96,7 +96,7 @@ export class FaultInjector<State> {
         Object.assign(world.devices.behaviour(fault.device), fault.behaviour);
         return;
       case "resource-dies":
-        for (const node of world.holders(fault.resource)) world.killResource(node, fault.resource, fault.how);
+        for (const node of world.holders(fault.resource)) world.killResource(node, fault.resource, fault.detection);
         return;
       case "standby":
         this.#setStandby(fault.node, "on");
@@ -111,7 +111,7 @@ export class FaultInjector<State> {
         this.#request({ kind: "cleanup" });
         return;
       case "write":
-        if (world.machine(fault.via).daemon) world.mark(fault.via, fault.mark);
+        if (world.machine(fault.via).daemon) world.writeMark(fault.via, fault.mark);
         return;
       default:
         assertNever(fault);
@@ -132,7 +132,7 @@ export class FaultInjector<State> {
         this.#restart(fault.node);
         return;
       case "hang":
-        world.machine(fault.node).daemon?.gates[fault.part].release();
+        world.machine(fault.node).daemon?.gates[fault.component].release();
         return;
       case "frozen":
         if (world.machine(fault.node).daemon) world.thaw(fault.node);
@@ -147,7 +147,7 @@ export class FaultInjector<State> {
       case "partial-partition":
       case "flapping-link":
       case "bad-tcp":
-        this.#network = this.#network.filter((active) => active.fault !== fault);
+        this.#networkFaults = this.#networkFaults.filter((active) => active.fault !== fault);
         this.#applyNetwork();
         return;
       case "bad-disk":
@@ -166,7 +166,7 @@ export class FaultInjector<State> {
         this.#setStandby(fault.node, "off");
         return;
       case "replaced-node":
-        this.#add(fault.node);
+        this.#addNode(fault.node);
         this.#restart(fault.node);
         return;
       case "witness-cut":
@@ -196,7 +196,7 @@ export class FaultInjector<State> {
   /** Ends all faults. */
   healEverything(): void {
     const { world } = this;
-    this.#network = [];
+    this.#networkFaults = [];
     world.network.heal();
     world.devices.heal();
     world.witness.heal();
@@ -225,14 +225,14 @@ export class FaultInjector<State> {
   #addMissingNodes(): void {
     for (const { layout: membership, quorate } of dcStates(this.world)) {
       const missing = this.world.options.nodes.filter((node) => !membership.nodes[node]);
-      if (quorate) for (const node of missing) this.#add(node);
+      if (quorate) for (const node of missing) this.#addNode(node);
     }
   }
 
   #cutPower(node: NodeName, disk: DiskDamage | undefined, clockReset: boolean): void {
     const machine = this.world.machine(node);
     this.world.crash(node);
-    if (disk) this.world.corruptDisk(node, (found) => corrupt(found, disk));
+    if (disk) this.world.corruptDisk(node, (target) => corrupt(target, disk));
     if (clockReset) machine.resetWallClock();
   }
 
@@ -245,14 +245,14 @@ export class FaultInjector<State> {
 
   #addNetworkFault(fault: NetworkFault): void {
     const active = { fault, up: false };
-    this.#network.push(active);
+    this.#networkFaults.push(active);
     this.#applyNetwork();
     if (fault.kind === "flapping-link") this.#flapLater(active, fault.everyMs);
   }
 
   #flapLater(active: ActiveFault, everyMs: number): void {
     this.world.queue.after(everyMs, () => {
-      if (!this.#network.includes(active)) return;
+      if (!this.#networkFaults.includes(active)) return;
       active.up = !active.up;
       this.#applyNetwork();
       this.#flapLater(active, everyMs);
@@ -262,7 +262,7 @@ export class FaultInjector<State> {
   #applyNetwork(): void {
     const { network } = this.world;
     network.reset();
-    for (const { fault, up } of this.#network) {
+    for (const { fault, up } of this.#networkFaults) {
       if (!up) for (const [link, change] of this.#affectedLinks(fault)) Object.assign(link, change);
     }
     network.resume();
@@ -274,10 +274,12 @@ export class FaultInjector<State> {
     const changeLinks = (
       selected: readonly (readonly [NodeName, NodeName])[],
       change: Partial<Link>,
-      number?: number,
+      linkNumber?: number,
     ) =>
       selected
-        .flatMap(([from, to]) => (number === undefined ? network.links(from, to) : [network.link(from, to, number)]))
+        .flatMap(([from, to]) =>
+          linkNumber === undefined ? network.links(from, to) : [network.link(from, to, linkNumber)],
+        )
         .map((link) => [link, change] as const);
     switch (fault.kind) {
       case "partition": {
@@ -288,15 +290,15 @@ export class FaultInjector<State> {
         );
       }
       case "bad-link":
-        return changeLinks([[fault.from, fault.to]], fault.link, fault.number);
+        return changeLinks([[fault.from, fault.to]], fault.link, fault.linkNumber);
       case "bad-tcp":
-        return changeLinks(fault.pairs, { tcp: fault.tcp }, fault.number);
+        return changeLinks(fault.pairs, { tcp: fault.tcp }, fault.linkNumber);
       case "bad-network":
-        return changeLinks(pairs, fault.link, fault.number);
+        return changeLinks(pairs, fault.link, fault.linkNumber);
       case "interface-down":
-        return network.interfaceLinks(fault.node, fault.number).map((link) => [link, CUT] as const);
+        return network.interfaceLinks(fault.node, fault.linkNumber).map((link) => [link, CUT] as const);
       case "partial-partition":
-        return changeLinks(fault.broken, CUT);
+        return changeLinks(fault.cutPairs, CUT);
       case "flapping-link": {
         const [a, b] = fault.between;
         return changeLinks(
@@ -319,7 +321,7 @@ export class FaultInjector<State> {
     this.#request({ kind: "edit", edit, comment: `standby ${value} ${node}` });
   }
 
-  #add(node: NodeName): void {
+  #addNode(node: NodeName): void {
     const addresses = this.world.addressesOf(node);
     this.#changeMembership([{ kind: "add-node", node, addresses }]);
   }

@@ -15,7 +15,7 @@ export interface PlannedFault {
   /** The index in the original plan, which shrinking does not change. */
   readonly number: number;
   readonly at: Millis;
-  readonly lasts: Millis;
+  readonly durationMs: Millis;
   readonly fault: Fault;
 }
 
@@ -37,7 +37,7 @@ export interface PlanOptions {
 
 const DETECTIONS: readonly DeathDetection[] = ["process", "address", "silent"];
 
-type TimedFault = Pick<PlannedFault, "lasts" | "fault">;
+type TimedFault = Pick<PlannedFault, "durationMs" | "fault">;
 
 interface DrawContext extends PlanOptions {
   readonly random: Random;
@@ -64,10 +64,10 @@ export function planFaults(options: PlanOptions): readonly PlannedFault[] {
   return plan;
 }
 
-export function describeFault({ number, at, lasts, fault }: PlannedFault): string {
+export function describeFault({ number, at, durationMs, fault }: PlannedFault): string {
   const { kind, ...details } = fault;
   const time = `${(at / 1000).toFixed(1)}s`.padStart(7);
-  return `#${number} ${time} for ${formatDuration(Math.round(lasts))}: ${kind} ${JSON.stringify(details)}`;
+  return `#${number} ${time} for ${formatDuration(Math.round(durationMs))}: ${kind} ${JSON.stringify(details)}`;
 }
 
 /**
@@ -76,8 +76,8 @@ export function describeFault({ number, at, lasts, fault }: PlannedFault): strin
  */
 function pickGenerators({ witness }: PlanOptions, random: Random): readonly FaultGenerator[] {
   const all = witness ? [...GENERATORS, ...WITNESS_GENERATORS] : GENERATORS;
-  const some = all.filter(() => random.chance(0.5));
-  return some.length > 0 ? some : all;
+  const subset = all.filter(() => random.chance(0.5));
+  return subset.length > 0 ? subset : all;
 }
 
 function drawFault(
@@ -88,17 +88,20 @@ function drawFault(
 ): TimedFault {
   const node = random.pick(options.nodes);
   const resource = random.pick(options.resources);
-  return draw(generators, random)({ ...options, random, node, resource, number });
+  return pickByWeight(generators, random)({ ...options, random, node, resource, number });
 }
 
 type FaultGenerator = readonly [weight: number, generate: (context: DrawContext) => TimedFault];
 
 const GENERATORS: readonly FaultGenerator[] = [
   [3, powerCut],
-  [3, ({ random, node }) => ({ lasts: random.between(10, 10_000), fault: { kind: "daemon-killed", node } })],
-  [3, ({ random, node, tokenMs }) => ({ lasts: random.between(0.2, 8) * tokenMs, fault: { kind: "frozen", node } })],
+  [3, ({ random, node }) => ({ durationMs: random.between(10, 10_000), fault: { kind: "daemon-killed", node } })],
+  [
+    3,
+    ({ random, node, tokenMs }) => ({ durationMs: random.between(0.2, 8) * tokenMs, fault: { kind: "frozen", node } }),
+  ],
   [2, slowLoop],
-  [2, ({ random, node }) => ({ lasts: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
+  [2, ({ random, node }) => ({ durationMs: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
   [
     3,
     ({ random, nodes }) =>
@@ -110,7 +113,7 @@ const GENERATORS: readonly FaultGenerator[] = [
   [
     1,
     ({ random, nodes }) =>
-      withRandomDuration(random, 20_000, { kind: "partial-partition", broken: randomCutPairs(nodes, random) }),
+      withRandomDuration(random, 20_000, { kind: "partial-partition", cutPairs: randomCutPairs(nodes, random) }),
   ],
   [1, flappingLink],
   [
@@ -120,20 +123,29 @@ const GENERATORS: readonly FaultGenerator[] = [
   [2, ({ random, node }) => withRandomDuration(random, 10_000, badDisk(node, random))],
   [1, clockDrift],
   [1, wallJump],
-  [1, ({ random, node }) => ({ lasts: 0, fault: { kind: "votes", node, votes: random.integer(4) } })],
-  [1, ({ random, nodes }) => ({ lasts: 0, fault: { kind: "quorum-options", set: options(nodes, random) } })],
-  [1, ({ random, node }) => ({ lasts: random.between(5000, 40_000), fault: { kind: "replaced-node", node } })],
-  [3, ({ random, resource }) => ({ lasts: 0, fault: badAgent(resource, random) })],
+  [1, ({ random, node }) => ({ durationMs: 0, fault: { kind: "votes", node, votes: random.integer(4) } })],
+  [
+    1,
+    ({ random, nodes }) => ({
+      durationMs: 0,
+      fault: { kind: "quorum-options", set: randomQuorumOptions(nodes, random) },
+    }),
+  ],
+  [1, ({ random, node }) => ({ durationMs: random.between(5000, 40_000), fault: { kind: "replaced-node", node } })],
+  [3, ({ random, resource }) => ({ durationMs: 0, fault: badAgent(resource, random) })],
   [3, ({ random, devices }) => withRandomDuration(random, 40_000, badDevice(random.pick(devices), random))],
   [
     2,
-    ({ random, resource }) => ({ lasts: 0, fault: { kind: "resource-dies", resource, how: random.pick(DETECTIONS) } }),
+    ({ random, resource }) => ({
+      durationMs: 0,
+      fault: { kind: "resource-dies", resource, detection: random.pick(DETECTIONS) },
+    }),
   ],
-  [2, ({ random, node }) => ({ lasts: random.between(1000, 20_000), fault: { kind: "standby", node } })],
-  [2, ({ resource, node }) => ({ lasts: 0, fault: { kind: "move", resource, to: node } })],
-  [2, ({ resource }) => ({ lasts: 0, fault: { kind: "restart", resource } })],
-  [2, () => ({ lasts: 0, fault: { kind: "cleanup" } })],
-  [4, ({ node, number }) => ({ lasts: 0, fault: { kind: "write", via: node, mark: String(number) } })],
+  [2, ({ random, node }) => ({ durationMs: random.between(1000, 20_000), fault: { kind: "standby", node } })],
+  [2, ({ resource, node }) => ({ durationMs: 0, fault: { kind: "move", resource, to: node } })],
+  [2, ({ resource }) => ({ durationMs: 0, fault: { kind: "restart", resource } })],
+  [2, () => ({ durationMs: 0, fault: { kind: "cleanup" } })],
+  [4, ({ node, number }) => ({ durationMs: 0, fault: { kind: "write", via: node, mark: String(number) } })],
 ];
 
 const WITNESS_GENERATORS: readonly FaultGenerator[] = [
@@ -145,29 +157,29 @@ const WITNESS_GENERATORS: readonly FaultGenerator[] = [
   [2, ({ random, node, tokenMs }) => withRandomDuration(random, 20_000, slowWitness(node, tokenMs, random))],
   [5, ({ random }) => withRandomDuration(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
   [1, ({ random }) => withRandomDuration(random, 60_000, { kind: "witness-drift", rate: random.between(0.99, 1.01) })],
-  [2, ({ random }) => ({ lasts: 0, fault: { kind: "quorum-options", set: witnessOptions(random) } })],
+  [2, ({ random }) => ({ durationMs: 0, fault: { kind: "quorum-options", set: randomWitnessOptions(random) } })],
 ];
 
-function draw(generators: readonly FaultGenerator[], random: Random): (context: DrawContext) => TimedFault {
-  let left = random.integer(generators.reduce((sum, [weight]) => sum + weight, 0));
+function pickByWeight(generators: readonly FaultGenerator[], random: Random): (context: DrawContext) => TimedFault {
+  let remainingWeight = random.integer(generators.reduce((sum, [weight]) => sum + weight, 0));
   for (const [weight, generate] of generators) {
-    if (left < weight) return generate;
-    left -= weight;
+    if (remainingWeight < weight) return generate;
+    remainingWeight -= weight;
   }
   throw new RangeError("unreachable: the drawn number exceeds the total weight");
 }
 
 function withRandomDuration(random: Random, maxMs: Millis, fault: Fault): TimedFault {
-  return { lasts: random.between(500, maxMs), fault };
+  return { durationMs: random.between(500, maxMs), fault };
 }
 
 /** Usually one machine with its disk intact; sometimes all machines, a reset clock or a corrupted disk. */
 function powerCut({ random, node, duration, diskLoss }: DrawContext): TimedFault {
-  const lasts = random.between(100, 30_000);
-  if (random.chance(0.08)) return { lasts, fault: { kind: "blackout" } };
+  const durationMs = random.between(100, 30_000);
+  if (random.chance(0.08)) return { durationMs, fault: { kind: "blackout" } };
   const clock = random.chance(0.1) ? { clockReset: true } : {};
   const disk = diskLoss && random.chance(0.2) ? { disk: randomDiskDamage(random, duration) } : {};
-  return { lasts, fault: { kind: "power-cut", node, ...disk, ...clock } };
+  return { durationMs, fault: { kind: "power-cut", node, ...disk, ...clock } };
 }
 
 function randomDiskDamage(random: Random, duration: Millis): DiskDamage {
@@ -181,7 +193,7 @@ function randomDiskDamage(random: Random, duration: Millis): DiskDamage {
 /** Ranges from a slight lag to an event loop that cannot keep up with the heartbeats. */
 function slowLoop({ random, node, tokenMs }: DrawContext): TimedFault {
   const lagMs = random.pick([0.005, 0.02, 0.05, 0.15]) * tokenMs;
-  return { lasts: random.between(1000, 20_000), fault: { kind: "slow-loop", node, lagMs } };
+  return { durationMs: random.between(1000, 20_000), fault: { kind: "slow-loop", node, lagMs } };
 }
 
 /** Splits the nodes into two or three groups. Empty groups are dropped, so a single group may remain. */
@@ -194,14 +206,14 @@ export function splitAtRandom(nodes: readonly NodeName[], random: Random): reado
 
 /** A random subset of all directed pairs. */
 function randomCutPairs(nodes: readonly NodeName[], random: Random): readonly (readonly [NodeName, NodeName])[] {
-  const share = random.between(0.05, 0.6);
-  return directedPairs(nodes).filter(() => random.chance(share));
+  const cutProbability = random.between(0.05, 0.6);
+  return directedPairs(nodes).filter(() => random.chance(cutProbability));
 }
 
 function badLink({ nodes, tokenMs, links }: Omit<DrawContext, "random">, random: Random): Fault {
-  const [from, to] = pair(nodes, random);
+  const [from, to] = randomPair(nodes, random);
   const link = random.chance(0.5) ? { cut: true } : randomImpairment(tokenMs, random);
-  return { kind: "bad-link", from, to, ...someLink(links, random), link };
+  return { kind: "bad-link", from, to, ...randomLink(links, random), link };
 }
 
 /** A fault that leaves the heartbeats of `node` intact. */
@@ -211,44 +223,44 @@ export function partialFailure(
   links: number,
   random: Random,
 ): Extract<Fault, { kind: "hang" | "bad-tcp" }> {
-  if (random.chance(0.3)) return { kind: "hang", node, part: random.pick(["disk", "executor"] as const) };
+  if (random.chance(0.3)) return { kind: "hang", node, component: random.pick(["disk", "executor"] as const) };
   const others = nodes.filter((other) => other !== node);
   const peers = random.chance(0.3) ? [random.pick(others)] : others;
   const outbound = peers.map((peer) => [node, peer] as const);
   const inbound = peers.map((peer) => [peer, node] as const);
   const pairs = random.pick([outbound, inbound, [...outbound, ...inbound]]);
-  return { kind: "bad-tcp", pairs, ...someLink(links, random), tcp: random.pick(["drop", "reset", "mtu"] as const) };
+  return { kind: "bad-tcp", pairs, ...randomLink(links, random), tcp: random.pick(["drop", "reset", "mtu"] as const) };
 }
 
 function badNetwork({ random, tokenMs, links }: DrawContext): TimedFault {
   return withRandomDuration(random, 20_000, {
     kind: "bad-network",
-    ...someLink(links, random),
+    ...randomLink(links, random),
     link: randomImpairment(tokenMs, random),
   });
 }
 
 function interfaceDown({ random, node, links }: DrawContext): TimedFault {
-  return withRandomDuration(random, 30_000, { kind: "interface-down", node, number: random.integer(links) });
+  return withRandomDuration(random, 30_000, { kind: "interface-down", node, linkNumber: random.integer(links) });
 }
 
 /** The link is down and up for half a token timeout each: noticeable, but too short to expire the token. */
 function flappingLink({ random, nodes, tokenMs }: DrawContext): TimedFault {
   return withRandomDuration(random, MAX_FLAPPING_MS, {
     kind: "flapping-link",
-    between: pair(nodes, random),
+    between: randomPair(nodes, random),
     everyMs: tokenMs / 2,
   });
 }
 
-function pair(nodes: readonly NodeName[], random: Random): readonly [NodeName, NodeName] {
-  const one = random.pick(nodes);
-  return [one, random.pick(nodes.filter((other) => other !== one))];
+function randomPair(nodes: readonly NodeName[], random: Random): readonly [NodeName, NodeName] {
+  const first = random.pick(nodes);
+  return [first, random.pick(nodes.filter((other) => other !== first))];
 }
 
 /** Picks one link; an empty object means all links. */
-function someLink(links: number, random: Random): { readonly number?: number } {
-  return links > 1 && random.chance(0.7) ? { number: random.integer(links) } : {};
+function randomLink(links: number, random: Random): { readonly linkNumber?: number } {
+  return links > 1 && random.chance(0.7) ? { linkNumber: random.integer(links) } : {};
 }
 
 function randomImpairment(tokenMs: Millis, random: Random): Partial<Link> {
@@ -274,7 +286,7 @@ function wallJump({ random, node }: DrawContext): TimedFault {
   return withRandomDuration(random, 60_000, { kind: "wall-jump", node, byMs });
 }
 
-function options(nodes: readonly NodeName[], random: Random): Values {
+function randomQuorumOptions(nodes: readonly NodeName[], random: Random): Values {
   return random.pick<Values>([
     { wait_for_all: String(random.chance(0.5)) },
     { auto_tie_breaker: "false" },
@@ -293,7 +305,7 @@ function slowWitness(node: NodeName, tokenMs: Millis, random: Random): Fault {
   return { kind: "witness-slow", node, delayMs: random.between(0.01, 0.6) * tokenMs };
 }
 
-function witnessOptions(random: Random): Values {
+function randomWitnessOptions(random: Random): Values {
   return random.pick<Values>([
     { witness_algorithm: random.pick(["ffsplit", "lms"]) },
     { witness_tie_breaker: random.pick(["lowest", "highest"]) },
@@ -303,18 +315,18 @@ function witnessOptions(random: Random): Values {
 
 function badAgent(resource: string, random: Random): Fault {
   // Monitors of the promotable resource never misreport its role: no cluster could detect that.
-  const checks = resource === PROMOTABLE ? ["promote", "demote"] : ["monitor", "monitor"];
-  const moves = MIGRATABLE.includes(resource) ? ["migrate_to", "migrate_from"] : [];
-  const operation = random.pick(["start", "stop", ...checks, ...moves]);
+  const stateOperations = resource === PROMOTABLE ? ["promote", "demote"] : ["monitor", "monitor"];
+  const migrateOperations = MIGRATABLE.includes(resource) ? ["migrate_to", "migrate_from"] : [];
+  const operation = random.pick(["start", "stop", ...stateOperations, ...migrateOperations]);
   const leavesRunning = random.chance(0.5);
   const exitCodes = operation === "start" && !leavesRunning ? [1, 2, 5, 7] : [1];
-  const how = random.pick([
+  const failure = random.pick([
     { kind: "fails", rc: random.pick(exitCodes), leavesRunning },
     { kind: "hangs", leavesRunning },
     { kind: "slow", takesMs: random.between(100, 15_000) },
     { kind: "lies", rc: operation === "monitor" ? random.pick([0, 1]) : 1 },
   ] as const);
-  return { kind: "bad-agent", agentFault: { resource, operation, times: 1 + random.integer(3), how } };
+  return { kind: "bad-agent", agentFault: { resource, operation, times: 1 + random.integer(3), failure } };
 }
 
 function badDevice(device: string, random: Random): Fault {

@@ -7,20 +7,24 @@ import type { PlannedFault } from "./plan.js";
 export function shrink(
   plan: readonly PlannedFault[],
   /** Returns the rule that a plan violates, if any. */
-  broken: (plan: readonly PlannedFault[]) => string | undefined,
+  findViolatedRule: (plan: readonly PlannedFault[]) => string | undefined,
   rule: string,
   /** The maximum number of runs. */
-  tries: number,
+  maxRuns: number,
 ): readonly PlannedFault[] {
-  let best = plan;
-  let left = tries;
-  for (let size = Math.ceil(plan.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let from = 0; from < best.length && left > 0; ) {
-      const thinner = [...best.slice(0, from), ...best.slice(from + size)];
-      left--;
-      if (broken(thinner) === rule) best = thinner;
-      else from += size;
+  let smallest = plan;
+  let runsLeft = maxRuns;
+  for (
+    let chunkSize = Math.ceil(plan.length / 2);
+    chunkSize >= 1;
+    chunkSize = chunkSize === 1 ? 0 : Math.ceil(chunkSize / 2)
+  ) {
+    for (let from = 0; from < smallest.length && runsLeft > 0; ) {
+      const candidate = [...smallest.slice(0, from), ...smallest.slice(from + chunkSize)];
+      runsLeft--;
+      if (findViolatedRule(candidate) === rule) smallest = candidate;
+      else from += chunkSize;
     }
   }
-  return best;
+  return smallest;
 }

@@ -55,7 +55,7 @@ const LEASED_SHARE = 1 / 8;
 const WATCHDOG_SHARE = 1 / 8;
 const WATCHDOG_TOKENS = 6;
 
-const WINDOW = "last_man_standing,last_man_standing_window=2s";
+const LAST_MAN_STANDING = "last_man_standing,last_man_standing_window=2s";
 const QUORUMS: readonly string[] = [
   "",
   "",
@@ -63,11 +63,11 @@ const QUORUMS: readonly string[] = [
   "wait_for_all",
   "auto_tie_breaker",
   "auto_tie_breaker,auto_tie_breaker_node=2 1 3",
-  WINDOW,
-  `${WINDOW},auto_tie_breaker`,
+  LAST_MAN_STANDING,
+  `${LAST_MAN_STANDING},auto_tie_breaker`,
 ];
 
-export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...more }: FuzzOptions): FuzzCluster {
+export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides }: FuzzOptions): FuzzCluster {
   const random = new Random(seed, "kind of cluster");
   const drawn = { tokenMs: random.pick(TOKENS_MS), links: random.pick(LINKS) };
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
@@ -75,9 +75,9 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...more }: Fu
   const noQuorumPolicy = random.pick(POLICIES);
   const fencing = random.pick(FENCING);
   const options = quorum ?? (nodes === 2 ? "two_node" : new Random(seed, "quorum").pick(QUORUMS));
-  const withWatchdog = more.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
+  const withWatchdog = overrides.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
   const watchdog = withWatchdog && !options.includes("two_node");
-  const leased = more.leased ?? new Random(seed, "leased").chance(LEASED_SHARE);
+  const leased = overrides.leased ?? new Random(seed, "leased").chance(LEASED_SHARE);
   return {
     nodes: names,
     tokenMs: token,
@@ -96,14 +96,14 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...more }: Fu
 /** Configures fence devices, or watchdogs if `fencing` is undefined. */
 function configureFencing(
   names: readonly NodeName[],
-  variety: Pick<ConfigurationVariant, "noQuorumPolicy" | "leased">,
+  variant: Pick<ConfigurationVariant, "noQuorumPolicy" | "leased">,
   fencing: ConfigurationVariant["fencing"] | undefined,
   tokenMs: Millis,
 ): Pick<FuzzCluster, "configuration" | "watchdogMs"> {
-  if (fencing) return { configuration: fuzzConfiguration(names, { ...variety, fencing }) };
+  if (fencing) return { configuration: fuzzConfiguration(names, { ...variant, fencing }) };
   const watchdogMs = WATCHDOG_TOKENS * tokenMs;
   const watchdogTimeoutMs = minWatchdogTimeout(watchdogMs, tokenMs);
-  const withWatchdog = { ...variety, fencing: "watchdog", watchdogTimeoutMs } as const;
+  const withWatchdog = { ...variant, fencing: "watchdog", watchdogTimeoutMs } as const;
   return { watchdogMs, configuration: fuzzConfiguration(names, withWatchdog) };
 }
 
@@ -115,7 +115,7 @@ function quorumOptions(text: string, nodes: readonly NodeName[]): QuorumOptions 
     return [name, value] as const;
   });
   const ids = Object.fromEntries(nodes.map((name, index) => [name, { id: index + 1 }]));
-  const { options, problems: complaints } = readQuorumOptions(Object.fromEntries(values), ids);
-  if (complaints.length > 0) throw new RangeError(`--quorum: ${complaints.map(({ message }) => message).join("; ")}`);
+  const { options, problems } = readQuorumOptions(Object.fromEntries(values), ids);
+  if (problems.length > 0) throw new RangeError(`--quorum: ${problems.map(({ message }) => message).join("; ")}`);
   return options;
 }

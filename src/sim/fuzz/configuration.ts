@@ -44,15 +44,15 @@ const STORE: Primitive = {
 const DB = dummy("db", { "migration-threshold": "3", "failure-timeout": "60s", "allow-migrate": "true" });
 const GROUP_MEMBERS = [dummy("vip"), dummy("web")];
 
-export function fuzzConfiguration(nodes: readonly NodeName[], variety: ConfigurationVariant): Configuration {
-  const { watchdogTimeoutMs } = variety;
+export function fuzzConfiguration(nodes: readonly NodeName[], variant: ConfigurationVariant): Configuration {
+  const { watchdogTimeoutMs } = variant;
   const watchdog: Values =
     watchdogTimeoutMs === undefined ? {} : { "stonith-watchdog-timeout": `${watchdogTimeoutMs}ms` };
   return {
     ...SERVICE,
-    properties: { "stonith-timeout": "20s", "no-quorum-policy": variety.noQuorumPolicy, ...watchdog },
-    resources: [...devices(variety).map(fenceDevice), ...(variety.leased ? LEASED_RESOURCES : SERVICE.resources)],
-    fencingTopology: nodes.flatMap((target) => levels(target, variety)),
+    properties: { "stonith-timeout": "20s", "no-quorum-policy": variant.noQuorumPolicy, ...watchdog },
+    resources: [...devices(variant).map(fenceDevice), ...(variant.leased ? LEASED_RESOURCES : SERVICE.resources)],
+    fencingTopology: nodes.flatMap((target) => levels(target, variant)),
   };
 }
 

@@ -110,34 +110,39 @@ function scheduleFaults<State>(
   from: Millis,
 ): void {
   const { queue, now } = world;
-  for (const { number, at, lasts: roundMs, fault } of planned) {
-    const begins = now + at - from;
-    queue.at(begins, () => faults.begin(fault));
-    if (roundMs > 0) queue.at(begins + roundMs, () => faults.end(fault));
-    if (INTERRUPTING.includes(fault.kind)) writeAround(world, number, begins);
+  for (const { number, at, durationMs, fault } of planned) {
+    const startsAt = now + at - from;
+    queue.at(startsAt, () => faults.begin(fault));
+    if (durationMs > 0) queue.at(startsAt + durationMs, () => faults.end(fault));
+    if (VIEW_CHANGING_FAULTS.includes(fault.kind)) writeAround(world, number, startsAt);
   }
 }
 
 /** Faults that change the view, and so interrupt the writes in progress. */
-const INTERRUPTING: readonly PlannedFault["fault"]["kind"][] = ["power-cut", "daemon-killed", "frozen", "partition"];
+const VIEW_CHANGING_FAULTS: readonly PlannedFault["fault"]["kind"][] = [
+  "power-cut",
+  "daemon-killed",
+  "frozen",
+  "partition",
+];
 
 /** Makes all nodes write just as a fault begins. A write takes milliseconds, so it would rarely overlap by chance. */
-function writeAround<State>(world: World<State>, faultNumber: number, begins: Millis): void {
+function writeAround<State>(world: World<State>, faultNumber: number, startsAt: Millis): void {
   const { seed, nodes } = world.options;
   const random = new Random(seed, `writes around fault ${faultNumber}`);
   if (!random.chance(0.7)) return;
   for (const [index, node] of nodes.entries()) {
-    const at = Math.max(world.now, begins + random.between(-5, 5));
-    world.queue.at(at, () => world.overwrite(node, "db", faultNumber * nodes.length + index));
+    const at = Math.max(world.now, startsAt + random.between(-5, 5));
+    world.queue.at(at, () => world.writeResourceMark(node, "db", faultNumber * nodes.length + index));
   }
 }
 
 function newWorld<State>(options: FuzzOptions, core: NodeCore<State>): World<State> {
-  const { configuration, ...kind } = fuzzCluster(options);
-  const world = new World(core, { ...kind, seed: options.seed, bootMs: BOOT_MS });
+  const { configuration, ...cluster } = fuzzCluster(options);
+  const world = new World(core, { ...cluster, seed: options.seed, bootMs: BOOT_MS });
   world.clientsRetry = true;
   preload(world, configuration);
-  for (const node of kind.nodes) world.boot(node);
+  for (const node of cluster.nodes) world.boot(node);
   return world;
 }
 
@@ -153,12 +158,12 @@ function preload<State>(world: World<State>, configuration: Configuration): void
  * example between two fencing attempts, so the check is repeated.
  */
 function checkConvergence<State>(world: World<State>, faults: FaultInjector<State>): void {
-  const bound = world.now + CONVERGENCE_MS;
+  const deadline = world.now + CONVERGENCE_MS;
   let problems: readonly string[];
   do {
     faults.startEverything();
     world.runFor(1000);
-    const isIdle = world.runUntilIdle(bound - world.now);
+    const isIdle = world.runUntilIdle(deadline - world.now);
     problems = [
       ...(isIdle ? [] : ["the cluster never becomes idle"]),
       ...membershipProblems(world),
@@ -166,7 +171,7 @@ function checkConvergence<State>(world: World<State>, faults: FaultInjector<Stat
       ...differingHistories(world),
       ...differingJournals(world),
     ];
-  } while (problems.length > 0 && world.now < bound);
+  } while (problems.length > 0 && world.now < deadline);
   if (problems.length > 0) throw new Violation("S5: the healed cluster did not converge", { problems });
   for (const { self, revision } of dcStates(world)) {
     world.invariants.checkWrites(self, revision.configuration);

@@ -37,7 +37,9 @@ export const MUTANTS: readonly Mutant[] = [
     options: { watchdog: true },
   },
   mutant("skip-probes", "S1", "reports every probe as not running", { after: probesFindNothing }),
-  mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", { after: writtenAtOnce }),
+  mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
+    after: acknowledgesBeforeSync,
+  }),
   mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
     after: oneAcknowledgementIsEnough,
   }),
@@ -50,10 +52,10 @@ export const MUTANTS: readonly Mutant[] = [
   }),
   mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: keepsActing }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
-  mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: manyVotes }),
-  mutant("skip-stall-check", "S4", "ignores its own stalls", { before: neverLate }),
+  mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: inflateOwnVotes }),
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { before: ignoresStalls }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
-    input: oldIncarnation,
+    input: keepsOldIncarnation,
   }),
   mutant("skip-monitors", "S5", "never runs recurring monitors", { after: skipsMonitors }),
   mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
@@ -80,14 +82,16 @@ interface Hooks {
 }
 
 function mutant(name: string, invariant: Mutant["invariant"], defect: string, hooks: Hooks): Mutant {
-  const same = <T>(value: T): T => value;
-  const { settings = same, disk = same, input = same, before = same, after = same } = hooks;
+  const identity = <T>(value: T): T => value;
+  const { settings = identity, disk = identity, input = identity, before = identity, after = identity } = hooks;
   const core: NodeCore<NodeState> = {
     ...productionCore,
-    create: (candidate, found, now) => productionCore.create(settings(candidate), disk(found), now),
+    create: (candidate, diskState, now) => productionCore.create(settings(candidate), disk(diskState), now),
     step: (state, original, now) => {
-      const taken = input(original, state);
-      return taken ? after(productionCore.step(before(state, now), taken, now), now, state) : { state, effects: [] };
+      const alteredInput = input(original, state);
+      return alteredInput
+        ? after(productionCore.step(before(state, now), alteredInput, now), now, state)
+        : { state, effects: [] };
     },
   };
   return { name, invariant, defect, core };
@@ -148,7 +152,7 @@ function isProbe(effect: NodeEffect): boolean {
 
 // --- S2
 
-function writtenAtOnce({ state, effects }: Step, now: Now): Step {
+function acknowledgesBeforeSync({ state, effects }: Step, now: Now): Step {
   let step: Step = { state, effects };
   for (const effect of effects) {
     if (effect.kind !== "persist" || effect.record.kind !== "revision") continue;
@@ -161,11 +165,12 @@ function writtenAtOnce({ state, effects }: Step, now: Now): Step {
 function oneAcknowledgementIsEnough(step: Step): Step {
   const { dc } = step.state;
   if (!dc) return step;
-  const waiting = Object.entries(dc.pendingBroadcasts).map(([number, one]) => {
-    const enough = one.then.kind === "commit-revision" ? { ...one, members: one.members.slice(0, 1) } : one;
-    return [number, enough] as const;
+  const broadcasts = Object.entries(dc.pendingBroadcasts).map(([number, broadcast]) => {
+    const reduced =
+      broadcast.then.kind === "commit-revision" ? { ...broadcast, members: broadcast.members.slice(0, 1) } : broadcast;
+    return [number, reduced] as const;
   });
-  return { ...step, state: { ...step.state, dc: { ...dc, pendingBroadcasts: Object.fromEntries(waiting) } } };
+  return { ...step, state: { ...step.state, dc: { ...dc, pendingBroadcasts: Object.fromEntries(broadcasts) } } };
 }
 
 function unknownBecomes(response: Response): (step: Step) => Step {
@@ -188,34 +193,36 @@ function withoutRequestId(input: NodeInput): NodeInput {
 
 function keepsActing(step: Step, _now: Now, before: NodeState): Step {
   const { membership } = step.state;
-  const agreeing = membership.attempt.kind !== "none";
-  if (!agreeing || !before.membership.acting || membership.view !== before.membership.view) return step;
+  const isChangingView = membership.attempt.kind !== "none";
+  if (!isChangingView || !before.membership.acting || membership.view !== before.membership.view) return step;
   return { ...step, state: { ...step.state, dc: before.dc, membership: { ...membership, acting: true } } };
 }
 
-function manyVotes(settings: NodeSettings): NodeSettings {
-  const own = settings.layout.nodes[settings.self];
-  const nodes = own ? { ...settings.layout.nodes, [settings.self]: { ...own, votes: 100 } } : {};
+function inflateOwnVotes(settings: NodeSettings): NodeSettings {
+  const ownNode = settings.layout.nodes[settings.self];
+  const nodes = ownNode ? { ...settings.layout.nodes, [settings.self]: { ...ownNode, votes: 100 } } : {};
   return { ...settings, layout: { ...settings.layout, nodes } };
 }
 
 // --- S4
 
-function neverLate(state: NodeState, now: Now): NodeState {
+function ignoresStalls(state: NodeState, now: Now): NodeState {
   return { ...state, wakeAt: Math.max(state.wakeAt, now.mono) };
 }
 
 // --- S5
 
-function oldIncarnation(input: NodeInput, state: NodeState): NodeInput {
+function keepsOldIncarnation(input: NodeInput, state: NodeState): NodeInput {
   if (input.kind !== "heartbeat") return input;
   const known = state.membership.peers[input.from];
   return known ? { ...input, heartbeat: { ...input.heartbeat, incarnation: known.incarnation } } : input;
 }
 
 function skipsMonitors({ state, effects }: Step): Step {
-  const once = effects.filter((effect) => effect.kind !== "run-operation" || effect.operation.interval === 0);
-  return { state, effects: once };
+  const withoutMonitors = effects.filter(
+    (effect) => effect.kind !== "run-operation" || effect.operation.interval === 0,
+  );
+  return { state, effects: withoutMonitors };
 }
 
 const NO_REASON = "for no reason";

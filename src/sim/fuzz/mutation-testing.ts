@@ -3,7 +3,7 @@ import type { FuzzOptions } from "./cluster.js";
 import { MUTANTS, type Mutant } from "./mutants.js";
 import { runSeeds } from "./seed-pool.js";
 
-export interface Caught {
+export interface Detection {
   readonly rule: string;
   /** The number of seeds that ran until the mutant was caught, starting with seed 1. */
   readonly seeds: number;
@@ -11,28 +11,28 @@ export interface Caught {
 
 type ClusterOptions = Omit<FuzzOptions, "seed">;
 
-/** Prints a table. Returns the exit code: 0 if every mutant was caught within `bound` seeds, otherwise 1. */
-export async function testMutants(cluster: ClusterOptions, bound: number, workers: number): Promise<number> {
+/** Prints a table. Returns the exit code: 0 if every mutant was caught within `maxSeeds` seeds, otherwise 1. */
+export async function testMutants(cluster: ClusterOptions, maxSeeds: number, workers: number): Promise<number> {
   console.log(formatRow("mutant", "breaks", "defect", "caught by", "seeds"));
-  let escaped = 0;
+  let uncaughtCount = 0;
   for (const mutant of MUTANTS) {
-    const caught = await testMutant(mutant, cluster, bound, workers);
-    if (!caught) escaped++;
-    const { name, invariant: promise, defect: fault } = mutant;
-    console.log(formatRow(name, promise, fault, caught?.rule ?? "NOT CAUGHT", String(caught?.seeds ?? bound)));
+    const caught = await testMutant(mutant, cluster, maxSeeds, workers);
+    if (!caught) uncaughtCount++;
+    const { name, invariant, defect } = mutant;
+    console.log(formatRow(name, invariant, defect, caught?.rule ?? "NOT CAUGHT", String(caught?.seeds ?? maxSeeds)));
   }
-  return escaped === 0 ? 0 : 1;
+  return uncaughtCount === 0 ? 0 : 1;
 }
 
 /** Runs seeds until the mutant violates the invariant that it targets. Other violations are ignored. */
 export async function testMutant(
   mutant: Mutant,
   cluster: ClusterOptions,
-  bound: number,
+  maxSeeds: number,
   workers: number,
-): Promise<Caught | undefined> {
+): Promise<Detection | undefined> {
   const options = { workers, core: mutant.name, rule: mutant.invariant };
-  const outcomes = await runSeeds({ from: 1, count: bound }, { ...cluster, ...mutant.options }, options);
+  const outcomes = await runSeeds({ from: 1, count: maxSeeds }, { ...cluster, ...mutant.options }, options);
   const rule = outcomes.at(-1)?.violatedRule;
   return rule?.startsWith(mutant.invariant) ? { rule, seeds: outcomes.length } : undefined;
 }

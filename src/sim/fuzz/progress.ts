@@ -1,13 +1,13 @@
 /** A progress line for long searches, shown only if standard error is a terminal. */
 import type { SeedOutcome } from "./seed-outcome.js";
 
-const EVERY_MS = 2000;
+const UPDATE_INTERVAL_MS = 2000;
 
 export class Progress {
-  readonly #began = performance.now();
+  readonly #startedAt = performance.now();
   #seeds = 0;
   #simulatedMs = 0;
-  #shownAt = this.#began;
+  #shownAt = this.#startedAt;
 
   /** `suffix` follows the count, as in `of 100 seeds`. */
   constructor(private readonly suffix: string) {}
@@ -16,9 +16,9 @@ export class Progress {
     this.#seeds++;
     this.#simulatedMs += simulatedMs;
     const now = performance.now();
-    if (!process.stderr.isTTY || now - this.#shownAt < EVERY_MS) return;
+    if (!process.stderr.isTTY || now - this.#shownAt < UPDATE_INTERVAL_MS) return;
     this.#shownAt = now;
-    const speed = Math.round(this.#simulatedMs / (now - this.#began));
+    const speed = Math.round(this.#simulatedMs / (now - this.#startedAt));
     process.stderr.write(`\r${this.#seeds} ${this.suffix}, ${speed} simulated seconds per second\x1b[K`);
   }
 

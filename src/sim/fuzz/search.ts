@@ -19,12 +19,12 @@ type ClusterOptions = Omit<FuzzOptions, "seed">;
 
 /** Returns the exit code: 0 if no seed violates an invariant, otherwise 1. */
 export async function search(range: SeedRange, cluster: ClusterOptions, workers: number): Promise<number> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const progress = new Progress(`of ${range.count} seeds`);
   const outcomes = await runSeeds(range, cluster, {
     workers,
     core: "production",
-    onDone: (done) => progress.add(done),
+    onDone: (outcome) => progress.add(outcome),
   });
   progress.end();
   const last = outcomes.at(-1);
@@ -32,7 +32,7 @@ export async function search(range: SeedRange, cluster: ClusterOptions, workers:
     report({ ...cluster, seed: last.seed });
     return 1;
   }
-  summarise(outcomes, cluster, (performance.now() - began) / 1000);
+  summarise(outcomes, cluster, (performance.now() - startedAt) / 1000);
   return 0;
 }
 
@@ -62,9 +62,9 @@ function report(options: FuzzOptions): void {
 
 function shrinkFailure(options: FuzzOptions, original: FuzzResult): FuzzResult {
   const rule = original.violation?.rule ?? "";
-  const broken = (plan: readonly PlannedFault[]) => fuzz(options, productionCore, plan).violation?.rule;
+  const findViolatedRule = (plan: readonly PlannedFault[]) => fuzz(options, productionCore, plan).violation?.rule;
   const startedFaults = original.plan.filter(({ at }) => at <= original.simulatedMs);
-  return fuzz(options, productionCore, shrink(startedFaults, broken, rule, SHRINK_TRIES));
+  return fuzz(options, productionCore, shrink(startedFaults, findViolatedRule, rule, SHRINK_TRIES));
 }
 
 function describeWorld(options: FuzzOptions): void {

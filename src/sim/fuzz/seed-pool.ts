@@ -39,12 +39,12 @@ export async function runSeeds(
   };
   findCore(options.core);
   const threads = Math.min(options.workers, range.count);
-  if (threads <= 1) runHere(queue, cluster, options.core, onOutcome);
+  if (threads <= 1) runInMainThread(queue, cluster, options.core, onOutcome);
   else await Promise.all(Array.from({ length: threads }, () => runInThread(queue, cluster, options.core, onOutcome)));
   return queue.outcomes();
 }
 
-function runHere(
+function runInMainThread(
   queue: SeedQueue,
   cluster: ClusterOptions,
   core: string,

@@ -40,7 +40,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     changeMembership([{ kind: "add-node", node, addresses: addresses.split(",") }], `add ${node}`),
   "cluster quorum": (verb, _name, [, ...options]) => {
     const isUnset = verb === "unset";
-    const [set, remove] = isUnset ? [{}, options] : [Object.fromEntries(options.map(assignment)), []];
+    const [set, remove] = isUnset ? [{}, options] : [Object.fromEntries(options.map(parseAssignment)), []];
     return changeMembership(
       [{ kind: "quorum", set, remove }],
       `quorum ${isUnset ? "without " : ""}${options.join(" ")}`,
@@ -54,7 +54,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
   "configure property": (_first, _second, rest) => ({
     kind: "edit",
-    edit: { kind: "property", set: Object.fromEntries(rest.map(assignment)), remove: [] },
+    edit: { kind: "property", set: Object.fromEntries(rest.map(parseAssignment)), remove: [] },
     comment: `property ${rest.join(" ")}`,
   }),
 };
@@ -74,10 +74,17 @@ function targetRole(resource: string, role: string): Request {
 }
 
 function changeSecret(resource: string, change: string | undefined, name: string, value?: string): Request {
-  const found = SECRET_CHANGES.find((each) => each === change);
-  if (!found) throw new RangeError(`the secret command must be one of: ${SECRET_CHANGES.join(", ")}`);
-  const comment = `${found} secret ${name} of ${resource}`;
-  return { kind: "change-secret", resource, name, change: found, comment, ...(value === undefined ? {} : { value }) };
+  const secretChange = SECRET_CHANGES.find((each) => each === change);
+  if (!secretChange) throw new RangeError(`the secret command must be one of: ${SECRET_CHANGES.join(", ")}`);
+  const comment = `${secretChange} secret ${name} of ${resource}`;
+  return {
+    kind: "change-secret",
+    resource,
+    name,
+    change: secretChange,
+    comment,
+    ...(value === undefined ? {} : { value }),
+  };
 }
 
 function optionalScope(
@@ -87,8 +94,8 @@ function optionalScope(
   return { ...(resource === "" ? {} : { resource }), ...(node === undefined ? {} : { node }) };
 }
 
-function assignment(word: string): readonly [string, string] {
-  const at = word.indexOf("=");
-  if (at < 1) throw new RangeError(`expected NAME=VALUE, not "${word}"`);
-  return [word.slice(0, at), word.slice(at + 1)];
+function parseAssignment(word: string): readonly [string, string] {
+  const equalsIndex = word.indexOf("=");
+  if (equalsIndex < 1) throw new RangeError(`expected NAME=VALUE, not "${word}"`);
+  return [word.slice(0, equalsIndex), word.slice(equalsIndex + 1)];
 }

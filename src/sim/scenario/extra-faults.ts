@@ -51,8 +51,8 @@ function runSteps<State>(
 ): Scenario<State> {
   let faults: FaultInjector<State> | undefined;
   for (const { verb, words, body } of steps) {
-    unlessImpossible(() => runVerb(scenario, verb, words, body, readConfiguration));
-    faults ??= begin(scenario.world, planned);
+    runIgnoringImpossible(() => runVerb(scenario, verb, words, body, readConfiguration));
+    faults ??= scheduleFaults(scenario.world, planned);
   }
   if (!faults || planned.length === 0) return scenario;
   faults.healEverything();
@@ -61,22 +61,22 @@ function runSteps<State>(
   return scenario;
 }
 
-function begin<State>(world: World<State>, planned: readonly PlannedFault[]): FaultInjector<State> {
+function scheduleFaults<State>(world: World<State>, planned: readonly PlannedFault[]): FaultInjector<State> {
   const faults = new FaultInjector(world);
-  for (const { at, lasts, fault } of planned) {
+  for (const { at, durationMs, fault } of planned) {
     world.queue.at(at, () => faults.begin(fault));
-    world.queue.at(at + lasts, () => faults.end(fault));
+    world.queue.at(at + durationMs, () => faults.end(fault));
   }
   return faults;
 }
 
 /** With extra faults, a step may be impossible, or the cluster may not become idle in time. Neither is a bug. */
-function unlessImpossible(step: () => void): void {
+function runIgnoringImpossible(step: () => void): void {
   try {
     step();
   } catch (error) {
-    const isLate = error instanceof Violation && error.rule.startsWith("S5");
-    if (!isLate && !(error instanceof RangeError)) throw error;
+    const didNotConverge = error instanceof Violation && error.rule.startsWith("S5");
+    if (!didNotConverge && !(error instanceof RangeError)) throw error;
   }
 }
 
@@ -87,7 +87,7 @@ function drawFaults<State>({ trace, options }: World<State>, random: Random): re
   return Array.from({ length: 1 + random.integer(2) }, (_, number) => ({
     number,
     at: random.pick(eventTimes) + random.between(0, random.chance(0.5) ? 10 : 300),
-    lasts: random.between(0.3, random.chance(0.5) ? 2 : 10) * options.tokenMs,
+    durationMs: random.between(0.3, random.chance(0.5) ? 2 : 10) * options.tokenMs,
     fault: drawFault(options.nodes, random),
   }));
 }

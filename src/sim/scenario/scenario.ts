@@ -12,7 +12,7 @@ import { World } from "../world/world.js";
 
 export class Scenario<State> {
   #world: World<State> | undefined;
-  #off: readonly NodeName[] = [];
+  #initiallyOff: readonly NodeName[] = [];
   #begun = false;
   #printedLines = 0;
   readonly formatter = new TraceFormatter();
@@ -36,7 +36,7 @@ export class Scenario<State> {
   createWorld(options: WorldOptions, off: readonly NodeName[]): void {
     if (this.#world) throw new RangeError("a scenario can have only one cluster step");
     this.#world = new World(this.core, options);
-    this.#off = off;
+    this.#initiallyOff = off;
     for (const node of off) this.#world.machine(node);
   }
 
@@ -54,7 +54,7 @@ export class Scenario<State> {
     if (this.#begun) return;
     this.#begun = true;
     for (const { name, powered } of this.world.machines) {
-      if (!powered && !this.#off.includes(name)) this.world.boot(name);
+      if (!powered && !this.#initiallyOff.includes(name)) this.world.boot(name);
     }
   }
 
@@ -63,11 +63,11 @@ export class Scenario<State> {
     return this.#runAndPrint(() => this.world.runFor(duration));
   }
 
-  runUntilIdle(bound: Millis): readonly string[] {
+  runUntilIdle(timeoutMs: Millis): readonly string[] {
     this.begin();
     return this.#runAndPrint(() => {
-      if (!this.world.runUntilIdle(bound)) {
-        throw new Violation("S5: the cluster did not become idle", { within: formatDuration(bound) });
+      if (!this.world.runUntilIdle(timeoutMs)) {
+        throw new Violation("S5: the cluster did not become idle", { within: formatDuration(timeoutMs) });
       }
       const problems = convergenceProblems(this.world);
       if (problems.length > 0) throw new Violation("S5: the idle cluster has not converged", { problems });
@@ -76,9 +76,9 @@ export class Scenario<State> {
 
   /** Returns the entries that no earlier call has returned. */
   takeNewEntries(entries: readonly JournalEntry[]): readonly JournalEntry[] {
-    const fresh = entries.filter(({ id }) => !this.#printedEntries.has(entryKey(id)));
-    for (const { id } of fresh) this.#printedEntries.add(entryKey(id));
-    return fresh;
+    const newEntries = entries.filter(({ id }) => !this.#printedEntries.has(entryKey(id)));
+    for (const { id } of newEntries) this.#printedEntries.add(entryKey(id));
+    return newEntries;
   }
 
   #runAndPrint(run: () => void): readonly string[] {

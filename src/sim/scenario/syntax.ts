@@ -27,22 +27,22 @@ export class ScenarioError extends Error {
 export function parseScenario(text: string): readonly ScenarioStep[] {
   const lines = text.split("\n");
   const steps: ScenarioStep[] = [];
-  let at = 0;
-  const take = (matches: (line: string) => boolean): readonly string[] => {
-    const from = at;
-    while (at < lines.length && matches(lines[at] as string)) at++;
-    return lines.slice(from, at);
+  let position = 0;
+  const takeWhile = (matches: (line: string) => boolean): readonly string[] => {
+    const from = position;
+    while (position < lines.length && matches(lines[position] as string)) position++;
+    return lines.slice(from, position);
   };
-  while (at < lines.length) {
-    if (take((line) => COMMENT.test(line)).length > 0) continue;
-    const line = at + 1;
-    const head = lines[at++] as string;
-    if (head.startsWith("|")) throw new ScenarioError(line, "expected output must directly follow a step");
-    if (INDENTED.test(head)) throw new ScenarioError(line, "an indented line must directly follow a step");
-    const body = take((next) => INDENTED.test(next)).map((next) => next.trim());
-    const lastLine = at - 1;
-    const expected = take((next) => next.startsWith("|")).map((next) => next.replace(/^\| ?/, "").trimEnd());
-    const [verb = "", ...words] = head.trim().split(/\s+/);
+  while (position < lines.length) {
+    if (takeWhile((line) => COMMENT.test(line)).length > 0) continue;
+    const line = position + 1;
+    const stepLine = lines[position++] as string;
+    if (stepLine.startsWith("|")) throw new ScenarioError(line, "expected output must directly follow a step");
+    if (INDENTED.test(stepLine)) throw new ScenarioError(line, "an indented line must directly follow a step");
+    const body = takeWhile((next) => INDENTED.test(next)).map((next) => next.trim());
+    const lastLine = position - 1;
+    const expected = takeWhile((next) => next.startsWith("|")).map((next) => next.replace(/^\| ?/, "").trimEnd());
+    const [verb = "", ...words] = stepLine.trim().split(/\s+/);
     steps.push({ line, verb, words, body, expected, lastLine });
   }
   return steps;
@@ -55,11 +55,11 @@ export function withOutput(
   outputs: readonly (readonly string[])[],
 ): string {
   const lines = text.split("\n");
-  const fresh = new Map(steps.map((step, index) => [step.lastLine, outputs[index] ?? []]));
+  const outputByLine = new Map(steps.map((step, index) => [step.lastLine, outputs[index] ?? []]));
   return lines
     .flatMap((line, index) => {
       if (line.startsWith("|")) return [];
-      return [line, ...(fresh.get(index) ?? []).map((text) => `| ${text}`.trimEnd())];
+      return [line, ...(outputByLine.get(index) ?? []).map((text) => `| ${text}`.trimEnd())];
     })
     .join("\n");
 }

@@ -16,7 +16,7 @@
  *   shutdown NODE...                          stop the daemon cleanly
  *   freeze NODE... | thaw NODE...             pause or resume the daemon
  *   slow-loop NODE lag=300ms                  delay each input; lag=0s ends this
- *   hang NODE disk|executor|messages          until `release NODE PART`, or until the daemon exits
+ *   hang NODE disk|executor|messages          until `release NODE COMPONENT`, or until the daemon exits
  *   disk NODE full|ok|sync=500ms
  *   disk NODE lost|restored=60s|damaged=history|damaged=epoch      only while no daemon runs
  *   clock NODE rate=1.01|wall=-3600s|reset    reset: set the wall clock to 1970
@@ -71,7 +71,7 @@ import { storedText } from "../../core/model/trace.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import { dcStates } from "../checks/convergence.js";
 import { directedPairs } from "../faults/injector.js";
-import { type Gate, HANGING_PARTS } from "../world/gate.js";
+import { type Gate, HANGING_COMPONENTS } from "../world/gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
 import type { AgentFault } from "../world/resources.js";
 import { commandRequest } from "./commands.js";
@@ -132,18 +132,18 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     named.get("until") === "idle"
       ? scenario.runUntilIdle(requireDuration(named.get("within") ?? "120s"))
       : scenario.runFor(requireDuration(requireNamed(named, "for"))),
-  crash: (scenario, { positional }) => each(positional, (node) => scenario.world.crash(node)),
-  boot: (scenario, { positional }) => each(positional, (node) => scenario.world.boot(node)),
-  kill: (scenario, { positional }) => each(positional, (node) => scenario.world.killDaemon(node)),
-  restart: (scenario, { positional }) => each(positional, (node) => scenario.world.startDaemon(node)),
-  reset: (scenario, { positional }) => each(positional, (node) => scenario.world.resetConnections(node)),
-  freeze: (scenario, { positional }) => each(positional, (node) => scenario.world.freeze(node)),
-  thaw: (scenario, { positional }) => each(positional, (node) => scenario.world.thaw(node)),
+  crash: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.crash(node)),
+  boot: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.boot(node)),
+  kill: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.killDaemon(node)),
+  restart: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.startDaemon(node)),
+  reset: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.resetConnections(node)),
+  freeze: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.freeze(node)),
+  thaw: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.thaw(node)),
   "slow-loop": (scenario, { positional, named }) =>
     withoutOutput(() =>
       scenario.world.slowDown(requireArgument(positional, 0), requireDuration(requireNamed(named, "lag"))),
     ),
-  shutdown: (scenario, { positional }) => each(positional, (node) => scenario.world.shutdown(node)),
+  shutdown: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.shutdown(node)),
   partition: (scenario, { positional }) => partition(scenario, positional),
   heal: (scenario) => withoutOutput(() => scenario.world.heal()),
   cut: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: true }),
@@ -159,7 +159,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     setLinks(scenario, args, args.positional[1], { tcp: oneOf(TCP_CONDITIONS, requireArgument(args.positional, 0)) }),
   hang: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).hang()),
   release: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).release()),
-  reported: (scenario, { positional }) => reported(scenario, requireArgument(positional, 0)),
+  reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
   "link-down": (scenario, { positional }) =>
     withoutOutput(() =>
       scenario.world.setInterface(requireArgument(positional, 0), Number(requireArgument(positional, 1)), "down"),
@@ -168,8 +168,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     withoutOutput(() =>
       scenario.world.setInterface(requireArgument(positional, 0), Number(requireArgument(positional, 1)), "up"),
     ),
-  disk: (scenario, args) => disk(scenario, args),
-  clock: (scenario, args) => clock(scenario, args),
+  disk: (scenario, args) => changeDisk(scenario, args),
+  clock: (scenario, args) => changeClock(scenario, args),
   "fence-device": (scenario, args) => fenceDevice(scenario, args),
   "op-fail": (scenario, args) =>
     injectAgentFault(scenario, args, { kind: "fails", rc: exitCode(args), leavesRunning: leavesRunning(args) }),
@@ -186,7 +186,7 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     scenario.world.killResource(node, resource, failure);
     return [];
   },
-  witness: (scenario, args) => witness(scenario, args),
+  witness: (scenario, args) => controlWitness(scenario, args),
   watchdog: (scenario, { positional }) =>
     withoutOutput(() => breakWatchdog(scenario, requireArgument(positional, 0), requireArgument(positional, 1))),
   crm: (scenario, { positional }) => crm(scenario, positional),
@@ -211,14 +211,16 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     return [];
   },
   write: (scenario, { positional, named }) =>
-    withoutOutput(() => scenario.world.mark(commandNode(scenario, named.get("via")), requireArgument(positional, 0))),
-  status: (scenario) => status(scenario),
-  history: (scenario, { positional }) => history(scenario, requireArgument(positional, 0)),
-  journal: (scenario, { positional }) => journal(scenario, requireArgument(positional, 0)),
+    withoutOutput(() =>
+      scenario.world.writeMark(commandNode(scenario, named.get("via")), requireArgument(positional, 0)),
+    ),
+  status: (scenario) => formatStatus(scenario),
+  history: (scenario, { positional }) => formatHistory(scenario, requireArgument(positional, 0)),
+  journal: (scenario, { positional }) => formatJournal(scenario, requireArgument(positional, 0)),
   notifications: (scenario, { positional }) => [
     ...scenario.world.machine(requireArgument(positional, 0)).resources.takeNotifications(),
   ],
-  fencing: (scenario, { positional }) => fencing(scenario, requireArgument(positional, 0)),
+  fencing: (scenario, { positional }) => formatFencingHistory(scenario, requireArgument(positional, 0)),
   holders: (scenario, { positional }) => {
     const resource = requireArgument(positional, 0);
     return [`${resource}: ${scenario.world.holders(resource).join(" ") || "none"}`];
@@ -257,8 +259,8 @@ function parseQuorumOptions(
     .map((word) => [word, "true"] as const);
   const values = [...named].filter(([name]) => Object.hasOwn(QUORUM_OPTIONS, name));
   const ids = Object.fromEntries(nodes.map((name, index) => [name, { id: index + 1 }]));
-  const { options, problems: complaints } = readQuorumOptions(Object.fromEntries([...switches, ...values]), ids);
-  if (complaints.length > 0) throw new RangeError(complaints.map(({ message }) => message).join("; "));
+  const { options, problems } = readQuorumOptions(Object.fromEntries([...switches, ...values]), ids);
+  if (problems.length > 0) throw new RangeError(problems.map(({ message }) => message).join("; "));
   return options;
 }
 
@@ -341,13 +343,13 @@ function setLinks<State>(
   change: Partial<Link>,
 ): readonly string[] {
   const { network, options } = scenario.world;
-  const both = path?.split("<->") ?? [];
+  const twoWay = path?.split("<->") ?? [];
   const oneWay = path?.split("->") ?? [];
-  for (const node of both.length > 1 ? both : oneWay) scenario.world.machine(node);
-  const only = named.get("link");
+  for (const node of twoWay.length > 1 ? twoWay : oneWay) scenario.world.machine(node);
+  const linkNumber = named.get("link");
   for (const [from, to] of directedPairs(options.nodes)) {
     if (!matches(from, to)) continue;
-    const links = only === undefined ? network.links(from, to) : [network.link(from, to, Number(only))];
+    const links = linkNumber === undefined ? network.links(from, to) : [network.link(from, to, Number(linkNumber))];
     for (const link of links) Object.assign(link, change);
   }
   network.resume();
@@ -355,13 +357,13 @@ function setLinks<State>(
 
   function matches(from: NodeName, to: NodeName): boolean {
     if (path === undefined) return true;
-    if (both.length > 1) return both.includes(from) && both.includes(to);
+    if (twoWay.length > 1) return twoWay.includes(from) && twoWay.includes(to);
     if (oneWay.length > 1) return oneWay[0] === from && oneWay[1] === to;
     return path === from || path === to;
   }
 }
 
-function disk<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
+function changeDisk<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
   const node = requireArgument(positional, 0);
   const { disk } = scenario.world.machine(node);
   if (positional[1] === "full") disk.full = true;
@@ -376,7 +378,7 @@ function disk<State>(scenario: Scenario<State>, { positional, named }: Arguments
   if (sync !== undefined) disk.syncMs = requireDuration(sync);
 }
 
-function clock<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
+function changeClock<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
   const machine = scenario.world.machine(requireArgument(positional, 0));
   const wall = named.get("wall");
   if (wall !== undefined)
@@ -404,7 +406,7 @@ function breakWatchdog<State>(scenario: Scenario<State>, node: NodeName, failure
 function injectAgentFault<State>(
   scenario: Scenario<State>,
   { positional, named }: Arguments,
-  failure: AgentFault["how"],
+  failure: AgentFault["failure"],
 ): readonly string[] {
   const [resource = "", operation = "", on, node] = positional;
   if (on !== undefined && on !== "on") throw new RangeError(`unexpected "${on}"; expected RSC OP [on NODE] [times=N]`);
@@ -415,12 +417,12 @@ function injectAgentFault<State>(
     operation,
     ...(node === undefined ? {} : { node }),
     times,
-    how: failure,
+    failure,
   });
   return [];
 }
 
-function witness<State>(scenario: Scenario<State>, { positional, named }: Arguments): readonly string[] {
+function controlWitness<State>(scenario: Scenario<State>, { positional, named }: Arguments): readonly string[] {
   const { witness, options } = scenario.world;
   const rate = named.get("rate");
   if (rate !== undefined) witness.clockRate = Number(rate);
@@ -430,11 +432,11 @@ function witness<State>(scenario: Scenario<State>, { positional, named }: Argume
     case undefined:
       return rate === undefined ? witness.describe() : [];
     case "cut":
-      return each(words, (node) => Object.assign(witness.link(node), { cut: true }));
+      return forEachNode(words, (node) => Object.assign(witness.link(node), { cut: true }));
     case "repair":
-      return each(nodes(words), (node) => witness.repairLink(node));
+      return forEachNode(nodes(words), (node) => witness.repairLink(node));
     case "delay":
-      return each(nodes(words.slice(1)), (node) =>
+      return forEachNode(nodes(words.slice(1)), (node) =>
         Object.assign(witness.link(node), { delayMs: requireDuration(requireArgument(words, 0)) }),
       );
     case "kill":
@@ -450,7 +452,7 @@ function witness<State>(scenario: Scenario<State>, { positional, named }: Argume
 }
 
 /** Each DC's view of its nodes, with the resources that really run there. */
-function status<State>(scenario: Scenario<State>): readonly string[] {
+function formatStatus<State>(scenario: Scenario<State>): readonly string[] {
   const dcs = dcStates(scenario.world);
   if (dcs.length === 0) return ["no DC"];
   return dcs.flatMap((state) => [
@@ -471,7 +473,7 @@ function status<State>(scenario: Scenario<State>): readonly string[] {
 }
 
 /** Newest first, as `crm configure history` shows it. */
-function history<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+function formatHistory<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const revisions = buildHistory(scenario.world.machine(node).disk.state.revisions);
   const orphans = findOrphans(revisions).map(({ revision }) => revision);
   const lines = revisions.map((revision) => {
@@ -482,25 +484,27 @@ function history<State>(scenario: Scenario<State>, node: NodeName): readonly str
   return lines.reverse();
 }
 
-function each(nodes: readonly NodeName[], act: (node: NodeName) => void): readonly string[] {
+function forEachNode(nodes: readonly NodeName[], action: (node: NodeName) => void): readonly string[] {
   if (nodes.length === 0) throw new RangeError("a node name is missing");
-  for (const node of nodes) act(node);
+  for (const node of nodes) action(node);
   return [];
 }
 
-function journal<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+function formatJournal<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const { world } = scenario;
-  const own = world.journalOf(node);
-  const same = world.machines.filter(({ daemon, name }) => daemon && deepEqual(world.journalOf(name), own));
-  const text = same.map(({ name }) => name).join(" ") || "none";
+  const entries = world.journalOf(node);
+  const identicalMachines = world.machines.filter(
+    ({ daemon, name }) => daemon && deepEqual(world.journalOf(name), entries),
+  );
+  const text = identicalMachines.map(({ name }) => name).join(" ") || "none";
   return [
-    ...scenario.takeNewEntries(own).map((entry) => formatEntry(entry, scenario.formatter)),
+    ...scenario.takeNewEntries(entries).map((entry) => formatEntry(entry, scenario.formatter)),
     `identical on: ${text}`,
   ];
 }
 
 /** The node's fencing history, newest first. */
-function fencing<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+function formatFencingHistory<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const records = (scenario.world.stateOf(node)?.status.fencing ?? []).map(
     ({ action, target, delegate, device, state, reason }) =>
       scenario.formatter.event(action, { target, by: delegate, device, state, cause: storedText(reason) }),
@@ -511,10 +515,10 @@ function fencing<State>(scenario: Scenario<State>, node: NodeName): readonly str
 function findGate<State>(scenario: Scenario<State>, words: readonly string[]): Gate {
   const { daemon, name } = scenario.world.machine(requireArgument(words, 0));
   if (!daemon) throw new RangeError(`${name} has no running daemon`);
-  return daemon.gates[oneOf(HANGING_PARTS, requireArgument(words, 1))];
+  return daemon.gates[oneOf(HANGING_COMPONENTS, requireArgument(words, 1))];
 }
 
-function reported<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
+function formatReport<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const state = scenario.world.reportOf(node);
   if (!state) throw new RangeError(`${node} has no running daemon`);
   const { revision, status, layout: membership, quorate, faults = [] } = state;
@@ -529,7 +533,7 @@ function reported<State>(scenario: Scenario<State>, node: NodeName): readonly st
       }),
     ),
     ...instances.map(
-      ({ id, on }) => `${id}: ${on.map((place) => `${place.role} ${place.node}`).join(", ") || "Stopped"}`,
+      ({ id, on }) => `${id}: ${on.map((placement) => `${placement.role} ${placement.node}`).join(", ") || "Stopped"}`,
     ),
   ];
 }
@@ -540,8 +544,8 @@ function oneOf<Choice extends string>(choices: readonly Choice[], text: string):
   return choice;
 }
 
-function withoutOutput(act: () => void): readonly string[] {
-  act();
+function withoutOutput(action: () => void): readonly string[] {
+  action();
   return [];
 }
 
@@ -552,9 +556,9 @@ function requireNamed(named: ReadonlyMap<string, string>, name: string): string 
 }
 
 function requireArgument(words: readonly string[], index: number): string {
-  const found = words[index];
-  if (found === undefined) throw new RangeError("an argument is missing");
-  return found;
+  const argument = words[index];
+  if (argument === undefined) throw new RangeError("an argument is missing");
+  return argument;
 }
 
 function parsePercentage(text = ""): number {

@@ -38,24 +38,24 @@ export class Clients<State> {
   }
 
   /** Sends a resource agent's request to set or delete a transient attribute of its node. */
-  setAttribute(node: NodeName, name: string, value: string | undefined, answered: () => void): void {
+  setAttribute(node: NodeName, name: string, value: string | undefined, onAnswered: () => void): void {
     const { daemon } = this.world.machine(node);
     if (!daemon) {
-      answered();
+      onAnswered();
       return;
     }
     const id = this.#nextId++;
-    daemon.agentRequests.set(id, answered);
+    daemon.agentRequests.set(id, onAnswered);
     const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
     const request: Request = { kind: "set-status-attributes", node, ...change };
     this.loop.deliverAfter(0, daemon, { kind: "request", id, author: "root", request });
   }
 
   reply(daemon: Daemon<State>, id: number, response: Response): void {
-    const answered = daemon.agentRequests.get(id);
-    if (answered) {
+    const onAnswered = daemon.agentRequests.get(id);
+    if (onAnswered) {
       daemon.agentRequests.delete(id);
-      answered();
+      onAnswered();
       return;
     }
     const onResult = daemon.requests.get(id);
@@ -72,7 +72,8 @@ export class Clients<State> {
       onResult({ kind: "not-sent", message: "no daemon is running" });
       return;
     }
-    for (const off of nodesConfirmedOff(request)) if (!world.machine(off).powered) world.invariants.knownEmpty(off);
+    for (const offNode of nodesConfirmedOff(request))
+      if (!world.machine(offNode).powered) world.invariants.knownEmpty(offNode);
     const id = this.#nextId++;
     daemon.requests.set(id, onResult);
     this.loop.deliverAfter(0, daemon, { kind: "request", id, author: "root", request });

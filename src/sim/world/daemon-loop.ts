@@ -31,7 +31,7 @@ export class DaemonLoop<State> {
   deliver(daemon: Daemon<State>, input: NodeInput): void {
     if (daemon.lifecycle !== "running") return;
     if (daemon.frozen) daemon.buffer(input);
-    else if (daemon.lagMs > 0 || daemon.isBehind) {
+    else if (daemon.lagMs > 0 || daemon.hasBacklog) {
       daemon.buffer(input);
       this.#processBacklog(daemon);
     } else this.#process(daemon, input);
@@ -79,7 +79,7 @@ export class DaemonLoop<State> {
       if (daemon.lifecycle !== "running" || daemon.frozen) return;
       const input = daemon.takeNext();
       if (input) this.#process(daemon, input);
-      if (daemon.isBehind) this.#processBacklog(daemon);
+      if (daemon.hasBacklog) this.#processBacklog(daemon);
     });
   }
 

@@ -100,8 +100,8 @@ export class Disk {
 
   /** The writer has died. A random prefix of its pending writes becomes durable, and no callback runs. */
   crash(): void {
-    const kept = this.full ? 0 : this.random.integer(this.#writes.length + 1);
-    for (const write of this.#writes.slice(0, kept)) this.#apply(write.record);
+    const survivingCount = this.full ? 0 : this.random.integer(this.#writes.length + 1);
+    for (const write of this.#writes.slice(0, survivingCount)) this.#apply(write.record);
     this.#writes = [];
     this.#journalWrites = 0;
     this.#crashes++;
@@ -117,10 +117,10 @@ export class Disk {
 
   /** Restores a backup of the given age. */
   restore(ageMs: Millis): void {
-    const then = this.queue.now - ageMs;
+    const backupTime = this.queue.now - ageMs;
     this.#incarnation = 0;
-    this.#journal = this.#journal.filter(({ at }) => at <= then);
-    this.#setState((this.#snapshots.findLast(({ at }) => at <= then) ?? this.#snapshots[0])?.state ?? EMPTY);
+    this.#journal = this.#journal.filter(({ at }) => at <= backupTime);
+    this.#setState((this.#snapshots.findLast(({ at }) => at <= backupTime) ?? this.#snapshots[0])?.state ?? EMPTY);
   }
 
   /** A damaged epoch falls back to the newest epoch in the history. Revisions after a damaged one are lost. */

@@ -6,7 +6,7 @@ import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import { memberNames } from "../../core/membership/view.js";
-import { type NodeName } from "../../core/model/names.js";
+import type { NodeName } from "../../core/model/names.js";
 import { sameViewId } from "../../core/model/view-id.js";
 import { runSchedulerJob } from "../../core/planner/scheduler-job.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -51,7 +51,7 @@ export class Effects<State> {
         return;
       }
       case "persist":
-        daemon.gates.disk.pass(() => this.#persist(machine, daemon, effect.correlationId, effect.record));
+        daemon.gates.disk.runWhenOpen(() => this.#persist(machine, daemon, effect.correlationId, effect.record));
         return;
       case "run-operation":
         this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
@@ -135,7 +135,7 @@ export class Effects<State> {
     if (!peer) return;
     const { node: from, incarnation } = daemon;
     this.world.network.message(daemon, peer, () =>
-      peer.gates.messages.pass(() => this.loop.deliver(peer, { kind: "message", from, incarnation, message })),
+      peer.gates.messages.runWhenOpen(() => this.loop.deliver(peer, { kind: "message", from, incarnation, message })),
     );
   }
 
@@ -156,7 +156,7 @@ export class Effects<State> {
     }
     machine.resources.run(operation, (result) => {
       if (operation.interval === 0) this.world.markActivity();
-      daemon.gates.executor.pass(() =>
+      daemon.gates.executor.runWhenOpen(() =>
         this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result }),
       );
     });
@@ -180,7 +180,7 @@ export class Effects<State> {
     this.devices.run(run, alive, (result) => {
       this.world.pendingTasks--;
       if (result)
-        daemon.gates.executor.pass(() =>
+        daemon.gates.executor.runWhenOpen(() =>
           this.loop.deliver(daemon, { kind: "fence-agent-finished", correlationId, result }),
         );
     });

@@ -45,7 +45,7 @@ export class FenceDevices {
 
   constructor(
     private readonly queue: EventQueue,
-    private readonly grid: PowerControl,
+    private readonly power: PowerControl,
   ) {}
 
   /** Whether a late fencing action is still pending. */
@@ -66,21 +66,21 @@ export class FenceDevices {
     this.#behaviours.clear();
   }
 
-  /** Calls `done` with the agent's result, or with undefined if the agent's machine is no longer `alive`. */
-  run(spec: FenceAgentSpec, alive: () => boolean, done: (result: FenceAgentResult | undefined) => void): void {
+  /** Calls `done` with the agent's result, or with undefined if the agent's machine has lost power. */
+  run(spec: FenceAgentSpec, isAgentAlive: () => boolean, done: (result: FenceAgentResult | undefined) => void): void {
     const { takesMs, mode, lateMs } = this.behaviour(spec.device);
     const target = fenceTarget(spec);
     const cutsPower = spec.action === "reboot" || spec.action === "off";
     const late = mode === "late" && cutsPower;
     if (late) this.#fenceLater(lateMs, spec, target);
-    const silent = mode === "hangs" || late;
+    const neverAnswers = mode === "hangs" || late;
     const workMs = cutsPower || spec.action === "on" ? takesMs : QUERY_MS;
-    const timesOut = silent || workMs > spec.timeoutMs;
+    const timesOut = neverAnswers || workMs > spec.timeoutMs;
     const execMs = timesOut ? spec.timeoutMs : workMs;
     this.queue.after(execMs, () => {
-      if (!alive()) return done(undefined);
-      const answer = timesOut ? TIMED_OUT : mode === "fails" ? FAILED : this.#act(spec, target);
-      done({ ...answer, execMs });
+      if (!isAgentAlive()) return done(undefined);
+      const outcome = timesOut ? TIMED_OUT : mode === "fails" ? FAILED : this.#perform(spec, target);
+      done({ ...outcome, execMs });
     });
   }
 
@@ -88,27 +88,27 @@ export class FenceDevices {
     this.#pendingLate++;
     this.queue.after(delay, () => {
       this.#pendingLate--;
-      this.#act(spec, target);
+      this.#perform(spec, target);
     });
   }
 
-  #act({ action, device }: FenceAgentSpec, target: NodeName | undefined): AgentOutcome {
-    if (action === "list") return { ...SUCCEEDED, output: this.grid.nodes.map((node) => `${node},`).join("\n") };
+  #perform({ action, device }: FenceAgentSpec, target: NodeName | undefined): AgentOutcome {
+    if (action === "list") return { ...SUCCEEDED, output: this.power.nodes.map((node) => `${node},`).join("\n") };
     if (action === "monitor") return SUCCEEDED;
-    if (target === undefined || !this.grid.nodes.includes(target)) {
+    if (target === undefined || !this.power.nodes.includes(target)) {
       return { ...FAILED, exitReason: `no such plug: ${target ?? "(none given)"}` };
     }
     switch (action) {
       case "reboot":
       case "off":
-        if (this.behaviour(device).mode === "lies") this.grid.reportFalsely(target, device);
-        else this.grid.cutPower(target, action, device);
+        if (this.behaviour(device).mode === "lies") this.power.reportFalsely(target, device);
+        else this.power.cutPower(target, action, device);
         return SUCCEEDED;
       case "on":
-        this.grid.switchOn(target);
+        this.power.switchOn(target);
         return SUCCEEDED;
       case "status":
-        return { ...SUCCEEDED, rc: this.grid.powered(target) ? 0 : 2 };
+        return { ...SUCCEEDED, rc: this.power.powered(target) ? 0 : 2 };
       default:
         return { ...FAILED, exitReason: `unknown action ${action}` };
     }

@@ -1,4 +1,4 @@
-/** A part of a machine that can hang: work that reaches it waits until it is released. */
+/** A component of a daemon that can hang: work that reaches it waits until it is released. */
 export class Gate {
   #held: (() => void)[] | undefined;
 
@@ -12,12 +12,12 @@ export class Gate {
     for (const work of held) work();
   }
 
-  pass(work: () => void): void {
+  runWhenOpen(work: () => void): void {
     if (this.#held) this.#held.push(work);
     else work();
   }
 }
 
 /** The components that can hang. With `messages`, connections stay open but the daemon processes no message. */
-export const HANGING_PARTS = ["disk", "executor", "messages"] as const;
-export type HangingPart = (typeof HANGING_PARTS)[number];
+export const HANGING_COMPONENTS = ["disk", "executor", "messages"] as const;
+export type HangingComponent = (typeof HANGING_COMPONENTS)[number];

@@ -67,7 +67,7 @@ export class Lifecycle<State> {
     this.world.recordInfo(daemon.node, "world.daemon-exited", { cause: code }, `daemon exited: ${reason}`);
     this.#removeDaemon(machine, "exited");
     this.#killAgents(machine);
-    if (daemon.leaving || final) return;
+    if (daemon.shutdownRequested || final) return;
     this.#schedule(machine, RESTART_DELAY_MS, () => {
       if (!machine.daemon) this.startDaemon(machine);
     });
@@ -134,7 +134,7 @@ export class Lifecycle<State> {
     world.network.end(daemon);
     world.witness.hangUp(daemon, true);
     world.invariants.daemonExited(machine.name);
-    for (const answered of daemon.agentRequests.values()) world.queue.after(0, answered);
+    for (const onAnswered of daemon.agentRequests.values()) world.queue.after(0, onAnswered);
     for (const onResult of daemon.requests.values()) onResult({ kind: "no-answer", message: "no answer" });
     world.markActivity();
   }

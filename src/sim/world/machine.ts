@@ -13,7 +13,7 @@ import type { Now } from "../../core/model/step.js";
 import type { NodeInput } from "../../core/protocol/host-io.js";
 import { type EventQueue, roundToTick } from "../event-queue.js";
 import type { Disk } from "./disk.js";
-import { Gate, type HangingPart } from "./gate.js";
+import { Gate, type HangingComponent } from "./gate.js";
 import type { Endpoint } from "./network.js";
 import type { Resources } from "./resources.js";
 import type { Watchdog } from "./watchdog.js";
@@ -33,14 +33,14 @@ export class Daemon<State> implements Endpoint {
   /** The timer has fired, but the slow event loop has not handled it yet. */
   timerDue = false;
   /** A shutdown was requested, so the service manager does not restart the daemon. */
-  leaving = false;
+  shutdownRequested = false;
   /** When the timer fires, in world time. */
   timerAt: Millis = Number.POSITIVE_INFINITY;
   /** Pending client requests by id. */
   readonly requests = new Map<number, (result: AttemptResult) => void>();
   /** Pending requests of resource agents by id. */
   readonly agentRequests = new Map<number, () => void>();
-  readonly gates: Readonly<Record<HangingPart, Gate>> = {
+  readonly gates: Readonly<Record<HangingComponent, Gate>> = {
     disk: new Gate(),
     executor: new Gate(),
     messages: new Gate(),
@@ -77,7 +77,7 @@ export class Daemon<State> implements Endpoint {
     this.#waiting.push(input);
   }
 
-  get isBehind(): boolean {
+  get hasBacklog(): boolean {
     return this.timerDue || this.#waiting.length > 0;
   }
 

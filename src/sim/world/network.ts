@@ -152,8 +152,8 @@ export class Network {
   }
 
   #stream(from: Endpoint, to: Endpoint): Stream {
-    const known = this.#streams.get(from)?.get(to);
-    if (known) return known;
+    const existing = this.#streams.get(from)?.get(to);
+    if (existing) return existing;
     const stream: Stream = { keepalives: 0, keepaliveAt: 0 };
     this.#streams.set(from, (this.#streams.get(from) ?? new WeakMap()).set(to, stream));
     return stream;
@@ -198,14 +198,14 @@ export class Network {
   #enqueue(session: Session, deliver: () => void): void {
     const { from, to } = session;
     const link = this.link(from.node, to.node, this.#sessionLink(from, to) ?? 0);
-    const late = this.random.chance(link.loss) ? RETRANSMISSION_MS : 0;
-    session.inFlight.push({ readyAt: this.queue.now + this.#transitTime(link) + late, deliver });
+    const retransmissionMs = this.random.chance(link.loss) ? RETRANSMISSION_MS : 0;
+    session.inFlight.push({ readyAt: this.queue.now + this.#transitTime(link) + retransmissionMs, deliver });
     this.#scheduleNext(session);
   }
 
   #session(from: Endpoint, to: Endpoint): Session {
-    const known = this.#sessions.get(from)?.get(to);
-    if (known) return known;
+    const existing = this.#sessions.get(from)?.get(to);
+    if (existing) return existing;
     const session: Session = { from, to, inFlight: [], scheduled: false };
     const sessions = this.#sessions.get(from) ?? new Map<Endpoint, Session>();
     this.#sessions.set(from, sessions.set(to, session));
@@ -238,19 +238,19 @@ export class Network {
     const [dialer, dialled] = compareNames(from.node, to.node) < 0 ? [from, to] : [to, from];
     const route = dialer.route(dialled.node);
     const [best = 0] = route;
-    const ends = (number: number) =>
+    const bothDirections = (number: number) =>
       [this.link(from.node, to.node, number), this.link(to.node, from.node, number)] as const;
-    const works = (number: number) => ends(number).every(({ cut, tcp }) => !cut && tcp === "open");
-    const [out, back] = ends(best);
-    if (out.cut || back.cut) return undefined;
+    const works = (number: number) => bothDirections(number).every(({ cut, tcp }) => !cut && tcp === "open");
+    const [outbound, inbound] = bothDirections(best);
+    if (outbound.cut || inbound.cut) return undefined;
     const stream = this.#stream(from, to);
-    if (out.tcp === "open" && back.tcp === "open") {
+    if (outbound.tcp === "open" && inbound.tcp === "open") {
       stream.brokenSince = undefined;
       return best;
     }
-    if (out.tcp === "reset" || back.tcp === "reset" || this.#hasTimedOut(stream)) return route.find(works);
+    if (outbound.tcp === "reset" || inbound.tcp === "reset" || this.#hasTimedOut(stream)) return route.find(works);
     // An established connection still works if only the return path drops large packets: TCP's ACKs are small.
-    return out.tcp === "open" && back.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;
+    return outbound.tcp === "open" && inbound.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;
   }
 
   #hasTimedOut(stream: Stream): boolean {

@@ -30,7 +30,7 @@ export interface AgentFault {
   readonly node?: NodeName;
   /** The number of operations that are still affected. */
   times: number;
-  readonly how:
+  readonly failure:
     | { readonly kind: "fails"; readonly rc: ExitCode; readonly leavesRunning: boolean }
     | { readonly kind: "hangs"; readonly leavesRunning: boolean }
     /** Performs the operation, but returns `rc`. */
@@ -50,7 +50,7 @@ const DURATION_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, mo
 const DEFAULT_DURATION_MS = 30;
 
 /** Measured: the kernel removes an address with a lifetime of 1 s after 1.01 to 1.04 s. */
-const KERNEL_LATE_MS = 50;
+const KERNEL_EXPIRY_DELAY_MS = 50;
 
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
@@ -72,8 +72,8 @@ export interface AgentHooks {
    * Moves a running instance to `target`. Returns false if the target has been without power at any time after `since`.
    */
   readonly migrate: (resource: ResourceId, target: NodeName, since: Millis) => boolean;
-  /** Sets or deletes a node attribute. `answered` is called when the daemon has answered or exited. */
-  readonly setAttribute: (name: string, value: string | undefined, answered: () => void) => void;
+  /** Sets or deletes a node attribute. `onAnswered` is called when the daemon has answered or exited. */
+  readonly setAttribute: (name: string, value: string | undefined, onAnswered: () => void) => void;
 }
 
 export class Resources {
@@ -120,13 +120,13 @@ export class Resources {
   /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */
   lease(resource: ResourceId, seconds: number): void {
     if (!this.#active.has(resource)) return;
-    const until = this.queue.now + seconds * 1000 + (seconds > 0 ? KERNEL_LATE_MS : 0);
-    this.#leases.set(resource, until);
-    if (Number.isFinite(until)) this.queue.at(until, () => this.#endLease(resource, until));
+    const expiresAt = this.queue.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0);
+    this.#leases.set(resource, expiresAt);
+    if (Number.isFinite(expiresAt)) this.queue.at(expiresAt, () => this.#endLease(resource, expiresAt));
   }
 
-  #endLease(resource: ResourceId, until: Millis): void {
-    if (this.#leases.get(resource) !== until) return;
+  #endLease(resource: ResourceId, expiresAt: Millis): void {
+    if (this.#leases.get(resource) !== expiresAt) return;
     this.#leases.delete(resource);
     this.hooks.leaseExpired(resource, this.kill(resource));
   }
@@ -149,7 +149,7 @@ export class Resources {
 
   powerCut(): void {
     for (const [job] of this.#jobs.values())
-      if (job && isLeased(job.spec) && isArrival(job.spec)) this.lease(job.spec.resource, 1);
+      if (job && isLeased(job.spec) && activatesResource(job.spec)) this.lease(job.spec.resource, 1);
     this.#jobs.clear();
     this.#active.clear();
     this.#promoted.clear();
@@ -160,28 +160,28 @@ export class Resources {
     if (!job) return;
     job.begunAt = this.queue.now;
     const { spec } = job;
-    const how = this.#takeFault(spec);
-    if (isArrival(spec) && !this.#active.has(spec.resource)) this.#set(spec.resource, "starting");
-    if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#set(spec.resource, "stopping");
+    const failure = this.#takeFault(spec);
+    if (activatesResource(spec) && !this.#active.has(spec.resource)) this.#setActivity(spec.resource, "starting");
+    if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
-    const workMs = how?.kind === "slow" ? how.takesMs : (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS);
-    const killed = how?.kind === "hangs" || workMs > spec.timeoutMs;
+    const workMs = failure?.kind === "slow" ? failure.takesMs : (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS);
+    const killed = failure?.kind === "hangs" || workMs > spec.timeoutMs;
     const beganAt = this.queue.now;
     this.queue.after(killed ? spec.timeoutMs : workMs, () => {
       if (this.#jobs.get(spec.resource)?.[0] !== job) return;
-      const answer = killed ? this.#killed(spec, how) : this.#finish(job, how);
-      const end = () => {
+      const outcome = killed ? this.#timeOut(spec, failure) : this.#finish(job, failure);
+      const complete = () => {
         const queued = this.#jobs.get(spec.resource);
         if (queued?.[0] !== job) return;
         queued.shift();
         this.#begin(queued);
         const times = { execMs: this.queue.now - beganAt, queueMs: beganAt - job.queuedAt };
         const reloadable = spec.agent.type === RELOADABLE ? { restartNames: ["file"] } : {};
-        job.done({ ...answer, ...times, ...reloadable });
+        job.done({ ...outcome, ...times, ...reloadable });
       };
       const promotion = spec.agent.type === STATEFUL && !killed ? this.#promotionScore(spec) : undefined;
-      if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, end);
-      else end();
+      if (promotion) this.hooks.setAttribute(`master-${spec.resource}`, promotion.score, complete);
+      else complete();
     });
   }
 
@@ -195,29 +195,29 @@ export class Resources {
     return { score: this.#promoted.has(resource) ? "10" : "5" };
   }
 
-  #killed(spec: OperationSpec, failure: AgentFault["how"] | undefined): AgentOutcome {
+  #timeOut(spec: OperationSpec, failure: AgentFault["failure"] | undefined): AgentOutcome {
     this.#applyFailure(spec, failure?.kind === "hangs" && failure.leavesRunning);
     return { kind: "timed-out", rc: OcfRc.error, exitReason: `killed after ${spec.timeoutMs} ms` };
   }
 
-  #finish(job: Job, how: AgentFault["how"] | undefined): AgentOutcome {
-    if (how?.kind === "fails") {
-      this.#applyFailure(job.spec, how.leavesRunning);
-      return exited(how.rc);
+  #finish(job: Job, failure: AgentFault["failure"] | undefined): AgentOutcome {
+    if (failure?.kind === "fails") {
+      this.#applyFailure(job.spec, failure.leavesRunning);
+      return exited(failure.rc);
     }
     const rc = this.#applySuccess(job);
-    return exited(how?.kind === "lies" ? how.rc : rc);
+    return exited(failure?.kind === "lies" ? failure.rc : rc);
   }
 
   #applyFailure(spec: OperationSpec, leavesRunning: boolean): void {
-    if (isArrival(spec)) this.#failStart(spec, leavesRunning);
+    if (activatesResource(spec)) this.#failStart(spec, leavesRunning);
     if (spec.operation === "promote") this.#failPromotion(spec, leavesRunning);
     if (spec.operation === "stop") this.#failStop(spec.resource);
   }
 
   #applySuccess({ spec, begunAt = this.queue.now }: Job): ExitCode {
     const { operation, resource } = spec;
-    if (isArrival(spec)) return this.#arrive(spec);
+    if (activatesResource(spec)) return this.#completeStart(spec);
     switch (operation) {
       case "stop":
         this.kill(resource);
@@ -244,8 +244,8 @@ export class Resources {
     }
   }
 
-  #arrive(spec: OperationSpec): ExitCode {
-    this.#set(spec.resource, "started");
+  #completeStart(spec: OperationSpec): ExitCode {
+    this.#setActivity(spec.resource, "started");
     if (isLeased(spec)) this.lease(spec.resource, 1);
     return OcfRc.ok;
   }
@@ -265,7 +265,7 @@ export class Resources {
 
   /** Completes a live migration to this machine. */
   receive(resource: ResourceId): void {
-    this.#set(resource, "started");
+    this.#setActivity(resource, "started");
   }
 
   #beginPromotion(resource: ResourceId): void {
@@ -281,31 +281,31 @@ export class Resources {
 
   #failStart({ resource }: OperationSpec, leavesRunning: boolean): void {
     if (this.#active.get(resource) !== "starting") return;
-    if (leavesRunning) this.#set(resource, "started");
+    if (leavesRunning) this.#setActivity(resource, "started");
     else this.#active.delete(resource);
   }
 
   #failStop(resource: ResourceId): void {
-    if (this.#active.has(resource)) this.#set(resource, "started");
+    if (this.#active.has(resource)) this.#setActivity(resource, "started");
   }
 
-  #set(resource: ResourceId, activity: Activity): void {
-    const fresh = !this.#active.has(resource);
+  #setActivity(resource: ResourceId, activity: Activity): void {
+    const wasInactive = !this.#active.has(resource);
     this.#active.set(resource, activity);
-    if (fresh) this.hooks.becameActive(resource);
+    if (wasInactive) this.hooks.becameActive(resource);
   }
 
-  #takeFault(spec: OperationSpec): AgentFault["how"] | undefined {
-    const found = this.faults.find(
+  #takeFault(spec: OperationSpec): AgentFault["failure"] | undefined {
+    const fault = this.faults.find(
       ({ resource, operation, node, times }) =>
         times > 0 &&
         resource === spec.resource &&
         operation === spec.operation &&
         (node === undefined || node === this.node),
     );
-    if (!found) return undefined;
-    found.times--;
-    return found.how;
+    if (!fault) return undefined;
+    fault.times--;
+    return fault.failure;
   }
 }
 
@@ -334,6 +334,6 @@ function isLeased({ params }: OperationSpec): boolean {
 }
 
 /** Whether the operation makes the resource active on this machine. */
-function isArrival(spec: OperationSpec): boolean {
+function activatesResource(spec: OperationSpec): boolean {
   return spec.operation === "start" || (spec.operation === "migrate_from" && isLeased(spec));
 }

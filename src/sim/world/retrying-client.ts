@@ -20,10 +20,10 @@ export interface ClientHost {
 
 export function runClient(host: ClientHost, submission: Submission): void {
   const { queue } = host;
-  let isOpen = true;
+  let isPending = true;
   const onResult = (result: AttemptResult) => {
-    if (!isOpen) return;
-    isOpen = false;
+    if (!isPending) return;
+    isPending = false;
     const step = afterAttempt(submission, result, queue.now);
     if (step.kind === "finished") host.finish(step.response, submission.uncertainError !== undefined);
     else queue.after(RETRY_PAUSE_MS, () => runClient(host, step.submission));

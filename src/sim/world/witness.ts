@@ -11,7 +11,7 @@ import type { WitnessOptions } from "../../core/cib/membership-config.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
-import { type TraceEvent } from "../../core/model/trace.js";
+import type { TraceEvent } from "../../core/model/trace.js";
 import { formatViewId } from "../../core/model/view-id.js";
 import type { WitnessQueryOutcome } from "../../core/protocol/host-io.js";
 import {
@@ -40,7 +40,7 @@ interface Connection {
   readonly node: NodeName;
   /** The number of the witness process that the connection was opened to. */
   readonly process: number;
-  readonly open: Map<number, (outcome: WitnessQueryOutcome) => void>;
+  readonly pendingQueries: Map<number, (outcome: WitnessQueryOutcome) => void>;
   ended: boolean;
 }
 
@@ -83,7 +83,7 @@ export class Witness {
     this.link(node).cut = false;
     const waiting = this.#waiting.get(node) ?? [];
     this.#waiting.delete(node);
-    for (const arrive of waiting) this.#transmit(node, arrive);
+    for (const deliver of waiting) this.#transmit(node, deliver);
   }
 
   /** With `silently`, the machine loses power and closes no connections. */
@@ -141,9 +141,9 @@ export class Witness {
     onOutcome: (outcome: WitnessQueryOutcome) => void,
   ): void {
     const connection = this.#connectionOf(daemon);
-    connection.open.set(query.number, onOutcome);
+    connection.pendingQueries.set(query.number, onOutcome);
     this.queue.after(query.leaseMs / 3, () => {
-      if (connection.open.has(query.number)) this.#timeOut(connection, query);
+      if (connection.pendingQueries.has(query.number)) this.#timeOut(connection, query);
     });
     this.#transmit(connection.node, () => this.#arrive(connection, `${address}:${port}`, query));
   }
@@ -162,17 +162,17 @@ export class Witness {
   }
 
   #connectionOf(daemon: Endpoint): Connection {
-    const known = this.#connections.get(daemon);
-    if (known && !known.ended) return known;
-    const connection = { node: daemon.node, process: this.#process, open: new Map(), ended: false };
+    const existing = this.#connections.get(daemon);
+    if (existing && !existing.ended) return existing;
+    const connection = { node: daemon.node, process: this.#process, pendingQueries: new Map(), ended: false };
     this.#connections.set(daemon, connection);
     return connection;
   }
 
-  #transmit(node: NodeName, arrive: () => void): void {
+  #transmit(node: NodeName, deliver: () => void): void {
     this.queue.after(this.link(node).delayMs, () => {
-      if (!this.link(node).cut) arrive();
-      else this.#waiting.set(node, [...(this.#waiting.get(node) ?? []), arrive]);
+      if (!this.link(node).cut) deliver();
+      else this.#waiting.set(node, [...(this.#waiting.get(node) ?? []), deliver]);
     });
   }
 
@@ -198,9 +198,9 @@ export class Witness {
   }
 
   #answer(connection: Connection, answer: WitnessResponse): void {
-    const onOutcome = connection.open.get(answer.number);
+    const onOutcome = connection.pendingQueries.get(answer.number);
     if (connection.ended || !onOutcome) return;
-    connection.open.delete(answer.number);
+    connection.pendingQueries.delete(answer.number);
     onOutcome({ kind: "answered", answer });
   }
 
@@ -212,8 +212,8 @@ export class Witness {
   #end(connection: Connection, reason: string): void {
     if (connection.ended) return;
     connection.ended = true;
-    const open = [...connection.open.values()];
-    connection.open.clear();
+    const open = [...connection.pendingQueries.values()];
+    connection.pendingQueries.clear();
     for (const onOutcome of open) onOutcome({ kind: "failed", reason });
   }
 

@@ -71,11 +71,11 @@ export class World<State> extends WorldState<State> {
 
   /**
    * Runs until only heartbeats and recurring monitors have happened for three token timeouts plus one second.
-   * Returns false if that does not happen within `bound`.
+   * Returns false if that does not happen within `timeoutMs`.
    */
-  runUntilIdle(bound: Millis): boolean {
+  runUntilIdle(timeoutMs: Millis): boolean {
     const quietMs = 3 * this.options.tokenMs + 1000;
-    const end = this.queue.now + bound;
+    const end = this.queue.now + timeoutMs;
     this.markActivity();
     while (this.queue.now < end) {
       if (this.queue.now - this.lastActivity >= quietMs && !this.#isBusy()) return true;
@@ -108,7 +108,7 @@ export class World<State> extends WorldState<State> {
 
   shutdown(node: NodeName): void {
     const daemon = this.daemon(node);
-    daemon.leaving = true;
+    daemon.shutdownRequested = true;
     this.markActivity();
     this.#loop.deliverAfter(0, daemon, { kind: "shutdown" });
   }
@@ -186,18 +186,18 @@ export class World<State> extends WorldState<State> {
   }
 
   /** Makes a write that the S2 invariant tracks: a node attribute named after `mark`. */
-  mark(node: NodeName, mark: string): void {
+  writeMark(node: NodeName, mark: string): void {
     const name = `${MARK_PREFIX}${mark}`;
     const edit = { kind: "node-attribute", node, set: { [name]: "1" }, remove: [] } as const;
     this.request(node, name, { kind: "edit", edit, comment: name });
   }
 
   /**
-   * Like `mark`, but stores the mark in a resource's utilization, where it does not prevent the removal of a node. Also
-   * overwrites a value that all such writes share, which reveals a write that is applied twice. `number` must be
+   * Like `writeMark`, but stores the mark in a resource's utilization, where it does not prevent the removal of a node.
+   * Also overwrites a value that all such writes share, which reveals a write that is applied twice. `number` must be
    * unique.
    */
-  overwrite(node: NodeName, resource: ResourceId, number: number): void {
+  writeResourceMark(node: NodeName, resource: ResourceId, number: number): void {
     const name = `${MARK_PREFIX}r${number}`;
     const set = { [name]: "0", "last-write": String(number) };
     const edit = { kind: "resource-utilization", resource, set, remove: [] } as const;

@@ -52,7 +52,7 @@ describe("installed fence agents", { skip }, () => {
   function checkDevice(device: string): readonly string[] {
     const result = parseCrmText(`primitive power stonith:${device}`, "f", { nodeIds: { lb1: 1, lb2: 2 } });
     assert.ok(result.kind === "ok", JSON.stringify(result));
-    return checkAgainstAgents(result.configuration, { known: metadataByAgent, installed: [] }).map(
+    return checkAgainstAgents(result.configuration, { byAgent: metadataByAgent, installed: [] }).map(
       ({ message }) => message,
     );
   }

@@ -48,7 +48,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     reboot: noop,
     notifyChanged: noop,
     trace: (event) => traces.put(event.text),
-    exit: (why) => exits.put(`exit: ${why}`),
+    exit: (reason) => exits.put(`exit: ${reason}`),
     fatal: (error) => exits.put(`fatal: ${(error as Error).message}`),
     ...change,
   };
@@ -74,8 +74,8 @@ test("a failed write is reported to the node, which retries", async () => {
   const { loop, host, writes, exits } = setUp();
   loop.run(host);
   (await writes.take()).done("ENOSPC: no space left on device");
-  const again = await writes.take();
-  again.done();
+  const retry = await writes.take();
+  retry.done();
   await eventually("quorum", () => loop.state().quorate);
   assert.equal(exits.size, 0);
   loop.stop();

@@ -23,12 +23,12 @@ interface Exit {
   readonly output: string;
 }
 
-function quorated(context: TestContext, ...args: string[]): { child: ChildProcess; ended: Promise<Exit> } {
+function quorated(context: TestContext, ...args: string[]): { child: ChildProcess; exited: Promise<Exit> } {
   const child = spawn(process.execPath, [PROGRAM, ...args], { stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (output += chunk));
   context.after(() => child.kill("SIGKILL"));
-  return { child, ended: once(child, "close").then(([code]) => ({ code, output })) };
+  return { child, exited: once(child, "close").then(([code]) => ({ code, output })) };
 }
 
 interface NodeSetup {
@@ -39,26 +39,26 @@ interface NodeSetup {
 
 async function setUpNode(context: TestContext, change: (yaml: string) => string = (yaml) => yaml): Promise<NodeSetup> {
   const directory = temporaryDirectory(context);
-  const at = (name: string) => join(directory, name);
-  writeFileSync(at("key"), `${randomBytes(32).toString("hex")}\n`, { mode: 0o600 });
+  const setup = (name: string) => join(directory, name);
+  writeFileSync(setup("key"), `${randomBytes(32).toString("hex")}\n`, { mode: 0o600 });
   const yaml = [
     "cluster: web",
     "node: lb1",
     `port: ${await freePort()}`,
     "token: 1s",
-    `key: ${at("key")}`,
-    `state: ${at("state")}`,
-    `run: ${at("run")}`,
+    `key: ${setup("key")}`,
+    `state: ${setup("state")}`,
+    `run: ${setup("run")}`,
     "nodes:",
     "  - { name: lb1, id: 1, address: 127.0.0.1 }",
   ];
-  writeFileSync(at("quorate.yaml"), change(`${yaml.join("\n")}\n`));
-  return { directory, config: at("quorate.yaml"), socket: at("run/quorated.sock") };
+  writeFileSync(setup("quorate.yaml"), change(`${yaml.join("\n")}\n`));
+  return { directory, config: setup("quorate.yaml"), socket: setup("run/quorated.sock") };
 }
 
 /** Starts a daemon and waits for its startup log line, after which its sockets exist. */
-async function started(context: TestContext, at: NodeSetup) {
-  const daemon = quorated(context, "--config", at.config);
+async function startDaemon(context: TestContext, setup: NodeSetup) {
+  const daemon = quorated(context, "--config", setup.config);
   await new Promise<void>((resolve, reject) => {
     let log = "";
     daemon.child.stderr?.on("data", (chunk) => {
@@ -70,16 +70,16 @@ async function started(context: TestContext, at: NodeSetup) {
   return daemon;
 }
 
-async function until(client: ClusterClient, matches: (state: ClusterState) => boolean): Promise<ClusterState> {
+async function waitForState(client: ClusterClient, matches: (state: ClusterState) => boolean): Promise<ClusterState> {
   for await (const state of client.watch()) if (matches(state)) return state;
   throw new Error("the daemon ended the watch");
 }
 
 test("--check confirms a valid configuration and names the local node", async (context) => {
-  const at = await setUpNode(context);
-  const { code, output } = await quorated(context, "--config", at.config, "--check").ended;
-  assert.deepEqual({ code, output }, { code: 0, output: `${at.config}: valid; this machine is lb1\n` });
-  assert.equal(existsSync(join(at.directory, "state")), false);
+  const setup = await setUpNode(context);
+  const { code, output } = await quorated(context, "--config", setup.config, "--check").exited;
+  assert.deepEqual({ code, output }, { code: 0, output: `${setup.config}: valid; this machine is lb1\n` });
+  assert.equal(existsSync(join(setup.directory, "state")), false);
 });
 
 test("configuration errors are reported with their position", async (context) => {
@@ -97,8 +97,8 @@ test("configuration errors are reported with their position", async (context) =>
     ],
   ];
   for (const [change, expected] of cases) {
-    const at = await setUpNode(context, change);
-    const { code, output } = await quorated(context, "--config", at.config).ended;
+    const setup = await setUpNode(context, change);
+    const { code, output } = await quorated(context, "--config", setup.config).exited;
     assert.match(output, expected);
     assert.equal(code, 78, output);
   }
@@ -113,79 +113,79 @@ test("a malformed or world-readable key is refused", async (context) => {
     ["", 0o600, /has 0 hexadecimal digits/],
   ];
   for (const [text, mode, expected] of cases) {
-    const at = await setUpNode(context);
-    writeFileSync(join(at.directory, "key"), text);
-    chmodSync(join(at.directory, "key"), mode);
-    const { code, output } = await quorated(context, "--config", at.config, "--check").ended;
+    const setup = await setUpNode(context);
+    writeFileSync(join(setup.directory, "key"), text);
+    chmodSync(join(setup.directory, "key"), mode);
+    const { code, output } = await quorated(context, "--config", setup.config, "--check").exited;
     assert.match(output, expected);
     assert.equal(code, 78);
   }
 });
 
 test("a usage error and a missing file have distinct exit codes", async (context) => {
-  const wrong = await quorated(context, "--confg", "x").ended;
+  const wrong = await quorated(context, "--confg", "x").exited;
   assert.equal(wrong.code, 64);
   assert.match(wrong.output, /Usage: quorated/);
-  const missing = await quorated(context, "--config", "/nowhere/quorate.yaml").ended;
+  const missing = await quorated(context, "--config", "/nowhere/quorate.yaml").exited;
   assert.equal(missing.code, 66);
   assert.match(missing.output, /cannot read \/nowhere\/quorate.yaml/);
 });
 
 test("one node forms a cluster, keeps its configuration across a crash, and stops on SIGTERM", async (context) => {
-  const at = await setUpNode(context);
-  const first = await started(context, at);
-  const client = await ClusterClient.open({ socket: at.socket });
-  await until(client, (state) => state.quorate);
+  const setup = await setUpNode(context);
+  const first = await startDaemon(context, setup);
+  const client = await ClusterClient.open({ socket: setup.socket });
+  await waitForState(client, (state) => state.quorate);
   const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
   const answer = await client.request({ kind: "replace-configuration", configuration, comment: "no devices" });
   assert.equal(answer.kind, "done", JSON.stringify(answer));
   first.child.kill("SIGKILL");
-  await first.ended;
-  const second = await started(context, at);
-  const again = await ClusterClient.open({ socket: at.socket });
-  const state = await until(again, (each) => each.quorate);
+  await first.exited;
+  const second = await startDaemon(context, setup);
+  const again = await ClusterClient.open({ socket: setup.socket });
+  const state = await waitForState(again, (each) => each.quorate);
   assert.equal(state.revision.comment, "no devices");
   assert.deepEqual(state.revision.configuration, configuration);
   second.child.kill("SIGTERM");
   second.child.kill("SIGTERM");
-  const { code, output } = await second.ended;
+  const { code, output } = await second.exited;
   assert.equal(code, 0, output);
   assert.match(output, /quorated exiting: shutdown requested/);
-  assert.equal(existsSync(join(at.directory, "state", "lock")), false);
+  assert.equal(existsSync(join(setup.directory, "state", "lock")), false);
 });
 
 test("a second daemon for the same node exits and names the first", async (context) => {
-  const at = await setUpNode(context);
-  const first = await started(context, at);
-  const { code, output } = await quorated(context, "--config", at.config).ended;
+  const setup = await setUpNode(context);
+  const first = await startDaemon(context, setup);
+  const { code, output } = await quorated(context, "--config", setup.config).exited;
   assert.equal(code, 100);
   assert.match(output, new RegExp(`state is in use by process ${first.child.pid}: another quorated`));
-  const client = await ClusterClient.open({ socket: at.socket });
-  await until(client, (state) => state.quorate);
+  const client = await ClusterClient.open({ socket: setup.socket });
+  await waitForState(client, (state) => state.quorate);
   client.close();
 });
 
 test("startup fails and releases the lock if the address is in use or not local", async (context) => {
-  const at = await setUpNode(context);
-  await started(context, at);
+  const setup = await setUpNode(context);
+  await startDaemon(context, setup);
   const other = await setUpNode(context, (yaml) =>
-    yaml.replace(/port: .*/, readFileSync(at.config, "utf8").match(/port: .*/)?.[0] ?? ""),
+    yaml.replace(/port: .*/, readFileSync(setup.config, "utf8").match(/port: .*/)?.[0] ?? ""),
   );
-  const taken = await quorated(context, "--config", other.config).ended;
+  const taken = await quorated(context, "--config", other.config).exited;
   assert.equal(taken.code, 71);
   assert.match(taken.output, /does another program use port \d+\?/);
   assert.deepEqual(readdirSync(join(other.directory, "state")).includes("lock"), false);
   const elsewhere = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
-  const absent = await quorated(context, "--config", elsewhere.config).ended;
+  const absent = await quorated(context, "--config", elsewhere.config).exited;
   assert.equal(absent.code, 71);
   assert.match(absent.output, /none of this node's configured addresses exists on this machine/);
 });
 
 test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {
-  const at = await setUpNode(context);
-  const daemon = await started(context, at);
-  const client = await ClusterClient.open({ socket: at.socket });
-  await until(client, (state) => state.quorate);
+  const setup = await setUpNode(context);
+  const daemon = await startDaemon(context, setup);
+  const client = await ClusterClient.open({ socket: setup.socket });
+  await waitForState(client, (state) => state.quorate);
   const agent = { class: "ocf" as const, provider: "quorate", type: "process" };
   const web = {
     kind: "primitive" as const,
@@ -199,24 +199,24 @@ test("a resource receives its secret parameters, and is stopped before the daemo
   const answer = await client.request({ kind: "replace-configuration", configuration, comment: "" });
   assert.equal(answer.kind, "done", JSON.stringify(answer));
   const startRecord = ({ status }: ClusterState) => status.nodes.lb1?.operations.web_start_0;
-  const before = startRecord(await until(client, (state) => startRecord(state)?.outcome === "complete"));
-  const watchFile = join(at.directory, "run", "watch", "web");
+  const before = startRecord(await waitForState(client, (state) => startRecord(state)?.outcome === "complete"));
+  const watchFile = join(setup.directory, "run", "watch", "web");
   const first = Number(readFileSync(watchFile, "utf8"));
   assert.notEqual(processStartTime(first), undefined);
 
   // The secret reaches the agent without appearing in the configuration.
   const secret = { resource: "web", name: "command", change: "set", value: "sleep 2000" } as const;
   assert.equal((await client.request({ kind: "change-secret", ...secret, comment: "" })).kind, "done");
-  const { revision } = await until(client, (state) => {
+  const { revision } = await waitForState(client, (state) => {
     const start = startRecord(state);
     return start?.outcome === "complete" && start.callId !== before?.callId;
   });
   assert.ok(!JSON.stringify(revision.configuration).includes("2000"));
   const pid = Number(readFileSync(watchFile, "utf8"));
   assert.match(readFileSync(`/proc/${pid}/cmdline`, "utf8"), /2000/);
-  assert.equal(statSync(join(at.directory, "state", "history")).mode & 0o777, 0o600);
+  assert.equal(statSync(join(setup.directory, "state", "history")).mode & 0o777, 0o600);
   daemon.child.kill("SIGTERM");
-  assert.equal((await daemon.ended).code, 0);
+  assert.equal((await daemon.exited).code, 0);
   assert.equal(processStartTime(pid), undefined);
   assert.equal(existsSync(watchFile), false);
 });
@@ -225,7 +225,7 @@ test("three daemons form a cluster; one crashes and rejoins, and one leaves clea
   const port = await freePort();
   const nodes = [1, 2, 3].map((id) => `  - { name: lb${id}, id: ${id}, address: 127.0.0.${id} }`).join("\n");
   const key = randomBytes(32).toString("hex");
-  const sites = await Promise.all(
+  const setups = await Promise.all(
     [1, 2, 3].map(async (id) => {
       const adapt = (yaml: string) =>
         yaml
@@ -233,35 +233,35 @@ test("three daemons form a cluster; one crashes and rejoins, and one leaves clea
           .replace(/port: .*/, `port: ${port}`)
           .replace("token: 1s", "token: 2s")
           .replace(/ {2}- .*/, nodes);
-      const at = await setUpNode(context, adapt);
-      writeFileSync(join(at.directory, "key"), key);
-      return at;
+      const setup = await setUpNode(context, adapt);
+      writeFileSync(join(setup.directory, "key"), key);
+      return setup;
     }),
   );
-  const [one, two, three] = sites as [NodeSetup, NodeSetup, NodeSetup];
-  const daemons = await Promise.all(sites.map((at) => started(context, at)));
+  const [one, two, three] = setups as [NodeSetup, NodeSetup, NodeSetup];
+  const daemons = await Promise.all(setups.map((setup) => startDaemon(context, setup)));
   const client = await ClusterClient.open({ socket: two.socket });
   const members = (names: string) => (state: ClusterState) =>
     state.view?.members.map((member) => member.node).join(" ") === names;
-  await until(client, members("lb1 lb2 lb3"));
+  await waitForState(client, members("lb1 lb2 lb3"));
   daemons[2]?.child.kill("SIGKILL");
-  await until(client, members("lb1 lb2"));
-  await started(context, three);
-  await until(client, members("lb1 lb2 lb3"));
+  await waitForState(client, members("lb1 lb2"));
+  await startDaemon(context, three);
+  await waitForState(client, members("lb1 lb2 lb3"));
   daemons[0]?.child.kill("SIGTERM");
-  const left = await until(client, members("lb2 lb3"));
+  const left = await waitForState(client, members("lb2 lb3"));
   assert.equal(left.status.nodes.lb1?.state, "left");
-  assert.equal((await daemons[0]?.ended)?.code, 0);
+  assert.equal((await daemons[0]?.exited)?.code, 0);
   assert.equal(existsSync(join(one.directory, "state", "lock")), false);
   client.close();
 });
 
 test("the daemon survives losing its children, run directory and log while out of file descriptors", async (context) => {
-  const at = await setUpNode(context);
-  const { child } = await started(context, at);
+  const setup = await setUpNode(context);
+  const { child } = await startDaemon(context, setup);
   const setRole = async (role: string, operation: string) => {
-    const client = await ClusterClient.open({ socket: at.socket });
-    await until(client, ({ quorate }) => quorate);
+    const client = await ClusterClient.open({ socket: setup.socket });
+    await waitForState(client, ({ quorate }) => quorate);
     const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
     const web = {
       kind: "primitive",
@@ -273,7 +273,7 @@ test("the daemon survives losing its children, run directory and log while out o
     } as const;
     const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" }, resources: [web] };
     assert.equal((await client.request({ kind: "replace-configuration", configuration, comment: "" })).kind, "done");
-    await until(client, ({ status }) => {
+    await waitForState(client, ({ status }) => {
       const record = status.nodes.lb1?.operations[`web_${operation}_0`];
       return record?.outcome === "complete" && record.rc === 0;
     });
@@ -287,9 +287,9 @@ test("the daemon survives losing its children, run directory and log while out o
   for (const pid of children) process.kill(Number(pid), "SIGKILL");
   // Longer than the intervals at which the daemon lists interfaces and restarts its children.
   await delay(2500);
-  rmSync(join(at.directory, "run"), { recursive: true });
+  rmSync(join(setup.directory, "run"), { recursive: true });
   limitFiles(1024);
-  const connect = () => ClusterClient.open({ socket: at.socket }).then((client) => client.close());
+  const connect = () => ClusterClient.open({ socket: setup.socket }).then((client) => client.close());
   while (child.exitCode === null && (await connect().catch(() => "refused"))) await delay(50);
   assert.equal(child.exitCode, null);
   await setRole("Stopped", "stop");

@@ -99,8 +99,8 @@ test("every field of a denied request is truncated", () => {
 
 test("unauthenticated callers share one quota of journal entries for denied requests; known users have their own", () => {
   const budget = new RefusalBudget();
-  const admitAnonymous = (now: number) => budget.admit({ name: `user${now}`, isProven: false }, "denied", now);
+  const admitAnonymous = (now: number) => budget.admit({ name: `user${now}`, isAuthenticated: false }, "denied", now);
   assert.equal(Array.from({ length: 100 }, (_, index) => admitAnonymous(index * 6000)).filter(Boolean).length, 10);
-  assert.equal(budget.admit({ name: "alice", isProven: true }, "denied", 600_000), "denied");
+  assert.equal(budget.admit({ name: "alice", isAuthenticated: true }, "denied", 600_000), "denied");
   assert.match(admitAnonymous(4_000_000) ?? "", /90 earlier refusals/);
 });

@@ -16,17 +16,19 @@ const defaults = { environment, input: "", timeoutMs: 20_000 };
 
 test("agents are killed when the launcher dies, and the next agent gets a new launcher", async (context) => {
   const file = join(temporaryDirectory(context), "pid");
-  const { stdout: parent } = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
+  const { stdout: parent } = assertSucceeded(
+    await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }),
+  );
   const hanging = runAgent({ path: "/bin/sh", args: ["-c", 'echo $$ >"$0"; exec sleep 20', file], ...defaults });
   const launcher = Number(parent);
   assert.match(readFileSync(`/proc/${launcher}/cmdline`, "latin1"), /agent-launcher/);
   await eventually("the agent runs", () => existsSync(file) && readFileSync(file, "utf8").endsWith("\n"));
   process.kill(launcher, "SIGKILL");
-  const end = await hanging;
-  assert.equal(end.kind === "signalled" && end.signal, "SIGKILL");
+  const result = await hanging;
+  assert.equal(result.kind === "signalled" && result.signal, "SIGKILL");
   const agent = Number(readFileSync(file, "utf8"));
   await eventually("the agent is gone", () => processStartTime(agent) === undefined);
-  const next = exited(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
+  const next = assertSucceeded(await runAgent({ path: "/bin/sh", args: ["-c", "echo $PPID"], ...defaults }));
   assert.notEqual(next.stdout, parent);
 });
 
@@ -58,15 +60,15 @@ async function run(agent, server) {
 
 test("a new daemon's agents wait until the killed daemon's agents have cleaned up", async (context) => {
   const directory = temporaryDirectory(context);
-  const [lock, ready, cleanedUp] = ["lock", "ready", "tidied"].map((name) => join(directory, name));
+  const [lock, ready, cleanedUp] = ["lock", "ready", "cleaned-up"].map((name) => join(directory, name));
   const first = spawnWithAgent(
     lock,
-    `trap 'sleep 0.7; echo tidied >"${cleanedUp}"; exit' TERM; : >"${ready}"; while :; do sleep 0.05; done`,
+    `trap 'sleep 0.7; echo cleaned-up >"${cleanedUp}"; exit' TERM; : >"${ready}"; while :; do sleep 0.05; done`,
   );
   await eventually("the first agent runs", () => existsSync(ready ?? ""));
   first.kill("SIGKILL");
   const second = spawnWithAgent(lock, `cat "${cleanedUp}"`);
-  assert.equal(await text(second.stdout), "tidied\n");
+  assert.equal(await text(second.stdout), "cleaned-up\n");
 });
 
 /** Spawns a process that runs one agent and prints its output. */
@@ -82,14 +84,14 @@ process.stdout.write((await runAgent(${run})).stdout);`;
   return spawn(process.execPath, ["--input-type=module", "-e", program], { stdio: ["ignore", "pipe", "inherit"] });
 }
 
-function exited(end: Awaited<ReturnType<typeof runAgent>>) {
-  assert.ok(end.kind === "exited");
-  assert.equal(end.rc, 0);
-  return end;
+function assertSucceeded(result: Awaited<ReturnType<typeof runAgent>>) {
+  assert.ok(result.kind === "exited");
+  assert.equal(result.rc, 0);
+  return result;
 }
 
 test("watchProcess reports an exit or a missing process, and nothing after it is cancelled", async () => {
-  const [dies, stays] = [sleeper(), sleeper()];
+  const [dies, stays] = [spawnSleep(), spawnSleep()];
   const events: string[] = [];
   const recorder = (name: string) => ({
     exited: () => events.push(`${name} ended`),
@@ -107,14 +109,14 @@ test("watchProcess reports an exit or a missing process, and nothing after it is
   assert.deepEqual(events, ["missing failed", "dies ended"]);
 });
 
-function sleeper(): ChildProcess & { readonly pid: number } {
+function spawnSleep(): ChildProcess & { readonly pid: number } {
   return spawn("sleep", ["1000"], { stdio: "ignore" }) as ChildProcess & { readonly pid: number };
 }
 
 test("a stop is repeated if its launcher dies", async (context) => {
   const path = join(temporaryDirectory(context), "agent");
   writeFileSync(path, '#!/bin/sh\n[ -e "$0.ran" ] && exit 0\n: >"$0.ran"; kill -9 $PPID; exit 1\n', { mode: 0o755 });
-  exited(await runAgent({ path, args: ["stop"], ...defaults }));
+  assertSucceeded(await runAgent({ path, args: ["stop"], ...defaults }));
 });
 
 test("an agent is retried until file descriptors are available again", async () => {

@@ -95,10 +95,10 @@ test("an agent may ignore a large input", async () => {
 test("truncation keeps the start and end of the output for any chunk size", () => {
   for (const size of [1, 100, 5000, 40_000]) {
     const output = new BoundedOutput();
-    const all = Buffer.from(Array.from({ length: 60_000 }, (_, index) => 97 + (index % 26)));
-    for (let at = 0; at < all.length; at += size) output.add(all.subarray(at, at + size));
-    const left = 60_000 - HEAD_BYTES - TAIL_BYTES;
-    const expected = `${all.subarray(0, HEAD_BYTES)}\n[${left} bytes left out]\n${all.subarray(-TAIL_BYTES)}`;
+    const data = Buffer.from(Array.from({ length: 60_000 }, (_, index) => 97 + (index % 26)));
+    for (let at = 0; at < data.length; at += size) output.add(data.subarray(at, at + size));
+    const omittedBytes = 60_000 - HEAD_BYTES - TAIL_BYTES;
+    const expected = `${data.subarray(0, HEAD_BYTES)}\n[${omittedBytes} bytes left out]\n${data.subarray(-TAIL_BYTES)}`;
     assert.equal(output.text(), expected, `chunks of ${size}`);
   }
 });

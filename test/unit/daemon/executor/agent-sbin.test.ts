@@ -11,10 +11,10 @@ test("HA_SBIN_DIR links to Quorate's tools and to /usr/sbin, and Quorate's take 
   new AgentSbin(directory).path();
   // A restarted daemon recreates the directory.
   const path = new AgentSbin(directory).path();
-  const ours = readdirSync(AGENT_TOOLS);
-  assert.ok(ours.includes("crm_attribute"));
-  for (const name of ours) assert.equal(readlinkSync(join(path, name)), join(AGENT_TOOLS, name));
-  const systemPrograms = readdirSync("/usr/sbin").filter((name) => !ours.includes(name));
+  const quorateTools = readdirSync(AGENT_TOOLS);
+  assert.ok(quorateTools.includes("crm_attribute"));
+  for (const name of quorateTools) assert.equal(readlinkSync(join(path, name)), join(AGENT_TOOLS, name));
+  const systemPrograms = readdirSync("/usr/sbin").filter((name) => !quorateTools.includes(name));
   assert.ok(systemPrograms.length > 0);
   for (const name of systemPrograms) assert.equal(readlinkSync(join(path, name)), join("/usr/sbin", name));
 });

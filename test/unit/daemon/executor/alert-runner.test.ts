@@ -20,7 +20,7 @@ const RUN: AlertRun = {
 };
 
 /** Creates an alert agent that any user can run. */
-function program(context: TestContext, text: string): { readonly path: string; readonly log: string } {
+function createAlertAgent(context: TestContext, text: string): { readonly path: string; readonly log: string } {
   const directory = temporaryDirectory(context);
   const [path, log] = [join(directory, "alert"), join(directory, "log")];
   writeFileSync(path, `#!/bin/sh\n${text}\n`);
@@ -33,7 +33,10 @@ function program(context: TestContext, text: string): { readonly path: string; r
 
 test("alerts for one recipient run in order and get the event's timestamp", async (context) => {
   const { logger, lines } = logLines();
-  const { path, log } = program(context, 'sleep "$slow"; echo "$number $CRM_alert_timestamp" >> "$log"; exit "$rc"');
+  const { path, log } = createAlertAgent(
+    context,
+    'sleep "$slow"; echo "$number $CRM_alert_timestamp" >> "$log"; exit "$rc"',
+  );
   const runner = new AlertRunner(logger);
   const run = (number: string, slow: string, rc: string) =>
     runner.run({ ...RUN, path, environment: { number, slow, rc, log } });
@@ -46,7 +49,7 @@ test("alerts for one recipient run in order and get the event's timestamp", asyn
 
 test("a hanging alert agent is killed and does not delay other recipients", async (context) => {
   const { logger, lines } = logLines();
-  const { path } = program(context, "sleep 1000 & wait");
+  const { path } = createAlertAgent(context, "sleep 1000 & wait");
   const runner = new AlertRunner(logger);
   const expire = holdTimeout(context, 300);
   runner.run({ ...RUN, path, timeoutMs: 300 });

@@ -17,17 +17,17 @@ const DUMMY: AgentName = { class: "ocf", provider: "quorate", type: "Dummy" };
 const PROCESS: AgentName = { class: "ocf", provider: "quorate", type: "process" };
 const HEARTBEAT_DUMMY: AgentName = { class: "ocf", provider: "heartbeat", type: "Dummy" };
 
-function executor(context: TestContext) {
+function setUpExecutor(context: TestContext) {
   const run = temporaryDirectory(context);
-  const gone = new Inbox<string>();
-  const callbacks = { processGone: gone.put, addressGone: gone.put, handoverData: gone.put, warn: gone.put };
+  const events = new Inbox<string>();
+  const callbacks = { processGone: events.put, addressGone: events.put, handoverData: events.put, warn: events.put };
   const subject = new Executor(testPaths(run), callbacks);
   context.after(() => subject.close());
   const operate = async (agent: AgentName, operation: string, change: Partial<OperationSpec> = {}) => {
     const common = { resource: "web", agent, operation, interval: 0, timeoutMs: 20_000, params: {} };
     return subject.runOperation({ ...common, ...change });
   };
-  return { subject, gone, run, operate };
+  return { subject, events, run, operate };
 }
 
 function summarize({ kind, rc, exitReason }: OperationResult): string {
@@ -35,7 +35,7 @@ function summarize({ kind, rc, exitReason }: OperationResult): string {
 }
 
 test("Dummy starts, is monitored and stops", async (context) => {
-  const { operate } = executor(context);
+  const { operate } = setUpExecutor(context);
   const expected = { monitor: "exited 7", start: "exited 0", stop: "exited 0" };
   assert.equal(summarize(await operate(DUMMY, "monitor")), expected.monitor);
   assert.equal(summarize(await operate(DUMMY, "start")), expected.start);
@@ -45,22 +45,22 @@ test("Dummy starts, is monitored and stops", async (context) => {
 });
 
 test("a process crash is reported immediately, and a stop is not", async (context) => {
-  const { operate, gone, run } = executor(context);
+  const { operate, events, run } = setUpExecutor(context);
   const params = { command: "sleep 1000" };
   assert.equal(summarize(await operate(PROCESS, "start", { params })), "exited 0");
   const [pid] = readFileSync(join(run, "watch", "web"), "utf8")
     .split(/\s/)
     .map(Number);
   process.kill(pid as number, "SIGKILL");
-  assert.equal(await gone.take(), "web");
+  assert.equal(await events.take(), "web");
   assert.equal(summarize(await operate(PROCESS, "start", { params, resource: "other" })), "exited 0");
   assert.equal(summarize(await operate(PROCESS, "stop", { params, resource: "other" })), "exited 0");
   assert.equal(existsSync(join(run, "watch", "other")), false);
-  assert.equal(gone.size, 0);
+  assert.equal(events.size, 0);
 });
 
 test("operations are serialised per resource only", async (context) => {
-  const { operate, run } = executor(context);
+  const { operate, run } = setUpExecutor(context);
   const gate = join(run, "gate");
   const params = { command: "sleep 1000" };
   const check = `until [ -e ${gate} ]; do sleep 0.05; done`;
@@ -83,7 +83,7 @@ test("operations are serialised per resource only", async (context) => {
 });
 
 test("an operation that cannot run has an exit reason", async (context) => {
-  const { operate } = executor(context);
+  const { operate } = setUpExecutor(context);
   const cases: readonly [AgentName, Partial<OperationSpec>, RegExp][] = [
     [{ ...DUMMY, type: "NoSuchAgent" }, {}, /^not-run 5: agent .*NoSuchAgent is not installed$/],
     [{ ...DUMMY, type: "../../../bin/true" }, {}, /^not-run 1: .* is not a valid agent name$/],
@@ -143,7 +143,7 @@ test("the environment of an agent", () => {
 });
 
 test("the result for an active resource lists the parameters that need a restart", async (context) => {
-  const { operate } = executor(context);
+  const { operate } = setUpExecutor(context);
   const restartNames = async (agent: AgentName, operation: string) => (await operate(agent, operation)).restartNames;
   assert.equal(await restartNames(DUMMY, "monitor"), undefined);
   assert.deepEqual(await restartNames(DUMMY, "start"), ["state", "fail_start"]);

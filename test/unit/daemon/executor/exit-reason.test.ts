@@ -16,7 +16,7 @@ const CASES: readonly (readonly [rc: number, stderr: string, reason: string])[] 
 
 for (const [rc, stderr, reason] of CASES) {
   test(`exit status ${rc} with ${JSON.stringify(stderr)} is explained by '${reason}'`, () => {
-    const end: AgentResult = { kind: "exited", rc, stdout: "", stderr };
-    assert.equal(exitReason(end, 1000), reason);
+    const result: AgentResult = { kind: "exited", rc, stdout: "", stderr };
+    assert.equal(exitReason(result, 1000), reason);
   });
 }

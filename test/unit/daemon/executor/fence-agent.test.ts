@@ -70,10 +70,10 @@ describe("a misbehaving fence agent", () => {
   it("is killed if it ignores SIGTERM", async (context) => {
     const pidfile = join(temporaryDirectory(context), "pid");
     const expire = holdTimeout(context, 300);
-    const end = run({ fault: "ignores-term", pidfile }, 300);
+    const result = run({ fault: "ignores-term", pidfile }, 300);
     await lineWritten(pidfile);
     await expire();
-    const { kind, exitReason } = await end;
+    const { kind, exitReason } = await result;
     assert.deepEqual([kind, exitReason], ["timed-out", "killed after 300 ms"]);
     const pid = Number(readFileSync(pidfile, "utf8"));
     assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
@@ -84,17 +84,17 @@ test("starting a busy device makes up to pcmk_monitor_retries attempts", async (
   const directory = temporaryDirectory(context);
   const executor = new Executor(testPaths(directory), NO_CALLBACKS);
   context.after(() => executor.close());
-  const started = async (failures: number, retries: string) => {
+  const startDevice = async (failures: number, retries: string) => {
     const power = flakySwitch(context, failures);
     const params = { switch: power.directory, pcmk_monitor_retries: retries };
     const agent = { class: "stonith", type: "fence_lab" } as const;
     const common = { resource: "power", agent, operation: "start", interval: 0, timeoutMs: 20_000, params };
     const { rc, exitReason } = await executor.runOperation(common);
-    return [rc, exitReason, power.asked()];
+    return [rc, exitReason, power.requestCount()];
   };
-  assert.deepEqual(await started(1, "2"), [0, "", 2]);
-  assert.deepEqual(await started(2, "3"), [0, "", 3]);
-  const [rc, reason, requestCount] = await started(2, "2");
+  assert.deepEqual(await startDevice(1, "2"), [0, "", 2]);
+  assert.deepEqual(await startDevice(2, "3"), [0, "", 3]);
+  const [rc, reason, requestCount] = await startDevice(2, "2");
   assert.deepEqual([rc, requestCount], [1, 2]);
   assert.match(String(reason), /device is busy/);
 });
@@ -111,5 +111,5 @@ function flakySwitch(context: TestContext, failures: number) {
     const answer = requestCount++ < failures ? "error device is busy" : "ok";
     writeFile(join(directory, `reply.${line.split(" ")[0]}`), `${answer}\n`, () => undefined);
   });
-  return { directory, asked: () => requestCount };
+  return { directory, requestCount: () => requestCount };
 }

@@ -33,11 +33,11 @@ function setUpInitScript(context: TestContext) {
     const { kind, rc, exitReason } = await subject.runOperation(spec);
     return `${kind} ${rc}${exitReason && `: ${exitReason}`}`;
   };
-  return { run, stoppedWith: (code: number) => writeFileSync(join(directory, "code"), String(code)) };
+  return { run, setStoppedStatusCode: (code: number) => writeFileSync(join(directory, "code"), String(code)) };
 }
 
 test("starts, monitors and stops a script as class lsb and as class service", async (context) => {
-  const { run, stoppedWith: setStoppedStatusCode } = setUpInitScript(context);
+  const { run, setStoppedStatusCode } = setUpInitScript(context);
   setStoppedStatusCode(3);
   for (const name of ["lsb", "service"] as const) {
     const operations = ["monitor", "start", "monitor", "stop", "monitor"];
@@ -48,7 +48,7 @@ test("starts, monitors and stops a script as class lsb and as class service", as
 });
 
 test("status codes 1 to 3 mean not running, and other codes are errors", async (context) => {
-  const { run, stoppedWith: setStoppedStatusCode } = setUpInitScript(context);
+  const { run, setStoppedStatusCode } = setUpInitScript(context);
   const results: string[] = [];
   for (const code of [1, 2, 3, 4, 150]) {
     setStoppedStatusCode(code);

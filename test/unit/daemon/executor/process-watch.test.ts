@@ -4,56 +4,56 @@ import { test } from "node:test";
 import { ProcessWatch } from "../../../../src/daemon/executor/process-watch.js";
 import { Inbox } from "../inbox.js";
 
-function sleeper(): ChildProcess & { pid: number } {
+function spawnSleep(): ChildProcess & { pid: number } {
   return spawn("sleep", ["1000"], { stdio: "ignore" }) as ChildProcess & { pid: number };
 }
 
 test("the exit of a watched process is reported once", async () => {
-  const gone = new Inbox<string>();
-  const watch = new ProcessWatch(gone.put);
-  const [web, other] = [sleeper(), sleeper()];
+  const exits = new Inbox<string>();
+  const watch = new ProcessWatch(exits.put);
+  const [web, other] = [spawnSleep(), spawnSleep()];
   watch.watch("web", [web.pid]);
   watch.watch("other", [other.pid]);
   web.kill("SIGKILL");
-  assert.equal(await gone.take(), "web");
+  assert.equal(await exits.take(), "web");
   other.kill("SIGKILL");
-  assert.equal(await gone.take(), "other");
-  assert.equal(gone.size, 0);
+  assert.equal(await exits.take(), "other");
+  assert.equal(exits.size, 0);
   watch.close();
 });
 
 test("an exit just before the watch is renewed is reported once", async () => {
-  const gone = new Inbox<string>();
-  const watch = new ProcessWatch(gone.put);
-  const web = sleeper();
+  const exits = new Inbox<string>();
+  const watch = new ProcessWatch(exits.put);
+  const web = spawnSleep();
   watch.watch("web", [web.pid]);
   web.kill("SIGKILL");
   await new Promise((resolve) => web.once("exit", resolve));
   watch.watch("web", [web.pid]);
   watch.watch("web", [web.pid]);
-  assert.equal(await gone.take(), "web");
-  assert.equal(gone.size, 0);
+  assert.equal(await exits.take(), "web");
+  assert.equal(exits.size, 0);
   watch.close();
 });
 
 test("the exit of any one of a resource's processes is reported", async () => {
-  const gone = new Inbox<string>();
-  const watch = new ProcessWatch(gone.put);
-  const processes = [sleeper(), sleeper()];
+  const exits = new Inbox<string>();
+  const watch = new ProcessWatch(exits.put);
+  const processes = [spawnSleep(), spawnSleep()];
   watch.watch(
     "web",
     processes.map((each) => each.pid),
   );
   processes[1]?.kill("SIGKILL");
-  assert.equal(await gone.take(), "web");
+  assert.equal(await exits.take(), "web");
   processes[0]?.kill("SIGKILL");
   watch.close();
 });
 
 test("a process that was already dead or is no longer watched is not reported", async () => {
-  const gone = new Inbox<string>();
-  const watch = new ProcessWatch(gone.put);
-  const [dead, stopped, marker] = [sleeper(), sleeper(), sleeper()];
+  const exits = new Inbox<string>();
+  const watch = new ProcessWatch(exits.put);
+  const [dead, stopped, marker] = [spawnSleep(), spawnSleep(), spawnSleep()];
   dead.kill("SIGKILL");
   await new Promise((resolve) => dead.once("exit", resolve));
   watch.watch("dead", [dead.pid]);
@@ -63,6 +63,6 @@ test("a process that was already dead or is no longer watched is not reported", 
   await new Promise((resolve) => stopped.once("exit", resolve));
   watch.watch("marker", [marker.pid]);
   marker.kill("SIGKILL");
-  assert.equal(await gone.take(), "marker");
+  assert.equal(await exits.take(), "marker");
   watch.close();
 });

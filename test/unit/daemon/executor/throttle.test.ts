@@ -7,19 +7,23 @@ test("concurrency is limited, actions run before monitors, and a hung agent lose
   try {
     const throttle = new AgentThrottle(2);
     const started: string[] = [];
-    const take = (name: string, kind: "actions" | "monitors") =>
-      throttle.acquire(kind).then((end) => {
+    const acquire = (name: string, kind: "actions" | "monitors") =>
+      throttle.acquire(kind).then((release) => {
         started.push(name);
-        return end;
+        return release;
       });
-    const first = await take("first", "monitors");
-    await take("hangs", "actions");
-    const others = [take("monitor", "monitors"), take("action", "actions"), take("another monitor", "monitors")];
+    const releaseFirst = await acquire("first", "monitors");
+    await acquire("hangs", "actions");
+    const others = [
+      acquire("monitor", "monitors"),
+      acquire("action", "actions"),
+      acquire("another monitor", "monitors"),
+    ];
     await Promise.resolve();
     assert.deepEqual(started, ["first", "hangs"]);
 
-    first();
-    first();
+    releaseFirst();
+    releaseFirst();
     await others[1];
     assert.deepEqual(started, ["first", "hangs", "action"]);
 

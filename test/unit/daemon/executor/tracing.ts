@@ -10,7 +10,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 import { NO_CALLBACKS, testPaths } from "./executor-fixture.js";
 
 /** Creates an executor whose `run` traces each operation. `traces` is the directory of the trace files. */
-export function tracing(context: TestContext) {
+export function setUpTracing(context: TestContext) {
   const directory = temporaryDirectory(context);
   const warnings = new Inbox<string>();
   const subject = new Executor(testPaths(directory), { ...NO_CALLBACKS, warn: warnings.put });
@@ -19,15 +19,15 @@ export function tracing(context: TestContext) {
     const common = { resource: "vip", agent, operation: "start", interval: 0, timeoutMs: 20_000, params: {} };
     return subject.runOperation({ ...common, trace: {}, ...change });
   };
-  return { run, complaints: warnings, traces: join(directory, "state", "trace", "vip") };
+  return { run, warnings, traces: join(directory, "state", "trace", "vip") };
 }
 
 /** Waits for a trace whose file name starts with `name`, and returns the newest one. */
-export async function trace(directory: string, name: string): Promise<string> {
-  const found = () =>
+export async function waitForTrace(directory: string, name: string): Promise<string> {
+  const listTraces = () =>
     (existsSync(directory) ? readdirSync(directory) : []).filter((file) => file.startsWith(name)).sort();
   await eventually("a trace is written", () =>
-    found().some((file) => readFileSync(join(directory, file), "utf8") !== ""),
+    listTraces().some((file) => readFileSync(join(directory, file), "utf8") !== ""),
   );
-  return readFileSync(join(directory, found().at(-1) ?? ""), "utf8");
+  return readFileSync(join(directory, listTraces().at(-1) ?? ""), "utf8");
 }

@@ -30,18 +30,18 @@ const WITH_ACLS: Configuration = {
 };
 const STATE: ClusterState = clusterState({ configuration: WITH_ACLS });
 const access = new AccessControl(() => STATE);
-const joe = { name: "joe", isProven: true };
+const joe = { name: "joe", isAuthenticated: true };
 
 function authorize(request: Request, caller = joe): string {
   const decision = access.authorize(caller, request);
   return decision.kind === "allowed" ? decision.request.kind : decision.message;
 }
 
-const meta = (resource: string) =>
+const stopEdit = (resource: string) =>
   ({ kind: "resource-meta", resource, set: { "target-role": "Stopped" }, remove: [] }) as const;
 
 test("a request is allowed by the user's roles, or denied with the missing permission", () => {
-  const edit = (resource: string) => authorize({ kind: "edit", edit: meta(resource), comment: "" });
+  const edit = (resource: string) => authorize({ kind: "edit", edit: stopEdit(resource), comment: "" });
   assert.equal(edit("g-web"), "replace-configuration");
   assert.equal(
     edit("vip"),
@@ -61,7 +61,7 @@ test("a request is allowed by the user's roles, or denied with the missing permi
 });
 
 test("an edit is forwarded as the complete checked configuration with its base revision", () => {
-  const decision = access.authorize(joe, { kind: "edit", edit: meta("g-web"), comment: "stop" });
+  const decision = access.authorize(joe, { kind: "edit", edit: stopEdit("g-web"), comment: "stop" });
   assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");
   const { base, configuration, comment } = decision.request;
   assert.deepEqual([base, comment], [STATE.revision.version, "stop"]);
@@ -70,7 +70,7 @@ test("an edit is forwarded as the complete checked configuration with its base r
 });
 
 function seenBy(name: string): ClusterState {
-  const response = access.filterResponse({ name, isProven: true }, { kind: "state", state: STATE });
+  const response = access.filterResponse({ name, isAuthenticated: true }, { kind: "state", state: STATE });
   assert.ok(response.kind === "state", JSON.stringify(response));
   return response.state;
 }
@@ -95,8 +95,8 @@ test("hidden objects are left out of responses and preserved on write-back", () 
   const { configuration } = decision.request;
   assert.deepEqual(configuration.constraints, WITH_ACLS.constraints);
   assert.match(JSON.stringify(configuration), /secret/);
-  const without = { ...request, configuration: { ...shown, resources: shown.resources.slice(1) } };
-  assert.match(authorize(without), /may not change primitive fence-lb1.*`write ref:fence-lb1`/);
+  const deletion = { ...request, configuration: { ...shown, resources: shown.resources.slice(1) } };
+  assert.match(authorize(deletion), /may not change primitive fence-lb1.*`write ref:fence-lb1`/);
   assert.match(authorize({ ...request, configuration: { ...shown, resources: [] } }), /may not change primitive/);
   const older = { epoch: 1, number: 3 };
   assert.match(authorize({ ...request, base: older }), /has changed since/);
@@ -106,26 +106,26 @@ test("a user can delete a writable object without affecting hidden ones", () => 
   const shown = seenBy("liz").revision.configuration;
   assert.doesNotMatch(JSON.stringify([shown.resources, shown.constraints]), /cl-api/);
   const configuration = { ...shown, resources: shown.resources.slice(1) };
-  const caller = { name: "liz", isProven: true };
+  const caller = { name: "liz", isAuthenticated: true };
   const decision = access.authorize(caller, { kind: "replace-configuration", configuration, comment: "" });
   assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");
   assert.deepEqual(decision.request.configuration, { ...WITH_ACLS, resources: WITH_ACLS.resources.slice(1) });
 });
 
 test("reading needs access to the status, and every request needs an authenticated user", () => {
-  const answer = (caller: typeof joe) => access.filterResponse(caller, { kind: "state", state: STATE });
-  const eve = answer({ name: "eve", isProven: true });
+  const stateResponse = (caller: typeof joe) => access.filterResponse(caller, { kind: "state", state: STATE });
+  const eve = stateResponse({ name: "eve", isAuthenticated: true });
   assert.match(
     eve.kind === "refused" ? eve.message : "",
     /eve may not see the status: none of this user's roles grants `read status`/,
   );
-  const ann = { name: "ann", isProven: true };
-  assert.equal(answer(ann).kind, "refused");
+  const ann = { name: "ann", isAuthenticated: true };
+  assert.equal(stateResponse(ann).kind, "refused");
   assert.match(authorize({ kind: "cleanup" }, ann), /ann may not change the status/);
-  const unverified = { name: "root (unverified)", isProven: false };
-  assert.equal(answer(unverified).kind, "refused");
+  const unverified = { name: "root (unverified)", isAuthenticated: false };
+  assert.equal(stateResponse(unverified).kind, "refused");
   assert.match(authorize({ kind: "cleanup" }, unverified), /enable-acl/);
-  assert.equal(authorize({ kind: "cleanup" }, { name: "root", isProven: true }), "cleanup");
+  assert.equal(authorize({ kind: "cleanup" }, { name: "root", isAuthenticated: true }), "cleanup");
 });
 
 test("a nodeattr permission allows setting an attribute on a node that has none yet", () => {

@@ -10,7 +10,7 @@ import { CONFIGURATION, clusterState, member, primitive, record } from "../../st
 
 const DB = primitive("db", "ocf:quorate:Dummy", { params: { pin: "hidden-pin", key: "lrm://" } });
 const JOB = primitive("job", "ocf:quorate:Dummy", { template: "base" });
-const ALICE = { name: "alice", isProven: true };
+const ALICE = { name: "alice", isAuthenticated: true };
 
 function withRole(...permissions: string[]) {
   const configuration: Configuration = {
@@ -36,18 +36,22 @@ function withRole(...permissions: string[]) {
   const replace = (change: Partial<Configuration>) =>
     sendRequest({ kind: "replace-configuration", configuration: { ...configuration, ...change }, comment: "" });
   const edit = (change: Edit) => sendRequest({ kind: "edit", edit: change, comment: "" });
-  return { access, state, ask: sendRequest, replace, edit };
+  return { access, state, sendRequest, replace, edit };
 }
 
 test("a change that has no representation in the CIB is refused", () => {
   const { replace } = withRole("read cib", "write meta:db");
-  const both: Primitive = { ...DB, paramSets: [{ id: "", score: 0, values: DB.params }], params: { state: "/x" } };
-  assert.match(replace({ resources: [both, JOB] }), /not part of the CIB/);
+  const withParamsAndSets: Primitive = {
+    ...DB,
+    paramSets: [{ id: "", score: 0, values: DB.params }],
+    params: { state: "/x" },
+  };
+  assert.match(replace({ resources: [withParamsAndSets, JOB] }), /not part of the CIB/);
   assert.match(replace({ resources: [DB, { ...JOB, agent: { class: "lsb", type: "halt" } }] }), /job\.agent/);
   assert.match(replace({ resources: [DB, { ...JOB, addedLater: "x" } as Primitive] }), /job\.addedLater/);
   const metaSets = [{ id: "", score: 0, values: { "target-role": "Stopped" } }];
   assert.equal(replace({ resources: [{ ...DB, metaSets }, JOB] }), "allowed");
-  const issues = validateConfiguration({ ...CONFIGURATION, resources: [both] }, { nodes: [] });
+  const issues = validateConfiguration({ ...CONFIGURATION, resources: [withParamsAndSets] }, { nodes: [] });
   assert.ok(issues.some(({ message }) => message.includes("both plain values and sets")));
 });
 
@@ -62,14 +66,14 @@ test("a permission for an id does not cover another element that is given this i
 });
 
 test("a reader's request never reaches the DC, even if it would change nothing now", () => {
-  const { ask: sendRequest, replace } = withRole("read cib");
+  const { sendRequest, replace } = withRole("read cib");
   assert.match(replace({}), /may not change the configuration/);
   assert.match(sendRequest({ kind: "move", resource: "db", to: "lb2" }), /write location:db/);
   assert.match(sendRequest({ kind: "restart", resource: "created-soon" }), /not found/);
 });
 
 test("settings that affect more than their own object need `write cib`", () => {
-  const attempts = ({ ask: sendRequest, edit }: ReturnType<typeof withRole>) => [
+  const attempts = ({ sendRequest, edit }: ReturnType<typeof withRole>) => [
     edit({ kind: "resource-meta", resource: "db", set: { "trace-directory": "/etc/cron.d" }, remove: [] }),
     edit({ kind: "property", set: {}, remove: ["enable-acl"] }),
     edit({ kind: "node-attribute", node: "lb1", set: { terminate: "true" }, remove: [] }),
@@ -79,7 +83,10 @@ test("settings that affect more than their own object need `write cib`", () => {
   const operator = withRole("read cib", "write ref:db", "write property", "write node", "write status");
   for (const answer of attempts(operator)) assert.match(answer, /`write cib`/);
   for (const answer of attempts(withRole("write cib"))) assert.equal(answer, "allowed");
-  assert.match(withRole("read cib", "write status", "deny ref:db").ask({ kind: "cleanup", resource: "db" }), /may not/);
+  assert.match(
+    withRole("read cib", "write status", "deny ref:db").sendRequest({ kind: "cleanup", resource: "db" }),
+    /may not/,
+  );
 });
 
 test("the response does not reveal whether a guess at a hidden value is right", () => {
@@ -92,7 +99,7 @@ test("the response does not reveal whether a guess at a hidden value is right", 
 });
 
 test("secrets, digests and denied values are in neither state nor history", () => {
-  const seen = (...permissions: string[]) => {
+  const visibleText = (...permissions: string[]) => {
     const { access, state } = withRole(...permissions);
     const resources = [
       { ...DB, params: { key: "the-secret" } },
@@ -105,11 +112,11 @@ test("secrets, digests and denied values are in neither state nor history", () =
       access.filterResponse(ALICE, { kind: "history", revisions }),
     ]);
   };
-  assert.match(seen("write cib"), /the-secret/);
-  assert.doesNotMatch(seen("write cib"), /key=the-secret/);
-  assert.match(seen("read cib"), /hidden-pin/);
-  assert.doesNotMatch(seen("read cib"), /the-secret|the-digest/);
-  assert.doesNotMatch(seen("read cib", "deny params:db:pin"), /the-secret|the-digest|hidden-pin/);
+  assert.match(visibleText("write cib"), /the-secret/);
+  assert.doesNotMatch(visibleText("write cib"), /key=the-secret/);
+  assert.match(visibleText("read cib"), /hidden-pin/);
+  assert.doesNotMatch(visibleText("read cib"), /the-secret|the-digest/);
+  assert.doesNotMatch(visibleText("read cib", "deny params:db:pin"), /the-secret|the-digest|hidden-pin/);
 });
 
 test("a redacted configuration cannot be loaded back", () => {

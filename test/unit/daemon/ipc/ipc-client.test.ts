@@ -19,7 +19,7 @@ test("a state update that was delayed by a pending response is sent afterwards",
     },
   });
   new IpcClient(socket, false, {
-    authenticate: ({ user }) => ({ name: user, isProven: true }),
+    authenticate: ({ user }) => ({ name: user, isAuthenticated: true }),
     onRefused: () => undefined,
     onRequest: (client, id) => client.answer(id, { kind: "done", message: "" }),
     onInvite: () => undefined,

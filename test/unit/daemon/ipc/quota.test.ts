@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { FairQueue, Lane } from "../../../../src/daemon/ipc/fair-queue.js";
+import { FairQueue, UserQueue } from "../../../../src/daemon/ipc/fair-queue.js";
 import { limitsFor, Quota } from "../../../../src/daemon/ipc/quota.js";
 import { Inbox } from "../inbox.js";
 
@@ -9,7 +9,7 @@ const queue = new FairQueue(() => undefined);
 test("users take turns, and an exception evicts only its connection", async () => {
   const events = new Inbox<string>();
   const owner = { evict: () => events.put("evicted") };
-  const [flooder, root] = [new Lane(queue, false), new Lane(queue, false)];
+  const [flooder, root] = [new UserQueue(queue, false), new UserQueue(queue, false)];
   flooder.add(owner, () => assert.fail());
   for (let count = 0; count < 3; count++) flooder.add(owner, () => events.put("flood"));
   root.add(owner, () => events.put("root"));
@@ -17,7 +17,7 @@ test("users take turns, and an exception evicts only its connection", async () =
 });
 
 test("unread data is limited per user, and the connections that have been stuck longest are evicted first", () => {
-  const quota = new Quota({ ...limitsFor(true, undefined), bufferedBytes: 100 }, new Lane(queue, false));
+  const quota = new Quota({ ...limitsFor(true, undefined), bufferedBytes: 100 }, new UserQueue(queue, false));
   const evicted: number[] = [];
   for (const id of [1, 2, 3, 4]) quota.enforceBufferLimit({ bufferedBytes: 40, evict: () => evicted.push(id) });
   assert.deepEqual(evicted, [1, 2]);

@@ -34,29 +34,33 @@ function heartbeat(number: number): Heartbeat {
   };
 }
 
-async function node(context: TestContext, options: HeartbeatLinksSettings) {
+async function startNode(context: TestContext, options: HeartbeatLinksSettings) {
   const { logger, lines } = logLines();
   const received = new Inbox<string>();
   const links = await HeartbeatLinks.open(options, logger, (from, link, { number }) => {
     received.put(`${from} ${number} on ${link}`);
   });
   context.after(() => links.close());
-  return { links, heard: received, lines };
+  return { links, received, lines };
 }
 
-async function pair(context: TestContext) {
+async function startPair(context: TestContext) {
   const port = await freePort();
-  return { port, lb1: await node(context, settings("lb1", port)), lb2: await node(context, settings("lb2", port)) };
+  return {
+    port,
+    lb1: await startNode(context, settings("lb1", port)),
+    lb2: await startNode(context, settings("lb2", port)),
+  };
 }
 
 test("a heartbeat arrives over every link", async (context) => {
-  const { lb1, lb2 } = await pair(context);
+  const { lb1, lb2 } = await startPair(context);
   lb1.links.send(["lb2"], heartbeat(3));
-  assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 3 on 0", "lb1 3 on 1"]);
+  assert.deepEqual((await lb2.received.takeMany(2)).sort(), ["lb1 3 on 0", "lb1 3 on 1"]);
 });
 
 test("garbage is counted and logged with its address, and the next heartbeat is delivered", async (context) => {
-  const { port, lb1, lb2 } = await pair(context);
+  const { port, lb1, lb2 } = await startPair(context);
   const stranger = createSocket("udp4");
   context.after(() => stranger.close());
   await new Promise<void>((resolve) => stranger.bind(0, "127.0.0.9", resolve));
@@ -66,66 +70,66 @@ test("garbage is counted and logged with its address, and the next heartbeat is 
   assert.equal(line.link, 1);
   assert.equal(lb2.links.dropped(1).get("not a heartbeat"), 1);
   lb1.links.send(["lb2"], heartbeat(4));
-  assert.match(await lb2.heard.take(), /^lb1 4/);
+  assert.match(await lb2.received.take(), /^lb1 4/);
 });
 
 test("logging of a garbage flood is rate-limited", async (context) => {
-  const { port, lb1, lb2 } = await pair(context);
+  const { port, lb1, lb2 } = await startPair(context);
   const stranger = createSocket("udp4");
   context.after(() => stranger.close());
   for (let sent = 0; sent < 50; sent++) {
     await new Promise((resolve) => stranger.send("noise", port, "127.0.0.2", resolve));
   }
   lb1.links.send(["lb2"], heartbeat(5));
-  assert.match(await lb2.heard.until((entry) => entry.endsWith("on 0")), /^lb1 5/);
+  assert.match(await lb2.received.until((entry) => entry.endsWith("on 0")), /^lb1 5/);
   assert.equal(lb2.links.dropped(0).get("not a heartbeat"), 50);
   assert.ok(lb2.lines.size < 10, `${lb2.lines.size} lines`);
 });
 
 test("an unreachable address is logged and does not affect the other link", async (context) => {
   const port = await freePort();
-  const lb2 = await node(context, settings("lb2", port));
+  const lb2 = await startNode(context, settings("lb2", port));
   const unreachable = { ...nodes, lb2: { id: 2, addresses: ["198.18.0.1", "127.0.1.2"] } };
-  const lb1 = await node(context, { ...settings("lb1", port), nodes: unreachable });
+  const lb1 = await startNode(context, { ...settings("lb1", port), nodes: unreachable });
   lb1.links.send(["lb2"], heartbeat(1));
   assert.match((await lb1.lines.take()).msg, /^cannot send a heartbeat to lb2 over link 0: send E[A-Z]+ /);
-  assert.equal(await lb2.heard.take(), "lb1 1 on 1");
+  assert.equal(await lb2.received.take(), "lb1 1 on 1");
   lb1.links.close();
   lb1.links.send(["lb2"], heartbeat(2));
 });
 
 test("a missing local address disables only its link, until it can be bound", async (context) => {
   const port = await freePort();
-  const lb2 = await node(context, settings("lb2", port));
-  const early = { ...nodes, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
-  const lb1 = await node(context, { ...settings("lb1", port), nodes: early });
+  const lb2 = await startNode(context, settings("lb2", port));
+  const withMissingAddress = { ...nodes, lb1: { id: 1, addresses: ["198.18.0.1", "127.0.1.1"] } };
+  const lb1 = await startNode(context, { ...settings("lb1", port), nodes: withMissingAddress });
   assert.match(
     (await lb1.lines.take()).msg,
     /link 0: cannot listen for heartbeats: 198.18.0.1 is not a local address; retrying/,
   );
   lb1.links.send(["lb2"], heartbeat(1));
-  assert.equal(await lb2.heard.take(), "lb1 1 on 1");
+  assert.equal(await lb2.received.take(), "lb1 1 on 1");
   lb1.links.setNodes(nodes);
   await lb1.lines.until((line) => line.msg === "link 0: listening for heartbeats on 127.0.0.1");
   lb1.links.send(["lb2"], heartbeat(2));
-  assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
+  assert.deepEqual((await lb2.received.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
 });
 
 test("heartbeats continue after an address change without being dropped as replays", async (context) => {
-  const { lb1, lb2 } = await pair(context);
+  const { lb1, lb2 } = await startPair(context);
   const moved = { ...nodes, lb2: { id: 2, addresses: ["127.0.0.2", "127.0.1.7"] } };
   lb1.links.send(["lb2"], heartbeat(1));
-  await lb2.heard.takeMany(2);
+  await lb2.received.takeMany(2);
   lb1.links.setNodes(moved);
   lb2.links.setNodes(moved);
   await lb2.lines.until((line) => /127.0.1.7/.test(line.msg));
   lb1.links.send(["lb2"], heartbeat(2));
-  assert.deepEqual((await lb2.heard.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
+  assert.deepEqual((await lb2.received.takeMany(2)).sort(), ["lb1 2 on 0", "lb1 2 on 1"]);
   assert.equal(lb2.links.dropped(1).size, 0);
 });
 
 test("startup fails if an address is in use", async (context) => {
-  const { port } = await pair(context);
+  const { port } = await startPair(context);
   const { logger } = logLines();
   await assert.rejects(
     HeartbeatLinks.open(settings("lb1", port), logger, () => undefined),

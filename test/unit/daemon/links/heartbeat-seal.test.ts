@@ -32,8 +32,8 @@ test("invalid datagrams are rejected with a reason", () => {
   const genuine = seal({});
   const asLb3 = Buffer.from(genuine);
   asLb3.writeUInt32BE(3, 8);
-  const later = Buffer.from(genuine);
-  later.writeUIntBE(1001, 34, 6);
+  const withLaterIncarnation = Buffer.from(genuine);
+  withLaterIncarnation.writeUIntBE(1001, 34, 6);
   const cases: readonly [string, Buffer, string][] = [
     ["noise", randomBytes(80), "not a heartbeat"],
     ["nothing", Buffer.alloc(0), "not a heartbeat"],
@@ -43,7 +43,7 @@ test("invalid datagrams are rejected with a reason", () => {
     ["a node that is not in the list", seal({ nodeIds: { lb9: 9 } }, "lb9"), "unknown node"],
     ["its own datagram, reflected", seal({}, "lb2"), "unknown node"],
     ["one node's datagram under another's id", asLb3, "wrong key"],
-    ["a changed incarnation", later, "wrong key"],
+    ["a changed incarnation", withLaterIncarnation, "wrong key"],
     ["a datagram from another link", new HeartbeatSealer(settings("lb1"), 1).seal(payload), "wrong key"],
     ["a truncated datagram", genuine.subarray(0, -1), "wrong key"],
   ];

@@ -36,21 +36,21 @@ function settings(self: string, port: number, change: Partial<PeerLinksSettings>
   return { ...common, self, port, nodes: nodesAt(direct), ...change };
 }
 
-async function node(options: PeerLinksSettings) {
+async function startNode(options: PeerLinksSettings) {
   const { logger, lines } = logLines();
   const inbox = new Inbox<string>();
-  const ended = new Inbox<string>();
+  const exits = new Inbox<string>();
   const deliver: DeliverMessage = (from, incarnation, message) => {
     inbox.put(`${from}#${incarnation} ${describe(message)}`);
   };
   const links = await PeerLinks.open(options, logger, deliver, (peer, incarnation) =>
-    ended.put(`${peer}#${incarnation}`),
+    exits.put(`${peer}#${incarnation}`),
   );
-  return { links, inbox, lines, ended };
+  return { links, inbox, lines, exits };
 }
 
 /** About a kilobyte each. */
-function numbered(number: number): PeerMessage {
+function numberedMessage(number: number): PeerMessage {
   return { kind: "acknowledge", view: { epoch: 1, node: "lb1", incarnation: 1 }, number, error: "x".repeat(1000) };
 }
 
@@ -60,7 +60,7 @@ function describe(message: PeerMessage): string {
 
 /** A TCP relay between lb1 and lb2 that can break connections and drop data. */
 class Relay {
-  private readonly server = createServer((from) => this.carry(from));
+  private readonly server = createServer((from) => this.forward(from));
   private readonly sockets = new Set<Socket>();
   breaks = 0;
   /** Silently drops all data, like a firewall. */
@@ -77,9 +77,9 @@ class Relay {
 
   private port = 0;
 
-  private carry(from: Socket): void {
+  private forward(from: Socket): void {
     const to = connect(this.port, direct.lb2);
-    let left = this.breakAfterBytes;
+    let bytesUntilBreak = this.breakAfterBytes;
     const disconnect = () => {
       from.end();
       to.end();
@@ -95,10 +95,10 @@ class Relay {
       source.on("data", (chunk: Buffer) => {
         // Data after the break is discarded.
         stalled ||= chunk.length > this.mtu;
-        if (left <= 0 || this.dropsAll || stalled) return;
-        target.write(chunk.subarray(0, left));
-        left -= chunk.length;
-        if (left > 0) return;
+        if (bytesUntilBreak <= 0 || this.dropsAll || stalled) return;
+        target.write(chunk.subarray(0, bytesUntilBreak));
+        bytesUntilBreak -= chunk.length;
+        if (bytesUntilBreak > 0) return;
         this.breaks += 1;
         disconnect();
       });
@@ -118,10 +118,10 @@ class Relay {
 
 test("messages flow both ways, including those sent before the connection existed", async () => {
   const port = await freePort();
-  const lb1 = await node(settings("lb1", port));
-  lb1.links.send(["lb2"], numbered(1));
-  const lb2 = await node(settings("lb2", port, { incarnation: 5 }));
-  lb2.links.send(["lb1"], numbered(2));
+  const lb1 = await startNode(settings("lb1", port));
+  lb1.links.send(["lb2"], numberedMessage(1));
+  const lb2 = await startNode(settings("lb2", port, { incarnation: 5 }));
+  lb2.links.send(["lb1"], numberedMessage(2));
   lb2.links.onHeartbeat("lb1", 1);
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   assert.equal(await lb1.inbox.take(), "lb2#5 2");
@@ -134,12 +134,12 @@ test("messages arrive exactly once and in order across repeated disconnects", as
   // More than one 16 KiB TLS record each way, but much less than the total.
   relay.breakAfterBytes = 100_000;
   await relay.listen(port);
-  const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port, { nodes: nodesAt(relayed) }));
+  const lb2 = await startNode(settings("lb2", port));
+  const lb1 = await startNode(settings("lb1", port, { nodes: nodesAt(relayed) }));
   const numbers = Array.from({ length: 300 }, (_, index) => index + 1);
   for (const number of numbers) {
-    lb1.links.send(["lb2"], numbered(number));
-    lb2.links.send(["lb1"], numbered(number));
+    lb1.links.send(["lb2"], numberedMessage(number));
+    lb2.links.send(["lb1"], numberedMessage(number));
   }
   // Heartbeats cut short the redial delay of up to 500 ms.
   const heartbeats = setInterval(() => lb1.links.onHeartbeat("lb2", 1), 20);
@@ -159,25 +159,25 @@ test("messages arrive exactly once and in order across repeated disconnects", as
 
 test("messages queued for a dead daemon do not reach its successor", async () => {
   const port = await freePort();
-  const lb1 = await node(settings("lb1", port));
-  const before = await node(settings("lb2", port, { incarnation: 5 }));
-  lb1.links.send(["lb2"], numbered(1));
+  const lb1 = await startNode(settings("lb1", port));
+  const before = await startNode(settings("lb2", port, { incarnation: 5 }));
+  lb1.links.send(["lb2"], numberedMessage(1));
   await before.inbox.take();
   await before.links.close();
   await lb1.lines.until((line) => /lost/.test(line.msg));
-  lb1.links.send(["lb2"], numbered(2));
+  lb1.links.send(["lb2"], numberedMessage(2));
   lb1.links.onHeartbeat("lb2", 6);
-  lb1.links.send(["lb2"], numbered(3));
-  const after = await node(settings("lb2", port, { incarnation: 6 }));
+  lb1.links.send(["lb2"], numberedMessage(3));
+  const after = await startNode(settings("lb2", port, { incarnation: 6 }));
   assert.equal(await after.inbox.take(), "lb1#1 3");
   await Promise.all([lb1.links.close(), after.links.close()]);
 });
 
 test("a daemon with an outdated incarnation is refused", async () => {
   const port = await freePort();
-  const lb1 = await node(settings("lb1", port));
+  const lb1 = await startNode(settings("lb1", port));
   lb1.links.onHeartbeat("lb2", 9);
-  const old = await node(settings("lb2", port, { incarnation: 8 }));
+  const old = await startNode(settings("lb2", port, { incarnation: 8 }));
   const line = await old.lines.until((one) => /during setup|lost/.test(one.msg));
   assert.match(line.msg, /outdated incarnation: a newer one is known for this node/);
   await Promise.all([lb1.links.close(), old.links.close()]);
@@ -185,8 +185,8 @@ test("a daemon with an outdated incarnation is refused", async () => {
 
 test("a wrong key is refused, and the log names the address", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
-  const wrong = await node(settings("lb1", port, { clusterKey: randomBytes(32) }));
+  const lb2 = await startNode(settings("lb2", port));
+  const wrong = await startNode(settings("lb1", port, { clusterKey: randomBytes(32) }));
   const line = await lb2.lines.take();
   assert.match(line.msg, /refused a connection from 127.0.0.1: unknown node, or wrong or outdated key/);
   assert.match((await wrong.lines.take()).msg, /^no connection to lb2/);
@@ -224,7 +224,7 @@ function hello(change: Partial<PeerHello>): Uint8Array {
 
 test("a silent unauthenticated client is disconnected", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
+  const lb2 = await startNode(settings("lb2", port));
   const stranger = connect({ port, host: direct.lb2, localAddress: "127.0.0.9" });
   await once(stranger, "close");
   await lb2.links.close();
@@ -232,7 +232,7 @@ test("a silent unauthenticated client is disconnected", async () => {
 
 test("invalid hellos are refused with a reason", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
+  const lb2 = await startNode(settings("lb2", port));
   const cases: readonly [Partial<PeerHello>, RegExp][] = [
     [{ minor: PROTOCOL.minor + 2 }, /upgrade one minor version at a time/],
     [{ major: PROTOCOL.major + 1 }, /is incompatible with/],
@@ -250,74 +250,74 @@ test("invalid hellos are refused with a reason", async () => {
 
 test("garbage closes only the connection that sent it", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
+  const lb2 = await startNode(settings("lb2", port));
   const garbage = [frame(randomBytes(40)), Buffer.from([0xff, 0xff, 0xff, 0xff]), frame(Buffer.alloc(0))];
   for (const bytes of garbage) {
     const dialer = await dial(port);
     dialer.send(bytes);
     assert.equal(await dialer.received.take(), "closed");
   }
-  const lb1 = await node(settings("lb1", port));
-  lb1.links.send(["lb2"], numbered(1));
+  const lb1 = await startNode(settings("lb1", port));
+  lb1.links.send(["lb2"], numberedMessage(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
 test("the stream restarts when a peer that stops acknowledging fills its buffer", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port, { sessionBytes: 50_000 }));
+  const lb2 = await startNode(settings("lb2", port, { sessionBytes: 50_000 }));
   const dialer = await dial(port);
   dialer.send(hello({}));
   assert.equal(await dialer.received.take(), "hello");
   // The dialer never acknowledges, so everything stays in the buffer until it overflows.
-  for (let sent = 0; sent < 500; sent++) lb2.links.send(["lb1"], numbered(sent));
+  for (let sent = 0; sent < 500; sent++) lb2.links.send(["lb1"], numberedMessage(sent));
   const line = await lb2.lines.until((one) => one.level === "warn");
   assert.match(line.msg, /lb1 is not acknowledging messages: dropped its full send buffer/);
   dialer.end();
-  const lb1 = await node(settings("lb1", port, { incarnation: 2 }));
+  const lb1 = await startNode(settings("lb1", port, { incarnation: 2 }));
   lb2.links.onHeartbeat("lb1", 2);
-  lb2.links.send(["lb1"], numbered(7777));
+  lb2.links.send(["lb1"], numberedMessage(7777));
   assert.equal(await lb1.inbox.take(), "lb2#1 7777");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
 test("a silent peer is disconnected", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port, { tokenMs: 50 }));
+  const lb2 = await startNode(settings("lb2", port, { tokenMs: 50 }));
   const dialer = await dial(port);
   dialer.send(hello({}));
   const line = await lb2.lines.until((one) => /lost/.test(one.msg));
   assert.match(line.msg, /keepalive timeout/);
-  assert.equal(lb2.ended.size, 0, "its machine may be dead as well");
+  assert.equal(lb2.exits.size, 0, "its machine may be dead as well");
   dialer.end();
   await lb2.links.close();
 });
 
 test("a clean shutdown is noticed immediately, and the last message arrives", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port));
+  const lb2 = await startNode(settings("lb2", port));
+  const lb1 = await startNode(settings("lb1", port));
   await lb1.lines.until((line) => /connected/.test(line.msg));
   lb1.links.send(["lb2"], { kind: "leave" });
   await lb1.links.close();
   assert.equal(await lb2.inbox.take(), "lb1#1 leave");
   assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /the daemon is shutting down/);
-  assert.equal(lb2.ended.size, 0, "a goodbye is not a crash");
+  assert.equal(lb2.exits.size, 0, "a goodbye is not a crash");
   await lb2.links.close();
 });
 
 test("a peer that closes its last connection without a goodbye is reported as exited", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
+  const lb2 = await startNode(settings("lb2", port));
   const first = await dial(port);
   first.send(hello({ incarnation: 7 }));
   assert.equal(await first.received.take(), "hello");
   const second = await dial(port);
   second.send(hello({ incarnation: 7 }));
   assert.equal(await first.received.take(), "closed");
-  assert.equal(lb2.ended.size, 0, "the newer connection has replaced the first one");
+  assert.equal(lb2.exits.size, 0, "the newer connection has replaced the first one");
   second.end();
-  assert.equal(await lb2.ended.take(), "lb1#7");
+  assert.equal(await lb2.exits.take(), "lb1#7");
   await lb2.links.close();
 });
 
@@ -327,13 +327,13 @@ test("active: losing one of two connections is not reported as an exit", async (
     for (const _link of [0, 1]) await lines.until((line) => /connected/.test(line.msg));
   relay.breakAll();
   for (const { lines } of [lb1, lb2]) await lines.until((line) => /lost/.test(line.msg) && line.link === 0);
-  assert.equal(lb1.ended.size + lb2.ended.size, 0);
+  assert.equal(lb1.exits.size + lb2.exits.size, 0);
   await close();
 });
 
 test("startup fails if an address is in use", async () => {
   const port = await freePort();
-  const lb1 = await node(settings("lb1", port));
+  const lb1 = await startNode(settings("lb1", port));
   const { logger } = logLines();
   await assert.rejects(
     PeerLinks.open(
@@ -357,8 +357,8 @@ async function twoLinkPair(mode: "passive" | "active") {
   await relay.listen(port);
   // With several links, the dial timeout is derived from the token timeout. A short one would expire on a busy machine.
   const tokenMs = 20_000;
-  const lb2 = await node(settings("lb2", port, { mode, tokenMs, nodes: nodesAt(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { mode, tokenMs, nodes: nodesAt(twoLinksRelayed) }));
+  const lb2 = await startNode(settings("lb2", port, { mode, tokenMs, nodes: nodesAt(twoLinks) }));
+  const lb1 = await startNode(settings("lb1", port, { mode, tokenMs, nodes: nodesAt(twoLinksRelayed) }));
   const close = async () => {
     relay.close();
     await Promise.all([lb1.links.close(), lb2.links.close()]);
@@ -369,19 +369,19 @@ async function twoLinkPair(mode: "passive" | "active") {
 test("passive: messages lost on a dead link are resent over the next one, once and in order", async () => {
   const { relay, lb1, lb2, close } = await twoLinkPair("passive");
   await lb1.lines.until((line) => line.msg === "connected to lb2 over link 0");
-  lb1.links.send(["lb2"], numbered(1));
+  lb1.links.send(["lb2"], numberedMessage(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   relay.dropsAll = true;
-  for (const number of [2, 3]) lb1.links.send(["lb2"], numbered(number));
-  lb2.links.send(["lb1"], numbered(9));
+  for (const number of [2, 3]) lb1.links.send(["lb2"], numberedMessage(number));
+  lb2.links.send(["lb1"], numberedMessage(9));
   lb1.links.route("lb2", [1]);
-  lb1.links.send(["lb2"], numbered(4));
+  lb1.links.send(["lb2"], numberedMessage(4));
   assert.deepEqual(await lb2.inbox.takeMany(3), ["lb1#1 2", "lb1#1 3", "lb1#1 4"]);
   assert.equal(await lb1.inbox.take(), "lb2#1 9");
   relay.dropsAll = false;
   lb1.links.route("lb2", [0, 1]);
   await lb1.lines.until((line) => line.msg === "connected to lb2 over link 0");
-  lb2.links.send(["lb1"], numbered(10));
+  lb2.links.send(["lb1"], numberedMessage(10));
   assert.equal(await lb1.inbox.take(), "lb2#1 10");
   await close();
 });
@@ -391,9 +391,9 @@ test("passive: the dialer moves on from an unresponsive link", async () => {
   const relay = new Relay();
   relay.dropsAll = true;
   await relay.listen(port);
-  const lb2 = await node(settings("lb2", port, { nodes: nodesAt(twoLinks) }));
-  const lb1 = await node(settings("lb1", port, { nodes: nodesAt(twoLinksRelayed) }));
-  lb1.links.send(["lb2"], numbered(1));
+  const lb2 = await startNode(settings("lb2", port, { nodes: nodesAt(twoLinks) }));
+  const lb1 = await startNode(settings("lb1", port, { nodes: nodesAt(twoLinksRelayed) }));
+  lb1.links.send(["lb2"], numberedMessage(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   assert.equal((await lb1.lines.until((line) => /connected/.test(line.msg))).link, 1);
   relay.close();
@@ -412,7 +412,7 @@ test("active: a dead link delays nothing, and each message is delivered once", a
   const numbers = Array.from({ length: 50 }, (_, index) => index + 1);
   for (const number of numbers) {
     if (number === 25) relay.dropsAll = true;
-    lb1.links.send(["lb2"], numbered(number));
+    lb1.links.send(["lb2"], numberedMessage(number));
   }
   assert.deepEqual(
     await lb2.inbox.takeMany(50),
@@ -425,11 +425,11 @@ test("active: a dead link delays nothing, and each message is delivered once", a
 test("a restarted daemon gets no messages meant for its predecessor, on any link", async () => {
   const { lb1, lb2, relay } = await twoLinkPair("active");
   for (const _link of [0, 1]) await lb1.lines.until((line) => /connected/.test(line.msg));
-  lb1.links.send(["lb2"], numbered(1));
+  lb1.links.send(["lb2"], numberedMessage(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   lb1.links.onHeartbeat("lb2", 2);
-  lb1.links.send(["lb2"], numbered(2));
-  lb2.links.send(["lb1"], numbered(3));
+  lb1.links.send(["lb2"], numberedMessage(2));
+  lb2.links.send(["lb1"], numberedMessage(3));
   await lb2.lines.until((line) => /outdated incarnation: a newer one is known for this node/.test(line.msg));
   assert.equal(lb1.inbox.size, 0);
   assert.equal(lb2.inbox.size, 0);
@@ -440,25 +440,25 @@ test("a restarted daemon gets no messages meant for its predecessor, on any link
 test("nodes can be added and removed at run time", async () => {
   const port = await freePort();
   const alone = nodesAt({ lb1: "127.0.0.1" });
-  const lb1 = await node(settings("lb1", port, { nodes: alone }));
-  const lb2 = await node(settings("lb2", port));
+  const lb1 = await startNode(settings("lb1", port, { nodes: alone }));
+  const lb2 = await startNode(settings("lb2", port));
   lb1.links.setNodes(nodesAt(direct));
-  lb1.links.send(["lb2"], numbered(1));
+  lb1.links.send(["lb2"], numberedMessage(1));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
   lb1.links.setNodes(alone);
   assert.match((await lb2.lines.until((line) => /lost/.test(line.msg))).msg, /lb2 is no longer in the node list/);
-  lb1.links.send(["lb2"], numbered(2));
+  lb1.links.send(["lb2"], numberedMessage(2));
   lb1.links.setNodes(nodesAt(direct));
-  lb1.links.send(["lb2"], numbered(3));
+  lb1.links.send(["lb2"], numberedMessage(3));
   assert.equal(await lb2.inbox.take(), "lb1#1 3");
   await Promise.all([lb1.links.close(), lb2.links.close()]);
 });
 
 test("a peer is dialled at its new address", async () => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port, { nodes: nodesAt({ ...direct, lb2: "127.0.0.8" }) }));
-  lb1.links.send(["lb2"], numbered(1));
+  const lb2 = await startNode(settings("lb2", port));
+  const lb1 = await startNode(settings("lb1", port, { nodes: nodesAt({ ...direct, lb2: "127.0.0.8" }) }));
+  lb1.links.send(["lb2"], numberedMessage(1));
   await lb1.lines.until((line) => /no connection to lb2/.test(line.msg));
   lb1.links.setNodes(nodesAt(direct));
   assert.equal(await lb2.inbox.take(), "lb1#1 1");
@@ -471,8 +471,8 @@ test("over a path that drops large packets, neither end counts received bytes un
   relay.mtu = 4000;
   await relay.listen(port);
   t.after(() => relay.close());
-  const lb2 = await node(settings("lb2", port, { tokenMs: 100 }));
-  const lb1 = await node(settings("lb1", port, { tokenMs: 100, nodes: nodesAt(relayed) }));
+  const lb2 = await startNode(settings("lb2", port, { tokenMs: 100 }));
+  const lb1 = await startNode(settings("lb1", port, { tokenMs: 100, nodes: nodesAt(relayed) }));
   t.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
   const received = () => [lb1.links.sample("lb2")?.receivedBytes, lb2.links.sample("lb1")?.receivedBytes];
   const hasFailedOnce = () => JSON.stringify(lb1.lines).includes("connection closed during setup");
@@ -485,8 +485,8 @@ test("over a path that drops large packets, neither end counts received bytes un
 
 test("a key rotation loses no message, and closes the connections that used the old key", async (context) => {
   const port = await freePort();
-  const lb2 = await node(settings("lb2", port));
-  const lb1 = await node(settings("lb1", port));
+  const lb2 = await startNode(settings("lb2", port));
+  const lb1 = await startNode(settings("lb1", port));
   context.after(() => Promise.all([lb1.links.close(), lb2.links.close()]));
   const intruder = await dial(port);
   const next = randomBytes(32);
@@ -497,13 +497,13 @@ test("a key rotation loses no message, and closes the connections that used the 
     { clusterKey: next },
   ]) {
     for (const { links } of [lb2, lb1]) {
-      lb1.links.send(["lb2"], numbered(++sent));
+      lb1.links.send(["lb2"], numberedMessage(++sent));
       links.setKeys(keys);
       assert.equal(await lb2.inbox.take(), `lb1#1 ${sent}`);
     }
   }
   assert.equal(await intruder.received.take(), "the cluster key was rotated");
-  assert.deepEqual([lb1.ended.size, lb2.ended.size], [0, 0]);
+  assert.deepEqual([lb1.exits.size, lb2.exits.size], [0, 0]);
   const stale = tlsConnect({ ...clientOptions({ cluster: "web", clusterKey, self: "lb1" }), host: direct.lb2, port });
   await assert.rejects(once(stale, "secureConnect"));
 });

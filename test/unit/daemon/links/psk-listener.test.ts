@@ -25,7 +25,7 @@ async function listen(context: TestContext, keyFor: ListenerHost["keyFor"] = () 
   return { route, dial, lines };
 }
 
-async function received(socket: ReturnType<typeof connect>): Promise<string> {
+async function readAll(socket: ReturnType<typeof connect>): Promise<string> {
   return (await socket.toArray().catch(() => [])).join("");
 }
 
@@ -34,19 +34,19 @@ test("idle connections are limited, and do not lock out a client from the same a
   const idle = Array.from({ length: 2 * MAX_HANDSHAKES }, () => connectPlain(route).on("error", () => undefined));
   context.after(() => idle.map((socket) => socket.destroy()));
   await lines.until(({ msg }) => msg.startsWith("too many unfinished connections"));
-  assert.equal(await received(dial()), "hello");
+  assert.equal(await readAll(dial()), "hello");
 });
 
 test("resuming an earlier TLS session does not bypass the key check", async (context) => {
   const { dial } = await listen(context);
   const first = dial();
-  const [[session], greeting] = await Promise.all([once(first, "session"), received(first)]);
+  const [[session], greeting] = await Promise.all([once(first, "session"), readAll(first)]);
   assert.equal(greeting, "hello");
-  assert.equal(await received(dial(randomBytes(32), { session })), "");
+  assert.equal(await readAll(dial(randomBytes(32), { session })), "");
 });
 
 test("a key that is revoked during the handshake is not accepted", async (context) => {
-  const answers = [KEY];
-  const { dial } = await listen(context, () => answers.pop());
-  assert.equal(await received(dial()), "");
+  const validKeys = [KEY];
+  const { dial } = await listen(context, () => validKeys.pop());
+  assert.equal(await readAll(dial()), "");
 });

@@ -49,7 +49,7 @@ for (const [name, fault, error] of [
     const source = `import { parentPort } from "node:worker_threads";
       parentPort.on("message", ({ input }) => {
         if (input.configuration.resources.length === 1) { ${fault} }
-        parentPort.postMessage({ answer: { kind: "move-checked" } });
+        parentPort.postMessage({ result: { kind: "move-checked" } });
       });`;
     const script = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
     const worker = new SchedulerWorker(logger, { script, heapMiB: 32 });

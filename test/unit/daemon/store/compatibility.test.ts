@@ -44,8 +44,8 @@ test("the journal of a report loads", () => {
 
 test("a witness loads its minimum revisions and rotated keys", async (context) => {
   const directory = copyFixture(context, "witness");
-  const { oldest } = await RevisionsFile.open(directory);
-  assert.deepEqual(oldest, { web: { epoch: 4, number: 2 }, mail: { epoch: 1, number: 7 } });
+  const { minRevisions } = await RevisionsFile.open(directory);
+  assert.deepEqual(minRevisions, { web: { epoch: 4, number: 2 }, mail: { epoch: 1, number: 7 } });
 
   const [retired, current, staged] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2), Buffer.alloc(32, 3)];
   const keys = await WitnessKeyStore.open(directory, new Map([["web", retired]]));

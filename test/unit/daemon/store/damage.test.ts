@@ -54,8 +54,8 @@ interface DamageTarget {
 
 const DAMAGES: Readonly<Record<string, (target: DamageTarget) => void>> = {
   "end truncated": ({ path }) => truncateSync(path, readFileSync(path).length - 9),
-  "a bit flipped": ({ path }) => flip(path, 0.495),
-  "a bit flipped near the end": ({ path }) => flip(path, 0.999),
+  "a bit flipped": ({ path }) => flipBit(path, 0.495),
+  "a bit flipped near the end": ({ path }) => flipBit(path, 0.999),
   emptied: ({ path }) => truncateSync(path, 0),
   missing: ({ path }) => rmSync(path),
   "a directory in its place": ({ path }) => {
@@ -71,7 +71,7 @@ const DAMAGES: Readonly<Record<string, (target: DamageTarget) => void>> = {
   "foreign content": ({ path }) => writeFileSync(path, "no\nfile of ours\u0000\n\n"),
 };
 
-function flip(path: string, fraction: number): void {
+function flipBit(path: string, fraction: number): void {
   const bytes = readFileSync(path);
   const at = Math.floor(bytes.length * fraction) - 1;
   bytes[at] = (bytes[at] as number) ^ 1;
@@ -122,7 +122,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 for (const [file, cases] of Object.entries(EXPECTED)) {
   test(`${file}: damage is detected and reported, and the corrupt file is kept`, async (context) => {
     for (const [damage, expected] of Object.entries(cases)) {
-      const directory = await damaged(context, file, damage);
+      const directory = await createDamagedState(context, file, damage);
       const actual = await describeLoad(directory);
       assert.ok(actual.startsWith(expected), `${file} ${damage}: got ${actual}, expected ${expected}`);
       if (actual.startsWith("damaged")) await assertStaysDamaged(directory, damage);
@@ -130,7 +130,7 @@ for (const [file, cases] of Object.entries(EXPECTED)) {
   });
 }
 
-async function damaged(context: TestContext, file: string, damage: string): Promise<string> {
+async function createDamagedState(context: TestContext, file: string, damage: string): Promise<string> {
   const [directory, older, foreign] = [0, 1, 2].map(() => temporaryDirectory(context)) as [string, string, string];
   await writeState(directory, older);
   await writeState(foreign, temporaryDirectory(context), { cluster: "web", node: "lb2" });
@@ -153,10 +153,10 @@ async function describeLoad(directory: string): Promise<string> {
 
 /** The health stays `damaged` after the repair, until `recovered` is persisted. */
 async function assertStaysDamaged(directory: string, damage: string): Promise<void> {
-  const again = await open(directory);
-  assert.deepEqual([again.disk.storageHealth, again.disk.damage], ["damaged", []], damage);
-  await again.persist({ kind: "recovered" });
-  await again.close();
+  const reopened = await open(directory);
+  assert.deepEqual([reopened.disk.storageHealth, reopened.disk.damage], ["damaged", []], damage);
+  await reopened.persist({ kind: "recovered" });
+  await reopened.close();
   assert.match(await describeLoad(directory), /^intact/);
   const kept = readdirSync(directory).filter((name) => name.endsWith(".corrupt"));
   const nothingToKeep = ["missing", "an older copy", "end truncated"].includes(damage);

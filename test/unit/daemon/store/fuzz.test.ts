@@ -67,7 +67,7 @@ async function tryLoad(directory: string): Promise<DiskState | undefined> {
 }
 
 /** Storage that is reported as intact must have everything that was written. */
-function check(disk: DiskState): void {
+function assertConsistent(disk: DiskState): void {
   for (const revision of disk.revisions) {
     assert.deepEqual(
       revision,
@@ -79,22 +79,22 @@ function check(disk: DiskState): void {
 }
 
 test("random damage to valid files is detected", async (context) => {
-  const good = await writeValidState(context);
+  const validDirectory = await writeValidState(context);
   const parent = temporaryDirectory(context);
   const damages = fc.array(fc.tuple(fc.constantFrom(...FILES), change), { minLength: 1, maxLength: 3 });
   await fc.assert(
     fc.asyncProperty(damages, async (changes) => {
       const directory = mkdtempSync(join(parent, "s"));
-      cpSync(good, directory, { recursive: true });
+      cpSync(validDirectory, directory, { recursive: true });
       for (const [file, apply] of changes) {
         const path = join(directory, file);
         writeFileSync(path, apply(readFileSync(path)));
       }
       const disk = await tryLoad(directory);
-      if (disk) check(disk);
-      const again = await tryLoad(directory);
+      if (disk) assertConsistent(disk);
+      const reloaded = await tryLoad(directory);
       assert.deepEqual(
-        again && [again.epoch, again.storageHealth, again.revisions],
+        reloaded && [reloaded.epoch, reloaded.storageHealth, reloaded.revisions],
         disk && [disk.epoch, disk.storageHealth, disk.revisions],
       );
       rmSync(directory, { recursive: true });

@@ -64,10 +64,10 @@ test("a torn last line is truncated before the next append", async (context) => 
   await file.append([entry(1)]);
   await file.close();
   appendFileSync(path, readFileSync(path, "utf8").slice(0, 40));
-  const again = await open(path);
-  assert.deepEqual(again.entries, [entry(1)]);
-  await again.file.append([entry(2)]);
-  await again.file.close();
+  const reopened = await open(path);
+  assert.deepEqual(reopened.entries, [entry(1)]);
+  await reopened.file.append([entry(2)]);
+  await reopened.file.close();
   assert.deepEqual(await reread(path), [entry(1), entry(2)]);
 });
 
@@ -78,10 +78,10 @@ test("a corrupt line is skipped, and its offset is logged", async (context) => {
   await file.close();
   const [first = "", second = "", third = ""] = readFileSync(path, "utf8").split("\n");
   writeFileSync(path, [first, second.replace("quorum", "qu0rum"), third, ""].join("\n"));
-  const again = await open(path);
-  await again.file.close();
-  assert.deepEqual(again.entries, [entry(1), entry(3)]);
-  const { msg } = await again.lines.take();
+  const reopened = await open(path);
+  await reopened.file.close();
+  assert.deepEqual(reopened.entries, [entry(1), entry(3)]);
+  const { msg } = await reopened.lines.take();
   assert.match(msg, new RegExp(`1 damaged line\\(s\\), the first at byte ${first.length + 1}$`));
 });
 

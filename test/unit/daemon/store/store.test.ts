@@ -24,7 +24,7 @@ async function open(directory: string, wallMs = WALL) {
   return { store: await Store.open(directory, { cluster: "web", node: "lb1" }, logger, wallMs), lines };
 }
 
-async function reopened(directory: string): Promise<Store> {
+async function reopen(directory: string): Promise<Store> {
   const { store } = await open(directory);
   await store.close();
   return store;
@@ -48,7 +48,7 @@ test("a new directory is empty, and persisted records survive a restart", async 
   assert.deepEqual(results, [undefined, undefined, undefined, undefined, undefined]);
   await store.close();
   const revisions = [revision(1), revision(2)];
-  assert.deepEqual((await reopened(directory)).disk, {
+  assert.deepEqual((await reopen(directory)).disk, {
     epoch: 5,
     storageHealth: "intact",
     damage: [],
@@ -62,7 +62,7 @@ test("revisions are loaded sorted by version and deduplicated", async (context) 
   const { store } = await open(directory);
   for (const number of [1, 3, 2, 1]) await store.persist({ kind: "revision", revision: revision(number) });
   await store.close();
-  assert.deepEqual(revisionNumbers(await reopened(directory)), [1, 2, 3]);
+  assert.deepEqual(revisionNumbers(await reopen(directory)), [1, 2, 3]);
 });
 
 test("storage stays empty across restarts until recovered is persisted", async (context) => {
@@ -71,11 +71,11 @@ test("storage stays empty across restarts until recovered is persisted", async (
   await store.persist({ kind: "epoch", epoch: 8 });
   await store.persist({ kind: "revision", revision: revision(1) });
   await store.close();
-  assert.equal((await reopened(directory)).disk.storageHealth, "empty");
-  const { store: again } = await open(directory);
-  await again.persist({ kind: "recovered" });
-  await again.close();
-  assert.equal((await reopened(directory)).disk.storageHealth, "intact");
+  assert.equal((await reopen(directory)).disk.storageHealth, "empty");
+  const { store: secondStore } = await open(directory);
+  await secondStore.persist({ kind: "recovered" });
+  await secondStore.close();
+  assert.equal((await reopen(directory)).disk.storageHealth, "intact");
 });
 
 test("the history file is compacted at twice the history limit", async (context) => {
@@ -83,29 +83,32 @@ test("the history file is compacted at twice the history limit", async (context)
   const { store } = await open(directory);
   const write = (number: number) => store.persist({ kind: "revision", revision: revision(number) });
   const lines = () => readFileSync(join(directory, "history"), "utf8").split("\n").length - 2;
-  const longest = 2 * HISTORY_LIMIT;
-  for (let number = 1; number < longest; number++) await write(number);
-  assert.equal(lines(), longest - 1);
-  await write(longest);
-  await write(longest + 1); // This write waits for the compaction.
+  const compactionThreshold = 2 * HISTORY_LIMIT;
+  for (let number = 1; number < compactionThreshold; number++) await write(number);
+  assert.equal(lines(), compactionThreshold - 1);
+  await write(compactionThreshold);
+  await write(compactionThreshold + 1); // This write waits for the compaction.
   assert.equal(lines(), HISTORY_LIMIT + 1);
   await store.close();
-  const numbers = revisionNumbers(await reopened(directory));
-  assert.deepEqual([numbers.length, numbers.at(0), numbers.at(-1)], [HISTORY_LIMIT, HISTORY_LIMIT + 2, longest + 1]);
+  const numbers = revisionNumbers(await reopen(directory));
+  assert.deepEqual(
+    [numbers.length, numbers.at(0), numbers.at(-1)],
+    [HISTORY_LIMIT, HISTORY_LIMIT + 2, compactionThreshold + 1],
+  );
 });
 
 test("a failed compaction loses nothing and does not block writes", async (context) => {
   const directory = temporaryDirectory(context);
   const { store, lines } = await open(directory);
-  const longest = 2 * HISTORY_LIMIT;
+  const compactionThreshold = 2 * HISTORY_LIMIT;
   mkdirSync(join(directory, ".history.new")); // Blocks the temporary file, like a full disk.
-  for (let number = 1; number <= longest + 1; number++) {
+  for (let number = 1; number <= compactionThreshold + 1; number++) {
     assert.equal(await store.persist({ kind: "revision", revision: revision(number) }), undefined);
   }
   assert.match((await lines.take()).msg, /will be retried: /);
   await store.close();
-  assert.equal(readFileSync(join(directory, "history"), "utf8").split("\n").length - 2, longest + 1);
-  assert.equal(revisionNumbers(await reopened(directory)).at(-1), longest + 1);
+  assert.equal(readFileSync(join(directory, "history"), "utf8").split("\n").length - 2, compactionThreshold + 1);
+  assert.equal(revisionNumbers(await reopen(directory)).at(-1), compactionThreshold + 1);
 });
 
 test("writes beyond the queue limit fail", async (context) => {
@@ -151,7 +154,7 @@ test("a failed write returns an error, and later writes succeed", async (context
   renameSync(`${path}.good`, path);
   assert.equal(await store.persist({ kind: "epoch", epoch: 4 }), undefined);
   await store.close();
-  assert.equal((await reopened(directory)).disk.epoch, 4);
+  assert.equal((await reopen(directory)).disk.epoch, 4);
 });
 
 test("a partial record left by a failed write is truncated before the next one", async (context) => {
@@ -161,7 +164,7 @@ test("a partial record left by a failed write is truncated before the next one",
   appendFileSync(join(directory, "history"), '0123 {"half');
   await store.persist({ kind: "revision", revision: revision(2) });
   await store.close();
-  assert.deepEqual(revisionNumbers(await reopened(directory)), [1, 2]);
+  assert.deepEqual(revisionNumbers(await reopen(directory)), [1, 2]);
 });
 
 test("a second daemon on the same directory is refused with the pid of the first", async (context) => {
@@ -170,7 +173,7 @@ test("a second daemon on the same directory is refused with the pid of the first
   await assert.rejects(open(directory), new RegExp(`in use by process ${process.pid}\\b`));
   await store.close();
   assert.equal(existsSync(join(directory, "lock")), false);
-  await reopened(directory);
+  await reopen(directory);
 });
 
 test("stale and unparsable locks are replaced", async (context) => {
@@ -186,12 +189,12 @@ test("stale and unparsable locks are replaced", async (context) => {
   ];
   for (const holder of [...dead.map((each) => JSON.stringify(each)), "", "{}"]) {
     writeFileSync(join(directory, "lock"), holder);
-    await reopened(directory);
+    await reopen(directory);
   }
   writeFileSync(join(directory, "lock"), JSON.stringify(alive));
   child.kill("SIGKILL");
   await once(child, "exit");
-  await reopened(directory);
+  await reopen(directory);
 });
 
 test("an unreadable lock prevents the start", async (context) => {

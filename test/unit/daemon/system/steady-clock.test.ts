@@ -11,28 +11,28 @@ test("follows the monotonic clock and adds the time spent suspended", () => {
     sinceBoot: () => Math.floor(sinceBoot / 10) * 10,
     wall: () => wall,
   });
-  const pass = (ms: number, suspended = 0) => {
+  const advance = (ms: number, suspended = 0) => {
     running += ms;
     sinceBoot += ms + suspended;
     wall += ms + suspended;
     return clock.now();
   };
   assert.equal(clock.now(), 1000);
-  assert.equal(pass(3), 1003, "uptime rounding does not count as a suspend");
-  assert.equal(pass(200), 1203);
-  const after = pass(1, 5000);
+  assert.equal(advance(3), 1003, "uptime rounding does not count as a suspend");
+  assert.equal(advance(200), 1203);
+  const after = advance(1, 5000);
   assert.ok(Math.abs(after - 6204) <= 10, `${after}`);
-  assert.equal(pass(9), after + 9, "counted once");
-  assert.ok(Math.abs(pass(0, 60_000) - after - 60_009) <= 20);
+  assert.equal(advance(9), after + 9, "counted once");
+  assert.ok(Math.abs(advance(0, 60_000) - after - 60_009) <= 20);
   const before = clock.now();
   wall -= 3_600_000;
-  assert.equal(pass(1), before + 1, "a wall clock change does not count as a suspend");
+  assert.equal(advance(1), before + 1, "a wall clock change does not count as a suspend");
 });
 
 test("advances with the system clocks", () => {
   const clock = new SteadyClock();
   const [before, from] = [clock.now(), performance.now()];
   while (performance.now() - from < 20);
-  const passed = clock.now() - before;
-  assert.ok(passed >= 20, `${passed}`);
+  const elapsedMs = clock.now() - before;
+  assert.ok(elapsedMs >= 20, `${elapsedMs}`);
 });

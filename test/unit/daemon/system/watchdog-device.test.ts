@@ -7,7 +7,7 @@ import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 /** Uses a regular file as the device, so that writes can be read back. */
-function prepared(context: TestContext) {
+function setUpDevice(context: TestContext) {
   const runDir = temporaryDirectory(context);
   const device = join(runDir, "device");
   writeFileSync(device, "");
@@ -16,27 +16,27 @@ function prepared(context: TestContext) {
 }
 
 test("feeds only after open, and disarms with the magic character", (context) => {
-  const { prepare, written } = prepared(context);
+  const { prepare, written } = setUpDevice(context);
   const watchdog = prepare();
-  assert.equal(watchdog.act("feed", false), undefined);
+  assert.equal(watchdog.control("feed", false), undefined);
   assert.equal(written(), "");
-  assert.equal(watchdog.act("open", false), undefined);
-  assert.equal(watchdog.act("feed", false), undefined);
+  assert.equal(watchdog.control("open", false), undefined);
+  assert.equal(watchdog.control("feed", false), undefined);
   assert.equal(written(), "\n\n");
-  assert.equal(watchdog.act("disarm", true), undefined);
+  assert.equal(watchdog.control("disarm", true), undefined);
   assert.equal(written(), "\n\nV");
 });
 
 test("a daemon knows whether its predecessor may have left resources running", (context) => {
-  const { prepare } = prepared(context);
+  const { prepare } = setUpDevice(context);
   const first = prepare();
   assert.deepEqual(first.settings, { timeoutMs: 10_000, emptyAtStart: true });
   const second = prepare();
   assert.equal(second.settings.emptyAtStart, false, "the first one died");
-  second.act("disarm", false);
+  second.control("disarm", false);
   const third = prepare();
   assert.equal(third.settings.emptyAtStart, false, "the second one left resources running");
-  third.act("disarm", true);
+  third.control("disarm", true);
   assert.equal(prepare().settings.emptyAtStart, true);
 });
 
@@ -45,7 +45,7 @@ test("a missing device is reported as an error, and an unknown timeout prevents 
   const { logger } = logLines();
   const device = join(runDir, "missing");
   const watchdog = WatchdogDevice.prepare({ device, timeoutMs: 10_000 }, runDir, logger);
-  assert.match(watchdog.act("open", false) ?? "", /cannot open the watchdog .*missing: ENOENT/);
+  assert.match(watchdog.control("open", false) ?? "", /cannot open the watchdog .*missing: ENOENT/);
   assert.throws(
     () => WatchdogDevice.prepare({ device }, runDir, logger),
     /set the watchdog's timeout in quorate\.yaml/,

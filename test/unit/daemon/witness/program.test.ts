@@ -18,56 +18,57 @@ function start(context: TestContext, program: string, ...args: string[]) {
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => (output += chunk));
   context.after(() => child.kill("SIGKILL"));
-  const ended = once(child, "close").then(([code]) => ({ code, output }));
-  return { child, ended, hasPrinted: (text: string) => output.includes(text) };
+  const exited = once(child, "close").then(([code]) => ({ code, output }));
+  return { child, exited, hasPrinted: (text: string) => output.includes(text) };
 }
 
 async function setUp(context: TestContext) {
   const directory = temporaryDirectory(context);
-  const at = (name: string) => join(directory, name);
-  const config = at("witness.yaml");
-  const key = at("web.key");
+  const pathTo = (name: string) => join(directory, name);
+  const config = pathTo("witness.yaml");
+  const key = pathTo("web.key");
   writeFileSync(key, `${"ab".repeat(32)}\n`, { mode: 0o600 });
   const port = await freePort();
-  writeFileSync(config, `port: ${port}\nstate: ${at("state")}\nclusters: [{ name: web, key: ${key} }]\n`);
-  return { at, config, key, port };
+  writeFileSync(config, `port: ${port}\nstate: ${pathTo("state")}\nclusters: [{ name: web, key: ${key} }]\n`);
+  return { pathTo, config, key, port };
 }
 
 test("--check confirms a valid configuration and reports errors", async (context) => {
-  const { at, config, key } = await setUp(context);
-  assert.deepEqual(await start(context, "quorate-witness.js", "--config", config, "--check").ended, {
+  const { pathTo, config, key } = await setUp(context);
+  assert.deepEqual(await start(context, "quorate-witness.js", "--config", config, "--check").exited, {
     code: 0,
     output: `${config}: valid; serves these clusters: web\n`,
   });
   writeFileSync(key, "short\n");
-  const bad = await start(context, "quorate-witness.js", "--config", config, "--check").ended;
+  const bad = await start(context, "quorate-witness.js", "--config", config, "--check").exited;
   assert.equal(bad.code, 78);
   assert.match(bad.output, /cluster web: .*print it on a node of that cluster with: quorated --witness-key/);
-  const missing = await start(context, "quorate-witness.js", "--config", at("nothing.yaml")).ended;
+  const missing = await start(context, "quorate-witness.js", "--config", pathTo("nothing.yaml")).exited;
   assert.equal(missing.code, 66);
-  assert.equal((await start(context, "quorate-witness.js", "--port", "1").ended).code, 64);
+  assert.equal((await start(context, "quorate-witness.js", "--port", "1").exited).code, 64);
 });
 
 test("the witness starts, a second one on the same port fails, and SIGTERM stops it", async (context) => {
   const { config } = await setUp(context);
   const first = start(context, "quorate-witness.js", "--config", config);
   while (!first.hasPrinted("starting quorate-witness")) await once(first.child.stderr, "data");
-  const second = await start(context, "quorate-witness.js", "--config", config).ended;
+  const second = await start(context, "quorate-witness.js", "--config", config).exited;
   assert.equal(second.code, 71);
   assert.match(second.output, /EADDRINUSE.*does another program use port/);
   first.child.kill("SIGTERM");
-  const { code, output } = await first.ended;
+  const { code, output } = await first.exited;
   assert.equal(code, 0, output);
   assert.match(output, /exiting: shutdown requested/);
 });
 
 test("--witness-key prints a derived key, not the cluster key", async (context) => {
-  const { at } = await setUp(context);
+  const { pathTo } = await setUp(context);
   const clusterKey = "cd".repeat(32);
-  writeFileSync(at("key"), `${clusterKey}\n`, { mode: 0o600 });
+  writeFileSync(pathTo("key"), `${clusterKey}\n`, { mode: 0o600 });
   const node = "nodes: [{ name: lb1, id: 1, address: 127.0.0.1 }]";
-  writeFileSync(at("quorate.yaml"), `cluster: web\nnode: lb1\nkey: ${at("key")}\n${node}\n`);
-  const { code, output } = await start(context, "quorated.js", "--config", at("quorate.yaml"), "--witness-key").ended;
+  writeFileSync(pathTo("quorate.yaml"), `cluster: web\nnode: lb1\nkey: ${pathTo("key")}\n${node}\n`);
+  const { code, output } = await start(context, "quorated.js", "--config", pathTo("quorate.yaml"), "--witness-key")
+    .exited;
   assert.equal(code, 0, output);
   assert.equal(output, `${witnessKey("web", Buffer.from(clusterKey, "hex")).toString("hex")}\n`);
   assert.notEqual(output.trim(), clusterKey);

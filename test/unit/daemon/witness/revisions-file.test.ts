@@ -9,7 +9,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 test("saved revisions are loaded again", async (context) => {
   const directory = join(temporaryDirectory(context), "deep", "state");
   const file = await RevisionsFile.open(directory);
-  assert.deepEqual(file.oldest, {});
+  assert.deepEqual(file.minRevisions, {});
   assert.ok(file.isSaved);
   file.update({ web: { epoch: 3, number: 9 } });
   assert.equal(file.isSaved, false);
@@ -17,7 +17,7 @@ test("saved revisions are loaded again", async (context) => {
   file.update({ web: { epoch: 3, number: 9 }, db: { epoch: 1, number: 2 } });
   await Promise.all(saving);
   assert.ok(file.isSaved);
-  assert.deepEqual((await RevisionsFile.open(directory)).oldest, {
+  assert.deepEqual((await RevisionsFile.open(directory)).minRevisions, {
     web: { epoch: 3, number: 9 },
     db: { epoch: 1, number: 2 },
   });

@@ -22,9 +22,9 @@ import { freePort } from "../loopback.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 const KEY = witnessKey("web", randomBytes(32));
-let number = 0;
+let lastQueryNumber = 0;
 
-async function witness(context: TestContext, port?: number, directory = temporaryDirectory(context), key = KEY) {
+async function startWitness(context: TestContext, port?: number, directory = temporaryDirectory(context), key = KEY) {
   // A client times out after a third of the lease, which a busy machine may need for the handshake.
   if (port === undefined) holdTimeout(context, 1000 / 3);
   const { logger, lines } = logLines();
@@ -46,7 +46,7 @@ async function witness(context: TestContext, port?: number, directory = temporar
   return { server, options, lines };
 }
 
-function client(context: TestContext, node: string, key = KEY, cluster = "web"): WitnessClient {
+function createClient(context: TestContext, node: string, key = KEY, cluster = "web"): WitnessClient {
   const { logger } = logLines();
   const created = new WitnessClient({ cluster, node }, key, logger);
   context.after(() => created.close());
@@ -56,7 +56,7 @@ function client(context: TestContext, node: string, key = KEY, cluster = "web"):
 function createQuery(node: string, epoch?: number): WitnessRequest {
   const view = { id: { epoch: epoch ?? 0, node, incarnation: 1 }, members: [{ node, incarnation: 1 }] };
   return {
-    number: ++number,
+    number: ++lastQueryNumber,
     incarnation: 1,
     tokenMs: 300,
     leaseMs: 1000,
@@ -72,8 +72,8 @@ function createQuery(node: string, epoch?: number): WitnessRequest {
 
 function formatOutcome(outcome: WitnessQueryOutcome): string {
   if (outcome.kind === "failed") return `failed: ${outcome.reason}`;
-  const { verdict, reason: why } = outcome.answer;
-  return why ? `${verdict}: ${why}` : verdict;
+  const { verdict, reason } = outcome.answer;
+  return reason ? `${verdict}: ${reason}` : verdict;
 }
 
 /** Repeats a request until the response matches. A witness grants no votes in its first second. */
@@ -85,7 +85,7 @@ async function queryUntil(
   node: string,
 ) {
   for (;;) {
-    const text = formatOutcome(await client.ask(options, createQuery(node, epoch)));
+    const text = formatOutcome(await client.query(options, createQuery(node, epoch)));
     if (expected.test(text)) return text;
     assert.match(text, /just started|waiting for a request|is preferred|has the votes|failed/);
     await new Promise((resolve) => setTimeout(resolve, 20));
@@ -96,24 +96,24 @@ test("one node gets the votes, and keeps its lease after disconnecting", async (
   // Time advances only when it is read, so no lease expires because the machine is busy.
   let readings = 0;
   context.mock.method(performance, "now", () => 10 * readings++);
-  const { options } = await witness(context);
-  const [a, b] = [client(context, "a"), client(context, "b")];
-  assert.equal(formatOutcome(await b.ask(options, createQuery("b"))), "noted");
+  const { options } = await startWitness(context);
+  const [a, b] = [createClient(context, "a"), createClient(context, "b")];
+  assert.equal(formatOutcome(await b.query(options, createQuery("b"))), "noted");
   await queryUntil(a, options, 2, /^granted/, "a");
-  assert.match(formatOutcome(await b.ask(options, createQuery("b", 2))), /^refused: view 2@a \(a\) is preferred/);
+  assert.match(formatOutcome(await b.query(options, createQuery("b", 2))), /^refused: view 2@a \(a\) is preferred/);
   a.close();
   await queryUntil(b, options, 3, /^(wait|refused): view 2@a \(a\) has the votes/, "b");
 });
 
 test("a request fails for a wrong key, an unknown cluster or an unreachable witness", async (context) => {
-  const { options, lines } = await witness(context);
-  const wrong = await client(context, "a", randomBytes(32)).ask(options, createQuery("a"));
+  const { options, lines } = await startWitness(context);
+  const wrong = await createClient(context, "a", randomBytes(32)).query(options, createQuery("a"));
   assert.equal(wrong.kind, "failed");
-  const stranger = await client(context, "a", KEY, "other").ask(options, createQuery("a"));
+  const stranger = await createClient(context, "a", KEY, "other").query(options, createQuery("a"));
   assert.equal(stranger.kind, "failed");
   const line = await lines.take();
   assert.match(line.msg, /refused a connection from 127.0.0.1/);
-  const unreachable = await client(context, "a").ask({ ...options, port: await freePort() }, createQuery("a"));
+  const unreachable = await createClient(context, "a").query({ ...options, port: await freePort() }, createQuery("a"));
   assert.match(formatOutcome(unreachable), /ECONNREFUSED/);
 });
 
@@ -122,29 +122,29 @@ test("all pending requests fail if the witness is silent for a third of the leas
   await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
   context.after(() => silent.close());
   const { port } = silent.address() as { port: number };
-  const node = client(context, "a");
+  const node = createClient(context, "a");
   const options = { address: "127.0.0.1", port, algorithm: "lms", tieBreaker: { kind: "lowest" } } as const;
-  const outcomes = await Promise.all([node.ask(options, createQuery("a")), node.ask(options, createQuery("a", 1))]);
+  const outcomes = await Promise.all([node.query(options, createQuery("a")), node.query(options, createQuery("a", 1))]);
   assert.deepEqual(outcomes.map(formatOutcome), Array(2).fill("failed: no answer within 333 ms"));
-  assert.match(formatOutcome(await node.ask(options, createQuery("a"))), /no answer within/);
+  assert.match(formatOutcome(await node.query(options, createQuery("a"))), /no answer within/);
 });
 
 test("the client reconnects after the witness restarts", async (context) => {
-  const first = await witness(context);
-  const a = client(context, "a");
+  const first = await startWitness(context);
+  const a = createClient(context, "a");
   await queryUntil(a, first.options, 2, /^granted/, "a");
   await first.server.close();
-  assert.equal((await a.ask(first.options, createQuery("a", 2))).kind, "failed");
-  await witness(context, first.options.port);
+  assert.equal((await a.query(first.options, createQuery("a", 2))).kind, "failed");
+  await startWitness(context, first.options.port);
   await queryUntil(a, first.options, 2, /^granted/, "a");
 });
 
 test("a node's second connection replaces its first", async (context) => {
-  const { options, lines } = await witness(context);
-  const [one, other] = [client(context, "a"), client(context, "a")];
-  assert.equal(formatOutcome(await one.ask(options, createQuery("a"))), "noted");
-  assert.equal(formatOutcome(await other.ask(options, createQuery("a"))), "noted");
-  assert.equal(formatOutcome(await one.ask(options, createQuery("a"))), "noted", "it connects again");
+  const { options, lines } = await startWitness(context);
+  const [one, other] = [createClient(context, "a"), createClient(context, "a")];
+  assert.equal(formatOutcome(await one.query(options, createQuery("a"))), "noted");
+  assert.equal(formatOutcome(await other.query(options, createQuery("a"))), "noted");
+  assert.equal(formatOutcome(await one.query(options, createQuery("a"))), "noted", "it connects again");
   const logged = [await lines.take()];
   while (lines.size > 0) logged.push(await lines.take());
   assert.ok(!logged.some(({ msg }) => msg.includes("disconnected:")), "no disconnect is logged");
@@ -166,11 +166,11 @@ const garbage: readonly [string, Buffer, RegExp][] = [
     /is incompatible with/,
   ],
 ];
-for (const [name, bytes, why] of garbage) {
+for (const [name, bytes, reason] of garbage) {
   test(`an authenticated node that sends ${name} is disconnected without affecting others`, async (context) => {
-    const { options, lines } = await witness(context);
-    const b = client(context, "b");
-    assert.equal(formatOutcome(await b.ask(options, createQuery("b"))), "noted");
+    const { options, lines } = await startWitness(context);
+    const b = createClient(context, "b");
+    assert.equal(formatOutcome(await b.query(options, createQuery("b"))), "noted");
     const socket = connect({
       ...clientOptions({ cluster: "web", node: "a" }, KEY),
       host: options.address,
@@ -179,21 +179,21 @@ for (const [name, bytes, why] of garbage) {
     socket.on("error", () => undefined);
     socket.once("secureConnect", () => socket.write(bytes));
     await new Promise((resolve) => socket.once("close", resolve).resume());
-    for (let line = await lines.take(); !why.test(line.msg); line = await lines.take()) assert.ok(line);
-    assert.equal(formatOutcome(await b.ask(options, createQuery("b"))), "noted");
+    for (let line = await lines.take(); !reason.test(line.msg); line = await lines.take()) assert.ok(line);
+    assert.equal(formatOutcome(await b.query(options, createQuery("b"))), "noted");
   });
 }
 
 test("unfinished handshakes do not lock out nodes", async (context) => {
-  const { options } = await witness(context);
+  const { options } = await startWitness(context);
   const sockets = Array.from({ length: 300 }, () => connectPlain(options.port, options.address));
   for (const socket of sockets) socket.on("error", () => undefined);
   context.after(() => {
     for (const socket of sockets) socket.destroy();
   });
-  const a = client(context, "a");
+  const a = createClient(context, "a");
   for (;;) {
-    const outcome = await a.ask(options, createQuery("a"));
+    const outcome = await a.query(options, createQuery("a"));
     if (formatOutcome(outcome) === "noted") break;
     assert.equal(outcome.kind, "failed");
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -203,14 +203,14 @@ test("unfinished handshakes do not lock out nodes", async (context) => {
 /** A proxy that records what the client sends. */
 async function eavesdropper(context: TestContext, port: number) {
   const recorded: Buffer[] = [];
-  const proxy = createServer((near) => {
-    const far = connectPlain(port, "127.0.0.1");
-    near.on("data", (chunk: Buffer) => {
+  const proxy = createServer((clientSide) => {
+    const serverSide = connectPlain(port, "127.0.0.1");
+    clientSide.on("data", (chunk: Buffer) => {
       recorded.push(chunk);
-      far.write(chunk);
+      serverSide.write(chunk);
     });
-    far.on("data", (chunk: Buffer) => near.write(chunk));
-    for (const [one, other] of [[near, far] as const, [far, near] as const]) {
+    serverSide.on("data", (chunk: Buffer) => clientSide.write(chunk));
+    for (const [one, other] of [[clientSide, serverSide] as const, [serverSide, clientSide] as const]) {
       one.on("error", () => other.destroy());
       one.on("close", () => other.destroy());
     }
@@ -221,9 +221,9 @@ async function eavesdropper(context: TestContext, port: number) {
 }
 
 test("replaying a recorded connection fails", async (context) => {
-  const { options, lines } = await witness(context);
+  const { options, lines } = await startWitness(context);
   const { recorded, port } = await eavesdropper(context, options.port);
-  const a = client(context, "a");
+  const a = createClient(context, "a");
   await queryUntil(a, { ...options, port }, 2, /^granted/, "a");
   a.close();
   await lines.until(({ msg }) => msg.startsWith("web/a disconnected"));
@@ -233,43 +233,46 @@ test("replaying a recorded connection fails", async (context) => {
   for (const chunk of recorded) replay.write(chunk);
   await new Promise((resolve) => replay.once("close", resolve).resume());
   await lines.until(({ msg }) => msg.startsWith("refused a connection"));
-  assert.ok(await queryUntil(client(context, "b"), options, 3, /^granted/, "b"));
+  assert.ok(await queryUntil(createClient(context, "b"), options, 3, /^granted/, "b"));
 });
 
 test("the witness survives random frames from an authenticated node", async (context) => {
-  const { options } = await witness(context);
+  const { options } = await startWitness(context);
   const seeds = fc.sample(fc.tuple(any.witnessFrame, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 6 })), 200);
-  for (const [value, where, bytes] of seeds) {
-    const whole = Buffer.from(witnessFrameCodec.encode(value));
-    const at = where % (whole.length + 1);
-    const damaged = Buffer.concat([whole.subarray(0, at), bytes, whole.subarray(at + bytes.length)]);
-    const socket = connect({ ...clientOptions({ cluster: "web", node: `n${where % 500}` }, KEY), port: options.port });
+  for (const [value, position, bytes] of seeds) {
+    const encoded = Buffer.from(witnessFrameCodec.encode(value));
+    const at = position % (encoded.length + 1);
+    const damaged = Buffer.concat([encoded.subarray(0, at), bytes, encoded.subarray(at + bytes.length)]);
+    const socket = connect({
+      ...clientOptions({ cluster: "web", node: `n${position % 500}` }, KEY),
+      port: options.port,
+    });
     socket.on("error", () => undefined);
-    socket.once("secureConnect", () => socket.end(Buffer.concat([frame(whole), frame(damaged)])));
+    socket.once("secureConnect", () => socket.end(Buffer.concat([frame(encoded), frame(damaged)])));
     await new Promise((resolve) => socket.once("close", resolve).resume());
   }
-  await queryUntil(client(context, "a"), options, 2 ** 50, /^(granted|refused|wait)/, "a");
+  await queryUntil(createClient(context, "a"), options, 2 ** 50, /^(granted|refused|wait)/, "a");
 });
 
 test("a rotated key survives restarts of the witness, until another key file is installed", async (context) => {
   const directory = temporaryDirectory(context);
-  let { server, options } = await witness(context, undefined, directory);
+  let { server, options } = await startWitness(context, undefined, directory);
   const restart = async (configured = KEY) => {
     await server.close();
-    ({ server, options } = await witness(context, options.port, directory, configured));
+    ({ server, options } = await startWitness(context, options.port, directory, configured));
   };
-  const works = async (node: WitnessClient) => (await node.ask(options, createQuery("b"))).kind === "answered";
+  const works = async (node: WitnessClient) => (await node.query(options, createQuery("b"))).kind === "answered";
   const clusterKey = randomBytes(32);
   const next = witnessKey("web", clusterKey);
-  const accepted = async () => [await works(client(context, "x")), await works(client(context, "y", next))];
+  const accepted = async () => [await works(createClient(context, "x")), await works(createClient(context, "y", next))];
   const update = (action: "stage" | "commit", key: Buffer) =>
-    client(context, "a", key).updateKey({ witness: options, action, key: clusterKey.toString("hex") });
+    createClient(context, "a", key).updateKey({ witness: options, action, key: clusterKey.toString("hex") });
 
   assert.equal(await update("commit", KEY), false, "not staged yet");
   assert.equal(await update("stage", KEY), true);
   await restart();
   assert.deepEqual(await accepted(), [true, true]);
-  const connected = client(context, "b");
+  const connected = createClient(context, "b");
   assert.equal(await works(connected), true);
   assert.equal(await update("commit", next), true);
   assert.equal(await works(connected), false);
@@ -278,5 +281,5 @@ test("a rotated key survives restarts of the witness, until another key file is 
   const installed = randomBytes(32);
   await restart(installed);
   assert.deepEqual(await accepted(), [false, false]);
-  assert.equal(await works(client(context, "b", installed)), true);
+  assert.equal(await works(createClient(context, "b", installed)), true);
 });

@@ -63,7 +63,7 @@ class World {
   }
 }
 
-function rule(name: RegExp) {
+function violates(name: RegExp) {
   return (error: unknown) => error instanceof Error && name.test(error.message);
 }
 
@@ -71,14 +71,14 @@ describe("S1", () => {
   it("nothing is active on two nodes", () => {
     const world = new World();
     world.start("a");
-    assert.throws(() => world.start("b"), rule(/^S1: active on two nodes/));
+    assert.throws(() => world.start("b"), violates(/^S1: active on two nodes/));
   });
 
   it("a dead node's resource does not start elsewhere until the node is fenced or boots", () => {
     const world = new World();
     world.start("a");
     world.cutPower("a");
-    assert.throws(() => world.start("b"), rule(/^S1: started before fencing/));
+    assert.throws(() => world.start("b"), violates(/^S1: started before fencing/));
     world.running.clear();
     world.invariants.knownEmpty("a");
     world.start("b");
@@ -88,10 +88,10 @@ describe("S1", () => {
     const clone = { kind: "clone", id: "dbs", child: DB, meta: { promotable: "true" } } as const;
     const one = new World(false, { ...EMPTY_CONFIGURATION, resources: [clone] });
     one.promote("a");
-    assert.throws(() => one.promote("b"), rule(/^S1: promoted on two nodes/));
+    assert.throws(() => one.promote("b"), violates(/^S1: promoted on two nodes/));
     one.cutPower("a");
     one.promoted.clear();
-    assert.throws(() => one.promote("c"), rule(/^S1: promoted before fencing/));
+    assert.throws(() => one.promote("c"), violates(/^S1: promoted before fencing/));
     const resources = [{ ...clone, meta: { promotable: "true", "promoted-max": "2" } }];
     const two = new World(false, { ...EMPTY_CONFIGURATION, resources });
     two.promote("a");
@@ -118,7 +118,7 @@ describe("S2", () => {
     const world = new World();
     world.write("a", 1, 1);
     world.write("b", 1, 1);
-    assert.throws(() => world.write("c", 1, 1, "other"), rule(/^S2: one version, two revisions/));
+    assert.throws(() => world.write("c", 1, 1, "other"), violates(/^S2: one version, two revisions/));
   });
 
   it("a write is confirmed when every member of its view has it on disk, not before", () => {
@@ -126,12 +126,12 @@ describe("S2", () => {
     world.install("a", 1, "ab", true);
     const revision = world.write("a", 1, 1, "w");
     world.disks.set("a", [revision]);
-    assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}w`), rule(/^S2: confirmed before/));
+    assert.throws(() => world.invariants.acknowledges("a", `${MARK_PREFIX}w`), violates(/^S2: confirmed before/));
     world.disks.set("b", [revision]);
     world.invariants.acknowledges("a", `${MARK_PREFIX}w`);
     assert.throws(
       () => world.invariants.acknowledges("a", `${MARK_PREFIX}v`),
-      rule(/^S2: confirmed a write that was never/),
+      violates(/^S2: confirmed a write that was never/),
     );
   });
 
@@ -141,7 +141,7 @@ describe("S2", () => {
     world.disks.set("a", [world.write("a", 1, 1, "w")]);
     world.invariants.acknowledges("a", `${MARK_PREFIX}w`);
     world.write("a", 1, 2, "w", "v");
-    assert.throws(() => world.write("a", 2, 1, "v"), rule(/^S2: lost a confirmed write/));
+    assert.throws(() => world.write("a", 2, 1, "v"), violates(/^S2: lost a confirmed write/));
   });
 });
 
@@ -149,21 +149,21 @@ describe("S3", () => {
   it("a view id has one set of members", () => {
     const world = new World();
     world.install("a", 1, "ab", true);
-    assert.throws(() => world.install("b", 1, "abc", true), rule(/^S3: one view id/));
+    assert.throws(() => world.install("b", 1, "abc", true), violates(/^S3: one view id/));
   });
 
   it("a node never goes back to an older view, even after a restart", () => {
     const world = new World();
     world.install("a", 2, "ab", true);
     world.invariants.daemonExited("a");
-    assert.throws(() => world.install("a", 1, "abc", true), rule(/^S3: went back/));
+    assert.throws(() => world.install("a", 1, "abc", true), violates(/^S3: went back/));
   });
 
   it("disjoint views are not both quorate, except with two_node", () => {
     const world = new World();
     world.install("a", 1, "a", true);
     world.install("b", 1, "b", false, "b");
-    assert.throws(() => world.install("c", 1, "c", true, "c"), rule(/^S3: two partitions/));
+    assert.throws(() => world.install("c", 1, "c", true, "c"), violates(/^S3: two partitions/));
     const two = new World(true);
     two.install("a", 1, "a", true);
     two.install("b", 1, "b", true, "b");
@@ -176,7 +176,7 @@ describe("S3", () => {
     world.invariants.sends("b", { kind: "promise", view: { epoch: 2, node: "c", incarnation: 1 }, allSeen: true });
     assert.throws(
       () => world.invariants.sends("b", { kind: "acknowledge", view: old, number: 2, error: "" }),
-      rule(/^S3: acted on an old epoch/),
+      violates(/^S3: acted on an old epoch/),
     );
   });
 });
@@ -185,5 +185,5 @@ it("a node leaves only with nothing running", () => {
   const world = new World();
   world.invariants.sends("a", { kind: "leave" });
   world.start("a");
-  assert.throws(() => world.invariants.sends("a", { kind: "leave" }), rule(/^a node left with resources/));
+  assert.throws(() => world.invariants.sends("a", { kind: "leave" }), violates(/^a node left with resources/));
 });

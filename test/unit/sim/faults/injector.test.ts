@@ -5,36 +5,36 @@ import { FaultInjector } from "../../../../src/sim/faults/injector.js";
 import { stubWorld } from "../stub-core.js";
 
 const NODES = ["a", "b", "c"];
-const QUIET = () => [];
+const NO_EFFECTS = () => [];
 
 function faultyWorld(links = 1) {
-  const world = stubWorld(QUIET, { nodes: NODES, links });
+  const world = stubWorld(NO_EFFECTS, { nodes: NODES, links });
   return { world, faults: new FaultInjector(world) };
 }
 
-function cuts(world: ReturnType<typeof faultyWorld>["world"]): string {
+function formatCutLinks(world: ReturnType<typeof faultyWorld>["world"]): string {
   const pairs = NODES.flatMap((from) => NODES.filter((to) => to !== from).map((to) => [from, to] as const));
   return pairs.flatMap(([from, to]) => (world.network.link(from, to).cut ? [`${from}${to}`] : [])).join(" ");
 }
 
 describe("network faults", () => {
   const partition: Fault = { kind: "partition", groups: [["a"], ["b", "c"]] };
-  const partialPartition: Fault = { kind: "partial-partition", broken: [["b", "c"]] };
+  const partialPartition: Fault = { kind: "partial-partition", cutPairs: [["b", "c"]] };
 
   it("overlap, and ending one does not repair links that another has cut", () => {
     const { world, faults } = faultyWorld();
     faults.begin(partition);
     faults.begin(partialPartition);
-    assert.equal(cuts(world), "ab ac ba bc ca");
+    assert.equal(formatCutLinks(world), "ab ac ba bc ca");
     faults.end(partition);
-    assert.equal(cuts(world), "bc");
+    assert.equal(formatCutLinks(world), "bc");
     faults.end(partialPartition);
-    assert.equal(cuts(world), "");
+    assert.equal(formatCutLinks(world), "");
   });
 
   it("affect one link or all links", () => {
     const { world, faults } = faultyWorld(2);
-    faults.begin({ kind: "bad-link", from: "a", to: "b", number: 1, link: { cut: true } });
+    faults.begin({ kind: "bad-link", from: "a", to: "b", linkNumber: 1, link: { cut: true } });
     assert.deepEqual(
       world.network.links("a", "b").map(({ cut }) => cut),
       [false, true],
@@ -43,23 +43,23 @@ describe("network faults", () => {
       world.network.links("b", "a").map(({ cut }) => cut),
       [false, false],
     );
-    faults.begin({ kind: "interface-down", node: "c", number: 0 });
-    assert.equal(cuts(world), "ac bc ca cb");
+    faults.begin({ kind: "interface-down", node: "c", linkNumber: 0 });
+    assert.equal(formatCutLinks(world), "ac bc ca cb");
   });
 
   it("flap until they end", () => {
     const { world, faults } = faultyWorld();
     const flapping: Fault = { kind: "flapping-link", between: ["a", "b"], everyMs: 500 };
     faults.begin(flapping);
-    const seen = [cuts(world)];
+    const seen = [formatCutLinks(world)];
     for (let step = 0; step < 3; step++) {
       world.runFor(500);
-      seen.push(cuts(world));
+      seen.push(formatCutLinks(world));
     }
     assert.deepEqual(seen, ["ab ba", "", "ab ba", ""]);
     faults.end(flapping);
     world.runFor(5000);
-    assert.equal(cuts(world), "");
+    assert.equal(formatCutLinks(world), "");
   });
 });
 

@@ -30,31 +30,31 @@ describe("a fault plan", () => {
 
 describe("shrinking", () => {
   const plan = planFaults(OPTIONS);
-  const needs =
+  const failsWithFaults =
     (...numbers: readonly number[]) =>
-    (left: readonly PlannedFault[]) =>
-      numbers.every((number) => left.some((fault) => fault.number === number)) ? "S1" : undefined;
+    (remaining: readonly PlannedFault[]) =>
+      numbers.every((number) => remaining.some((fault) => fault.number === number)) ? "S1" : undefined;
 
   it("keeps only the faults that cause the violation", () => {
-    const left = shrink(plan, needs(3, 17), "S1", 1000);
+    const remaining = shrink(plan, failsWithFaults(3, 17), "S1", 1000);
     assert.deepEqual(
-      left.map((fault) => fault.number),
+      remaining.map((fault) => fault.number),
       [3, 17],
     );
   });
 
   it("does not accept a violation of another invariant", () => {
-    const broken = (left: readonly PlannedFault[]) => (left.length === plan.length ? "S1" : "S2");
-    assert.deepEqual(shrink(plan, broken, "S1", 1000), plan);
+    const findViolatedRule = (remaining: readonly PlannedFault[]) => (remaining.length === plan.length ? "S1" : "S2");
+    assert.deepEqual(shrink(plan, findViolatedRule, "S1", 1000), plan);
   });
 
   it("stops at the maximum number of runs", () => {
     let runs = 0;
-    const broken = (left: readonly PlannedFault[]) => {
+    const findViolatedRule = (remaining: readonly PlannedFault[]) => {
       runs++;
-      return needs(3, 17)(left);
+      return failsWithFaults(3, 17)(remaining);
     };
-    shrink(plan, broken, "S1", 5);
+    shrink(plan, findViolatedRule, "S1", 5);
     assert.equal(runs, 5);
   });
 });

@@ -92,7 +92,7 @@ describe("sessions", () => {
 });
 
 describe("datagrams", () => {
-  const beats = (stub: StubState, input: NodeInput | undefined): readonly NodeEffect[] => {
+  const sendsHeartbeats = (stub: StubState, input: NodeInput | undefined): readonly NodeEffect[] => {
     if (input?.kind !== "shutdown") return [];
     const { self: from, incarnation } = stub.settings;
     const heartbeat = {
@@ -119,14 +119,14 @@ describe("datagrams", () => {
     );
 
   it("are lost, duplicated and reordered as the link is configured", () => {
-    const world = stubWorld(beats);
+    const world = stubWorld(sendsHeartbeats);
     Object.assign(world.network.link("a", "b"), { loss: 0.3, duplication: 0.1, jitterMs: 100 });
     trigger(world, "a");
     world.runFor(1000);
     const received = epochs(world);
-    const different = new Set(received).size;
-    assert.ok(different > 600 && different < 800, `${different} of 1000`);
-    assert.ok(received.length - different > 30, "some are duplicated");
+    const distinctCount = new Set(received).size;
+    assert.ok(distinctCount > 600 && distinctCount < 800, `${distinctCount} of 1000`);
+    assert.ok(received.length - distinctCount > 30, "some are duplicated");
     assert.notDeepEqual(
       received,
       received.toSorted((a, b) => a - b),
@@ -134,7 +134,7 @@ describe("datagrams", () => {
   });
 
   it("one direction can be cut alone", () => {
-    const world = stubWorld(beats);
+    const world = stubWorld(sendsHeartbeats);
     world.network.link("b", "a").cut = true;
     trigger(world, "a");
     trigger(world, "b");
@@ -144,7 +144,7 @@ describe("datagrams", () => {
   });
 
   it("a frozen daemon receives them late, up to the size of its socket buffer", () => {
-    const world = stubWorld(beats);
+    const world = stubWorld(sendsHeartbeats);
     world.freeze("b");
     trigger(world, "a");
     world.runFor(5000);
@@ -219,7 +219,7 @@ const REVISION: Revision = {
 };
 
 describe("disks", () => {
-  const writes = (_: StubState, input: NodeInput | undefined): readonly NodeEffect[] =>
+  const writesToDisk = (_: StubState, input: NodeInput | undefined): readonly NodeEffect[] =>
     input?.kind === "shutdown"
       ? [
           { kind: "persist", correlationId: 1, record: { kind: "epoch", epoch: 7 } },
@@ -228,7 +228,7 @@ describe("disks", () => {
       : [];
 
   it("keep synced writes across a power cut", () => {
-    const world = stubWorld(writes);
+    const world = stubWorld(writesToDisk);
     trigger(world, "a");
     world.runFor(100);
     assert.deepEqual(receivedKinds(world, "a"), ["shutdown", "persisted", "persisted"]);
@@ -241,7 +241,7 @@ describe("disks", () => {
   it("keep a random prefix of the unsynced writes across a power cut", () => {
     const found = new Set<string>();
     for (let seed = 1; seed <= 30; seed++) {
-      const world = stubWorld(writes, { seed });
+      const world = stubWorld(writesToDisk, { seed });
       trigger(world, "a");
       world.crash("a");
       const { epoch, revisions } = world.machine("a").disk.state;
@@ -251,7 +251,7 @@ describe("disks", () => {
   });
 
   it("reject writes when full, and keep their content", () => {
-    const world = stubWorld(writes);
+    const world = stubWorld(writesToDisk);
     world.machine("a").disk.full = true;
     trigger(world, "a");
     world.runFor(100);
@@ -265,7 +265,7 @@ describe("disks", () => {
 
   it("can be wiped, restored from a backup, or damaged", () => {
     const found = (corrupt: (disk: Disk) => void) => {
-      const world = stubWorld(writes);
+      const world = stubWorld(writesToDisk);
       world.runFor(1000);
       trigger(world, "a");
       world.runFor(1000);
@@ -301,7 +301,7 @@ describe("disks", () => {
   });
 
   it("cannot be corrupted under a running daemon", () => {
-    const world = stubWorld(writes);
+    const world = stubWorld(writesToDisk);
     assert.throws(() => world.corruptDisk("a", (disk) => disk.wipe()), /a daemon is running on a/);
   });
 });
@@ -312,7 +312,7 @@ function operation(name: string, timeoutMs = 20_000): OperationSpec {
 }
 
 /** A stub that runs the next of these operations on each trigger. */
-function operating(...names: readonly string[]) {
+function runsOperations(...names: readonly string[]) {
   const next = new Map<string, number>();
   return (stub: StubState, input: NodeInput | undefined): readonly NodeEffect[] => {
     if (input?.kind !== "shutdown") return [];
@@ -330,7 +330,7 @@ function results(world: World<StubState>, node: string): readonly string[] {
 
 describe("agents", () => {
   it("start, monitor and stop resources", () => {
-    const world = stubWorld(operating("monitor", "start", "monitor", "stop"));
+    const world = stubWorld(runsOperations("monitor", "start", "monitor", "stop"));
     for (let step = 0; step < 4; step++) trigger(world, "a");
     world.runFor(10_000);
     assert.deepEqual(results(world, "a"), ["exited 7", "exited 0", "exited 0", "exited 0"]);
@@ -338,12 +338,12 @@ describe("agents", () => {
   });
 
   it("fail, hang and misreport when configured to", () => {
-    const world = stubWorld(operating("start", "stop", "start", "monitor"));
+    const world = stubWorld(runsOperations("start", "stop", "start", "monitor"));
     const common = { resource: "db", times: 1 };
     world.agentFaults.push(
-      { ...common, operation: "start", how: { kind: "fails", rc: 1, leavesRunning: true } },
-      { ...common, operation: "stop", how: { kind: "hangs", leavesRunning: true } },
-      { ...common, operation: "monitor", how: { kind: "lies", rc: 7 } },
+      { ...common, operation: "start", failure: { kind: "fails", rc: 1, leavesRunning: true } },
+      { ...common, operation: "stop", failure: { kind: "hangs", leavesRunning: true } },
+      { ...common, operation: "monitor", failure: { kind: "lies", rc: 7 } },
     );
     for (let step = 0; step < 4; step++) trigger(world, "a");
     world.runFor(60_000);
@@ -352,7 +352,7 @@ describe("agents", () => {
   });
 
   it("may have taken effect when the daemon is killed; a power cut stops the resource", () => {
-    const world = stubWorld(operating("start"));
+    const world = stubWorld(runsOperations("start"));
     trigger(world, "a");
     world.killDaemon("a");
     world.runFor(1000);
@@ -362,14 +362,14 @@ describe("agents", () => {
   });
 
   it("that start a resource on two nodes violate S1, even before the first start ends", () => {
-    const world = stubWorld(operating("start"));
+    const world = stubWorld(runsOperations("start"));
     trigger(world, "a");
     world.shutdown("b");
     assert.throws(() => world.runFor(0), { rule: "S1: active on two nodes" });
   });
 
   it("may start a dead machine's resource only after it is fenced", () => {
-    const world = stubWorld(operating("start"));
+    const world = stubWorld(runsOperations("start"));
     trigger(world, "a");
     world.crash("a");
     world.shutdown("b");
@@ -379,7 +379,7 @@ describe("agents", () => {
       if (input?.kind === "fence-agent-finished") {
         return [{ kind: "run-operation", correlationId: 2, operation: operation("start") }];
       }
-      return stub.settings.self === "a" ? operating("start")(stub, input) : fencesA(stub, input);
+      return stub.settings.self === "a" ? runsOperations("start")(stub, input) : fencesA(stub, input);
     });
     trigger(fenced, "a");
     fenced.crash("a");
@@ -392,7 +392,7 @@ describe("agents", () => {
   });
 
   it("a process exit is reported to the daemon, unless it is silent", () => {
-    const world = stubWorld(operating("start", "start"));
+    const world = stubWorld(runsOperations("start", "start"));
     trigger(world, "a");
     world.runFor(1000);
     world.killResource("a", "db", "process");
@@ -460,7 +460,7 @@ describe("fence devices", () => {
 });
 
 describe("a slow event loop", () => {
-  const ticks = (stub: StubState, input: NodeInput | undefined, now: Now): readonly NodeEffect[] => {
+  const ticksAndSends = (stub: StubState, input: NodeInput | undefined, now: Now): readonly NodeEffect[] => {
     if (input === undefined || input.kind === "time") stub.deadline = now.mono + 100;
     return sendsAll(stub, input);
   };
@@ -468,7 +468,7 @@ describe("a slow event loop", () => {
     (world.machine("b").daemon?.state.received ?? []).flatMap(({ input, mono }) => (input.kind === kind ? [mono] : []));
 
   it("processes inputs one by one, with its timer in between, and recovers afterwards", () => {
-    const world = stubWorld(ticks);
+    const world = stubWorld(ticksAndSends);
     world.slowDown("b", 40);
     trigger(world, "a");
     world.runFor(1000);
