@@ -5,11 +5,11 @@ import { failureAttributeResource } from "../core/cib/failure-attributes.js";
 import type { NodeName } from "../core/model/names.js";
 import type { BaseStatusModel } from "./model.js";
 
-const INTERNAL = /^(#|standby$|shutdown$|terminate$|probe_complete$)/;
+const INTERNAL_ATTRIBUTE = /^(#|standby$|shutdown$|terminate$|probe_complete$)/;
 
 /** Returns the attributes to list for users, omitting internal ones such as `standby` and fail counts. */
 export function userAttributes(node: NodeName, model: BaseStatusModel): Values {
-  const isListed = (name: string) => !INTERNAL.test(name) && failureAttributeResource(name) === undefined;
+  const isListed = (name: string) => !INTERNAL_ATTRIBUTE.test(name) && failureAttributeResource(name) === undefined;
   return Object.fromEntries(Object.entries(nodeAttributes(node, model)).filter(([name]) => isListed(name)));
 }
 

@@ -9,6 +9,7 @@ const UP_PREFIX = "servers-up.";
 
 const DOWN_PREFIX = "servers-down.";
 
+/** A proxy backend, with the number of its servers that are up and down. */
 export interface Backend {
   /** The resource id and backend name, such as `haproxy.app`. */
   readonly backend: string;
@@ -23,7 +24,7 @@ export interface Backend {
  * resource-agents/haproxy).
  */
 export function nodeBackends(name: NodeName, model: StatusModel): Backend[] {
-  const node = model.view.nodes.find((each) => each.name === name);
+  const node = model.view.nodes.find((candidate) => candidate.name === name);
   const attributes = node?.online ? nodeAttributes(name, model) : {};
   return sortedKeys(attributes).flatMap((key) => {
     const backend = key.slice(UP_PREFIX.length);

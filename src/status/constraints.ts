@@ -7,6 +7,7 @@ import { compareNames } from "../core/model/names.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { StatusModel } from "./model.js";
 
+/** Returns the negative constraints whose id starts with `banPrefix`, sorted by id. */
 export function filterBans(model: StatusModel, { banPrefix }: DisplayOptions): LocationConstraint[] {
   return negativeConstraints(model)
     .filter(({ id }) => id.startsWith(banPrefix))

@@ -33,21 +33,21 @@ export interface DisplayOptions {
   /** Show each node's votes, links and fencing readiness. */
   readonly nodeDetails?: boolean;
   /** 0: no fencing actions; 1: failed and pending ones; 2: the latest of each kind; 3: the full history. */
-  readonly fencingLevel: FencingLevel;
+  readonly fencingLevel: FencingHistoryLevel;
   /** Show only the bans whose constraint id starts with this prefix. */
   readonly banPrefix: string;
   readonly onlyNode?: string;
   readonly onlyResource?: string;
 }
 
-export type FencingLevel = 0 | 1 | 2 | 3;
+export type FencingHistoryLevel = 0 | 1 | 2 | 3;
 
-export const SUMMARY: readonly Section[] = ["stack", "dc", "times", "counts", "maint-mode"];
+export const SUMMARY_SECTIONS: readonly Section[] = ["stack", "dc", "times", "counts", "maint-mode"];
 
-const FENCING: readonly Section[] = ["fencing-failed", "fencing-pending", "fencing-succeeded"];
+const FENCING_SECTIONS: readonly Section[] = ["fencing-failed", "fencing-pending", "fencing-succeeded"];
 
 const DEFAULT_SECTIONS: readonly Section[] = [
-  ...SUMMARY,
+  ...SUMMARY_SECTIONS,
   "nodes",
   "links",
   "resources",
@@ -61,9 +61,9 @@ const DEFAULT_SECTIONS: readonly Section[] = [
 export const SECTION_GROUPS: Readonly<Record<string, readonly Section[]>> = {
   all: SECTIONS,
   default: DEFAULT_SECTIONS,
-  fencing: FENCING,
+  fencing: FENCING_SECTIONS,
   none: [],
-  summary: SUMMARY,
+  summary: SUMMARY_SECTIONS,
 };
 
 export const DEFAULT_DISPLAY: DisplayOptions = {
@@ -88,13 +88,13 @@ export function withoutSections(options: DisplayOptions, removed: readonly Secti
   return { ...options, sections: new Set([...options.sections].filter((section) => !removed.includes(section))) };
 }
 
-export function withFencingLevel(options: DisplayOptions, fencingLevel: FencingLevel): DisplayOptions {
-  const shown = fencingLevel === 0 ? [] : fencingLevel === 1 ? FENCING.slice(0, 2) : FENCING;
-  return { ...withSections(withoutSections(options, FENCING), shown), fencingLevel };
+export function withFencingLevel(options: DisplayOptions, fencingLevel: FencingHistoryLevel): DisplayOptions {
+  const shownSections = fencingLevel === 0 ? [] : fencingLevel === 1 ? FENCING_SECTIONS.slice(0, 2) : FENCING_SECTIONS;
+  return { ...withSections(withoutSections(options, FENCING_SECTIONS), shownSections), fencingLevel };
 }
 
 /** Hides all of `sections` if any of them is shown; otherwise shows them all. */
 export function toggleSections(options: DisplayOptions, sections: readonly Section[]): DisplayOptions {
-  const shown = sections.some((section) => options.sections.has(section));
-  return shown ? withoutSections(options, sections) : withSections(options, sections);
+  const isAnyShown = sections.some((section) => options.sections.has(section));
+  return isAnyShown ? withoutSections(options, sections) : withSections(options, sections);
 }

@@ -36,25 +36,30 @@ export function assessClusterFencing({ state, view, now }: StatusModel): Fencing
   }
   if (view.resources.length === 0) return undefined;
   if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
-  const needDevice = sortedKeys(state.layout.nodes).filter((node) => !hasArmedWatchdog(node, state));
-  const withoutDevice = needDevice.filter((node) => !hasDevice(node, state));
+  const nodesWithoutWatchdog = sortedKeys(state.layout.nodes).filter((node) => !hasArmedWatchdog(node, state));
+  const withoutDevice = nodesWithoutWatchdog.filter((node) => !hasDevice(node, state));
   if (withoutDevice.length > 0) return { style: "bad", text: `no device for ${withoutDevice.join(" ")}` };
-  const tests = needDevice.map((node) => ({ node, time: lastConfirmedFencing(state.status.fencing, node)?.time }));
+  const tests = nodesWithoutWatchdog.map((node) => ({
+    node,
+    time: lastConfirmedFencing(state.status.fencing, node)?.time,
+  }));
   const untested = tests.flatMap(({ node, time }) => (time === undefined ? [node] : []));
   if (untested.length > 0)
     return { style: "warning", text: `never tested on ${untested.join(" ")}${testHint(untested)}` };
   const oldest = tests.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
   if (oldest?.time === undefined) return undefined;
-  const age = now - oldest.time;
-  if (age < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatAge(age)} ago` };
-  return { style: "warning", text: `tested ${formatAge(age)} ago on ${oldest.node}${testHint([oldest.node])}` };
+  const ageMs = now - oldest.time;
+  if (ageMs < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatAge(ageMs)} ago` };
+  return { style: "warning", text: `tested ${formatAge(ageMs)} ago on ${oldest.node}${testHint([oldest.node])}` };
 }
 
 function isSafeWithoutFencing({ primitives }: Settings): boolean {
   const isLeased = ({ requires }: PrimitiveSettings) => requires === "lease";
-  const mayRunTwice = ({ meta }: PrimitiveSettings) =>
+  const mayRunOnTwoNodes = ({ meta }: PrimitiveSettings) =>
     ["quorum", "nothing"].includes(meta.requires?.toLowerCase() ?? "");
-  return primitives.some(isLeased) && primitives.every((each) => isLeased(each) || mayRunTwice(each));
+  return (
+    primitives.some(isLeased) && primitives.every((primitive) => isLeased(primitive) || mayRunOnTwoNodes(primitive))
+  );
 }
 
 /** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
@@ -64,8 +69,8 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
   if (!lastTest) return { style: "warning", text: "fencing never tested" };
-  const age = now - lastTest.time;
-  return { style: age < MAX_TEST_AGE_MS ? "good" : "warning", text: `fencing tested ${formatAge(age)} ago` };
+  const ageMs = now - lastTest.time;
+  return { style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning", text: `fencing tested ${formatAge(ageMs)} ago` };
 }
 
 function testHint([node]: readonly NodeName[]): string {

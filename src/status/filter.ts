@@ -17,11 +17,11 @@ export function isNodeShown(node: string, { state }: BaseStatusModel, { onlyNode
 
 export function filterResources(model: BaseStatusModel, options: DisplayOptions): readonly ResourceView[] {
   const { onlyNode, onlyResource } = options;
-  const all = model.view.resources;
+  const resources = model.view.resources;
   const names = onlyResource === undefined ? undefined : expandTag(onlyResource, model.state?.revision.configuration);
-  const named = names ? all.flatMap((resource) => filterByName(resource, names)) : all;
-  if (onlyNode === undefined) return named;
-  return named.flatMap((resource) => filterByNode(resource, (node) => isNodeShown(node, model, options)));
+  const matchingName = names ? resources.flatMap((resource) => filterByName(resource, names)) : resources;
+  if (onlyNode === undefined) return matchingName;
+  return matchingName.flatMap((resource) => filterByNode(resource, (node) => isNodeShown(node, model, options)));
 }
 
 /** Whether the operation history recorded under `historyId` passes the resource filter. */
@@ -55,11 +55,13 @@ function filterByName(resource: ResourceView, names: readonly string[]): Resourc
 
 function filterByNode(resource: ResourceView, isShown: (node: string) => boolean): ResourceView[] {
   const instances = instanceViews(resource);
-  const isHere = ({ on }: InstanceView) => on.some(({ node }) => isShown(node));
+  const runsOnShownNode = ({ on }: InstanceView) => on.some(({ node }) => isShown(node));
   if (!instances.some(({ on }) => on.length > 0)) return [resource];
-  if (!instances.some(isHere)) return [];
+  if (!instances.some(runsOnShownNode)) return [];
   if (resource.kind !== "clone") return [resource];
-  return [{ ...resource, replicas: resource.replicas.filter((replica) => instanceViews(replica).some(isHere)) }];
+  return [
+    { ...resource, replicas: resource.replicas.filter((replica) => instanceViews(replica).some(runsOnShownNode)) },
+  ];
 }
 
 export function filterNodes(model: BaseStatusModel, options: DisplayOptions): readonly NodeView[] {

@@ -26,7 +26,7 @@ export interface Health {
   readonly text: string;
 }
 
-export interface Problem {
+export interface HealthProblem {
   readonly critical: boolean;
   readonly text: string;
   readonly subject?: Subject;
@@ -42,11 +42,11 @@ export function checkHealth(model: StatusModel): Health {
 }
 
 /** Returns all problems, critical ones first. */
-export function findProblems(model: StatusModel): Problem[] {
+export function findProblems(model: StatusModel): HealthProblem[] {
   return [...criticalProblems(model), ...findWarnings(model)];
 }
 
-function criticalProblems(model: StatusModel): Problem[] {
+function criticalProblems(model: StatusModel): HealthProblem[] {
   const { state, view } = model;
   const instances = view.resources.flatMap(instanceViews);
   const { schedulerError } = state.status;
@@ -70,7 +70,7 @@ function criticalProblems(model: StatusModel): Problem[] {
   ];
 }
 
-function findWarnings(model: StatusModel): Problem[] {
+function findWarnings(model: StatusModel): HealthProblem[] {
   const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
@@ -88,7 +88,7 @@ function findWarnings(model: StatusModel): Problem[] {
 }
 
 /** A stopped fence device is only a warning, because it can still be used for fencing. */
-function stoppedResources({ resources }: ClusterView): Problem[] {
+function stoppedResources({ resources }: ClusterView): HealthProblem[] {
   const isFenceDevice = (resource: ResourceView) =>
     instanceViews(resource).every(({ agent }) => agent.class === "stonith");
   return resources
@@ -97,11 +97,12 @@ function stoppedResources({ resources }: ClusterView): Problem[] {
 }
 
 /** Reports proxy backends in which every server is down. */
-function downBackends(model: StatusModel): Problem[] {
+function downBackends(model: StatusModel): HealthProblem[] {
   const nodesByBackend = new Map<string, NodeName[]>();
   for (const { name } of model.view.nodes) {
-    const empty = nodeBackends(name, model).filter(({ up, down }) => up === 0 && down > 0);
-    for (const { backend } of empty) nodesByBackend.set(backend, [...(nodesByBackend.get(backend) ?? []), name]);
+    const allServersDown = nodeBackends(name, model).filter(({ up, down }) => up === 0 && down > 0);
+    for (const { backend } of allServersDown)
+      nodesByBackend.set(backend, [...(nodesByBackend.get(backend) ?? []), name]);
   }
   return [...nodesByBackend].map(([backend, nodes]) =>
     nodeProblem(`no server up: ${backend} on ${nodes.join(" ")}`, nodes[0] ?? "", true),
@@ -109,13 +110,13 @@ function downBackends(model: StatusModel): Problem[] {
 }
 
 /** Reports past failures and settings that restrict recovery. */
-function recoveryWarnings(model: StatusModel): Problem[] {
+function recoveryWarnings(model: StatusModel): HealthProblem[] {
   const actions = failedActions(model, DEFAULT_DISPLAY);
   const degraded = actions.filter(({ record }) => isDegraded(record));
-  const failures = actions.length - degraded.length;
+  const failureCount = actions.length - degraded.length;
   const cliConstraints = activeCliConstraints(model).filter(isPermanent);
   return [
-    ...(failures > 0 ? [clusterWarning(pluralize(failures, "failed resource action"))] : []),
+    ...(failureCount > 0 ? [clusterWarning(pluralize(failureCount, "failed resource action"))] : []),
     ...degraded.map(({ node, record: { resource } }) =>
       resourceProblem(`degraded resource: ${resource} on ${node}`, resource),
     ),
@@ -135,7 +136,7 @@ function recoveryWarnings(model: StatusModel): Problem[] {
 }
 
 /** Reports fencing or a witness that might not work when needed. */
-function readinessWarnings(model: StatusModel): Problem[] {
+function readinessWarnings(model: StatusModel): HealthProblem[] {
   const fencing = assessClusterFencing(model);
   const witness = witnessWarning(model.state);
   return [
@@ -144,15 +145,15 @@ function readinessWarnings(model: StatusModel): Problem[] {
   ];
 }
 
-function clusterWarning(text: string): Problem {
+function clusterWarning(text: string): HealthProblem {
   return { critical: false, text };
 }
 
-function nodeProblem(text: string, id: string, critical = false): Problem {
+function nodeProblem(text: string, id: string, critical = false): HealthProblem {
   return { critical, text, subject: { kind: "node", id } };
 }
 
-function resourceProblem(text: string, id: string, critical = false): Problem {
+function resourceProblem(text: string, id: string, critical = false): HealthProblem {
   return { critical, text, subject: { kind: "resource", id } };
 }
 
@@ -163,9 +164,9 @@ function isPermanent(constraint: LocationConstraint): boolean {
 
 /** A clone counts as stopped only if none of its instances is active. */
 function isUnexpectedlyStopped(resource: ResourceView): boolean {
-  const missing = ({ on, disabled }: InstanceView) => on.length === 0 && !disabled;
+  const isMissing = ({ on, disabled }: InstanceView) => on.length === 0 && !disabled;
   const instances = instanceViews(resource);
-  return resource.kind === "clone" ? instances.every(missing) : instances.some(missing);
+  return resource.kind === "clone" ? instances.every(isMissing) : instances.some(isMissing);
 }
 
 function healthySummary({ view }: StatusModel): string {

@@ -28,14 +28,16 @@ export interface ResourceHistory {
 /** Returns the history of each resource on a node, sorted by resource. */
 export function nodeHistory(name: NodeName, model: BaseStatusModel, options: DisplayOptions): ResourceHistory[] {
   const { settings, observation } = model.view;
-  const node = settings.nodesByName.get(name)?.index;
+  const nodeIndex = settings.nodesByName.get(name)?.index;
   const records = recordsByResource(name, model);
   return observation.instances
-    .filter((instance) => (instance.node ?? node) === node && isHistoryShown(instance.historyId, model, options))
+    .filter(
+      (instance) => (instance.node ?? nodeIndex) === nodeIndex && isHistoryShown(instance.historyId, model, options),
+    )
     .sort((a, b) => compareNames(a.historyId, b.historyId))
     .map((instance) => ({
       instance,
-      failures: instance.failCounts.find((each) => each.node === node) ?? { count: 0, lastFailure: 0 },
+      failures: instance.failCounts.find((failCount) => failCount.node === nodeIndex) ?? { count: 0, lastFailure: 0 },
       records: records.get(instance.historyId) ?? [],
     }));
 }
@@ -105,8 +107,8 @@ export function failureBans({ view }: BaseStatusModel): FailureBan[] {
 
 function describeBan(ban: ObservedBan): string {
   if (ban.kind !== "threshold") return `${operationName(ban.record)}: ${describeExitCode(ban.record.rc)}`;
-  const limit = ban.threshold < INFINITY ? ` migration-threshold=${ban.threshold}` : "";
-  return `fail-count=${formatScore(ban.count)}${limit}`;
+  const thresholdText = ban.threshold < INFINITY ? ` migration-threshold=${ban.threshold}` : "";
+  return `fail-count=${formatScore(ban.count)}${thresholdText}`;
 }
 
 export function operationName(record: Pick<OperationRecord, "operation" | "interval">): string {

@@ -52,9 +52,9 @@ export function statusHtml(lines: readonly Line[], health: Health, page: PageOpt
 function bodyHtml(lines: readonly Line[]): string[] {
   const html: string[] = [];
   let depth = 0;
-  const setDepth = (target: number) => {
-    for (; depth < target; depth++) html.push("<ul>");
-    for (; depth > target; depth--) html.push("</ul>");
+  const setDepth = (targetDepth: number) => {
+    for (; depth < targetDepth; depth++) html.push("<ul>");
+    for (; depth > targetDepth; depth--) html.push("</ul>");
   };
   for (const line of lines) {
     const [, indent] = /^( *)\* /.exec(plainText(line)) ?? [];

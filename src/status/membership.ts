@@ -12,6 +12,7 @@ export function nodeId(name: string, { nodes }: MembershipConfig): number {
   return nodes[name]?.id ?? 0;
 }
 
+/** The votes of the current partition, the expected votes of the whole cluster, and the votes needed for quorum. */
 export interface VoteCounts {
   readonly votes: number;
   readonly expected: number;
@@ -19,7 +20,7 @@ export interface VoteCounts {
 }
 
 /** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
-export function voteCounts({ layout, status, view, quorate }: ClusterState): VoteCounts {
+export function voteCounts({ layout: membership, status, view, quorate }: ClusterState): VoteCounts {
   const published = status.quorum;
   if (
     view &&
@@ -30,8 +31,8 @@ export function voteCounts({ layout, status, view, quorate }: ClusterState): Vot
   ) {
     return { votes: published.votes, expected: published.expected, need: published.need };
   }
-  const expected = expectedVotes(layout) + maxWitnessVotes(layout);
-  return { votes: 0, expected, need: layout.quorum.twoNode ? 1 : majority(expected) };
+  const expected = expectedVotes(membership) + maxWitnessVotes(membership);
+  return { votes: 0, expected, need: membership.quorum.twoNode ? 1 : majority(expected) };
 }
 
 /** Returns the failed links to peers that are still reachable. Unreachable peers appear in the node list instead. */

@@ -17,7 +17,7 @@ export function availableActions({ kind, id }: Subject, status: StatusModel): Cr
 }
 
 function nodeActions(name: string, { view }: StatusModel): CrmCommand[] {
-  const node = view.nodes.find((each) => each.name === name);
+  const node = view.nodes.find((candidate) => candidate.name === name);
   if (!node) return [];
   return [
     ...(node.unclean === undefined ? [] : [["node", "clearstate", name]]),
@@ -31,14 +31,16 @@ function resourceActions(id: string, { state, view }: StatusModel): CrmCommand[]
   const resource = findResource(view.resources, id);
   if (!resource) return [["resource", "cleanup", id]];
   const activeNodes = "on" in resource ? resource.on.map(({ node }) => node) : [];
-  const others = view.nodes.filter(({ name, online, standby }) => online && !standby && !activeNodes.includes(name));
+  const moveTargets = view.nodes.filter(
+    ({ name, online, standby }) => online && !standby && !activeNodes.includes(name),
+  );
   return [
     ["resource", "cleanup", id],
     ["resource", "restart", id],
     ["resource", resource.disabled ? "start" : "stop", id],
     ["resource", "maintenance", id, hasMaintenance(resource) ? "off" : "on"],
     ...(hasCliConstraint(id, state) ? [["resource", "clear", id]] : []),
-    ...(resource.kind === "clone" ? [] : others.map(({ name }) => ["resource", "move", id, name])),
+    ...(resource.kind === "clone" ? [] : moveTargets.map(({ name }) => ["resource", "move", id, name])),
   ].slice(0, 9);
 }
 

@@ -5,14 +5,14 @@
  */
 import type { Millis } from "../core/model/duration.js";
 import type { DisplayOptions } from "../status/display-options.js";
-import { checkHealth, findProblems, type Health, type Problem } from "../status/health.js";
+import { checkHealth, findProblems, type Health, type HealthProblem } from "../status/health.js";
 import type { StatusModel } from "../status/model.js";
 import { heading, item, joinSections, type Line, plainText, type Subject, styled } from "../status/text/lines.js";
 import { statusText } from "../status/text/status-text.js";
-import type { Successors } from "./lease-lines.js";
+import type { TakeoverPlacements } from "./lease-lines.js";
 import { progressLines } from "./progress-lines.js";
 
-/** The position of a selectable node or resource name in the body. */
+/** The position of a selectable node or resource name: an index into the body's lines, and into that line's spans. */
 interface Selectable {
   readonly line: number;
   readonly span: number;
@@ -31,7 +31,7 @@ export const EMPTY_BODY: Body = { health: { exitCode: 2, text: "" }, lines: [], 
 
 export function buildBody(
   status: StatusModel,
-  successors: Successors,
+  successors: TakeoverPlacements,
   display: DisplayOptions,
   folded: ReadonlySet<string>,
 ): Body {
@@ -60,23 +60,24 @@ function problemLines(status: StatusModel): Line[] {
   return problems.length > 0 ? [heading("Problems:"), ...problems.map(problemLine)] : [];
 }
 
-function problemLine({ text, critical, subject }: Problem): Line {
+function problemLine({ text, critical, subject }: HealthProblem): Line {
   return item(1, { ...styled(text, critical ? "bad" : "warning"), ...(subject ? { subject } : {}) });
 }
 
 function withoutFolded(lines: readonly Line[], folded: ReadonlySet<string>): readonly Line[] {
   if (folded.size === 0) return lines;
-  const kept: Line[] = [];
-  let hiddenBelow = Number.POSITIVE_INFINITY;
+  const visibleLines: Line[] = [];
+  let foldDepth = Number.POSITIVE_INFINITY;
   for (const line of lines) {
     const depth = indentDepth(line);
-    if (depth > hiddenBelow) continue;
-    const title = line.find(({ subject }) => subject !== undefined)?.subject;
-    const isFolded = title !== undefined && folded.has(subjectKey(title)) && plainText(line).endsWith(":");
-    hiddenBelow = isFolded ? depth : Number.POSITIVE_INFINITY;
-    kept.push(isFolded ? [...line, styled(" ...", "quiet")] : line);
+    if (depth > foldDepth) continue;
+    const titleSubject = line.find(({ subject }) => subject !== undefined)?.subject;
+    const isFolded =
+      titleSubject !== undefined && folded.has(subjectKey(titleSubject)) && plainText(line).endsWith(":");
+    foldDepth = isFolded ? depth : Number.POSITIVE_INFINITY;
+    visibleLines.push(isFolded ? [...line, styled(" ...", "quiet")] : line);
   }
-  return kept;
+  return visibleLines;
 }
 
 function indentDepth(line: Line): number {

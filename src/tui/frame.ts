@@ -17,13 +17,14 @@ import {
   type Style,
   styled,
 } from "../status/text/lines.js";
-import { HELP } from "./help.js";
+import { KEY_BINDINGS } from "./help.js";
 import type { Connection, LiveModel, Mode } from "./model.js";
 
 /** The journal pane is hidden on terminals with fewer rows. */
 const MIN_ROWS_FOR_JOURNAL = 20;
 const JOURNAL_ROWS = 4;
 
+/** `now` is in milliseconds since the epoch. */
 export function renderFrame(model: LiveModel, now: number): readonly Line[] {
   const header = headerLines(model, now);
   const pane = paneLines(model);
@@ -33,7 +34,7 @@ export function renderFrame(model: LiveModel, now: number): readonly Line[] {
   const blank = Array.from({ length: rows - shown.length }, () => BLANK);
   return [...header, ...shown, ...blank, ...pane, statusBar(model, now, top, rows)]
     .slice(-Math.max(1, model.rows))
-    .map((each) => fitToWidth(each, model.columns));
+    .map((content) => fitToWidth(content, model.columns));
 }
 
 /** Returns the number of rows available to the body. */
@@ -74,7 +75,7 @@ function disconnectedLines(
   const staleNote = isStale ? " The status below is stale." : "";
   return [
     line(styled(`NOT CONNECTED for ${seconds}s, retrying.${staleNote}`, "bad")),
-    ...wrapText(lost.why, columns).map((part) => line(styled(part, "bad"))),
+    ...wrapText(lost.why, columns).map((row) => line(styled(row, "bad"))),
   ];
 }
 
@@ -84,11 +85,13 @@ function bodyLines({ mode, body, selected }: LiveModel): readonly Line[] {
   if (mode.kind === "help")
     return [
       heading("Keys:"),
-      ...HELP.map(([key, description]) => line("  ", styled(key.padEnd(24), "heading"), description)),
+      ...KEY_BINDINGS.map(([key, description]) => line("  ", styled(key.padEnd(24), "heading"), description)),
     ];
   const selectable = body.selectables[selected];
   if (!selectable) return body.lines;
-  return body.lines.map((each, index) => (index === selectable.line ? withSelected(each, selectable.span) : each));
+  return body.lines.map((content, index) =>
+    index === selectable.line ? withSelected(content, selectable.span) : content,
+  );
 }
 
 function withSelected(content: Line, selected: number): Line {
@@ -99,12 +102,12 @@ function paneLines({ mode, pane, journal, showsJournal, rows, columns }: LiveMod
   if (mode.kind === "choose") {
     return [
       paneTitle("Actions", columns),
-      ...mode.actions.map((words, index) => line(`${index + 1}  crm ${words.join(" ")}`)),
+      ...mode.actions.map((command, index) => line(`${index + 1}  crm ${command.join(" ")}`)),
     ];
   }
   if (pane) {
     const height = Math.max(1, Math.floor(rows / 2) - 1);
-    const lines = pane.lines.flatMap((each) => wrapLine(each, columns)).slice(pane.top, pane.top + height);
+    const lines = pane.lines.flatMap((content) => wrapLine(content, columns)).slice(pane.top, pane.top + height);
     return [paneTitle(pane.title, columns), ...lines];
   }
   if (!showsJournal || rows < MIN_ROWS_FOR_JOURNAL || journal.length === 0) return [];
@@ -158,8 +161,8 @@ function wrapLine(content: Line, columns: number): Line[] {
   const text = plainText(content);
   if (text.length <= columns) return [content];
   const indent = /^[ *]*/.exec(text)?.[0].length ?? 0;
-  const [first = "", ...more] = wrapText(text.slice(indent), Math.max(1, columns - indent));
-  return [line(text.slice(0, indent) + first), ...more.map((part) => line(" ".repeat(indent) + part))];
+  const [first = "", ...continuation] = wrapText(text.slice(indent), Math.max(1, columns - indent));
+  return [line(text.slice(0, indent) + first), ...continuation.map((row) => line(" ".repeat(indent) + row))];
 }
 
 const TAB_STOP = 8;
@@ -178,9 +181,9 @@ function expandTabs(text: string, startColumn: number): string {
   let column = startColumn;
   let expanded = "";
   for (const character of text) {
-    const shown = character === "\t" ? " ".repeat(TAB_STOP - (column % TAB_STOP)) : character;
-    expanded += shown;
-    column += character === "\t" ? shown.length : 1;
+    const replacement = character === "\t" ? " ".repeat(TAB_STOP - (column % TAB_STOP)) : character;
+    expanded += replacement;
+    column += character === "\t" ? replacement.length : 1;
   }
   return expanded;
 }

@@ -1,5 +1,5 @@
 /** The key bindings listed on the help screen. */
-export const HELP: readonly (readonly [key: string, does: string])[] = [
+export const KEY_BINDINGS: readonly (readonly [key: string, description: string])[] = [
   ["arrows PgUp PgDn", "select a node or resource (also Home, End)"],
   ["Enter", "show details of the selection; Esc closes them"],
   ["a", "choose an action (asks for confirmation)"],

@@ -3,8 +3,8 @@
  */
 import {
   type DisplayOptions,
-  type FencingLevel,
-  SUMMARY,
+  type FencingHistoryLevel,
+  SUMMARY_SECTIONS,
   toggleSections,
   withFencingLevel,
   withSections,
@@ -23,8 +23,8 @@ export interface KeyResult {
 }
 
 /** `key` is a printable character or a key name such as `up`, `pagedown` or `C-c`. */
-export function pressKey(before: LiveModel, key: string, now: number): KeyResult | "quit" {
-  const model = { ...before, notice: "" };
+export function pressKey(previous: LiveModel, key: string, now: number): KeyResult | "quit" {
+  const model = { ...previous, notice: "" };
   if (key === "C-c") return "quit";
   switch (model.mode.kind) {
     case "search":
@@ -95,9 +95,9 @@ function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | u
     case "L":
       return toggleSections(display, ["bans"]);
     case "D":
-      return toggleSections(display, SUMMARY);
+      return toggleSections(display, SUMMARY_SECTIONS);
     case "m":
-      return withFencingLevel(display, ((display.fencingLevel + 1) % 4) as FencingLevel);
+      return withFencingLevel(display, ((display.fencingLevel + 1) % 4) as FencingHistoryLevel);
     default:
       return undefined;
   }
@@ -110,8 +110,8 @@ function showDetails(model: LiveModel, { kind, id }: Subject): KeyResult {
   const { status, display } = model;
   if (kind === "resource") return { model: { ...model, notice: `crm explain ${id} ...` }, crm: ["explain", id] };
   if (!status) return { model };
-  const shown = withSections(display, ["attributes", "failcounts", "links", "fencing-succeeded"]);
-  const lines = statusText(status, { ...shown, groupByNode: true, detail: true, fencingLevel: 3, onlyNode: id });
+  const nodeDisplay = withSections(display, ["attributes", "failcounts", "links", "fencing-succeeded"]);
+  const lines = statusText(status, { ...nodeDisplay, groupByNode: true, detail: true, fencingLevel: 3, onlyNode: id });
   return { model: { ...model, pane: { title: `Node ${id}`, lines, top: 0 } } };
 }
 
@@ -123,8 +123,8 @@ function offerActions(model: LiveModel, subject: Subject): LiveModel {
 
 function toggleFold(model: LiveModel, subject: Subject): LiveModel {
   const key = subjectKey(subject);
-  const others = [...model.folded].filter((each) => each !== key);
-  return rebuildBody({ ...model, folded: new Set(model.folded.has(key) ? others : [...others, key]) });
+  const otherKeys = [...model.folded].filter((foldedKey) => foldedKey !== key);
+  return rebuildBody({ ...model, folded: new Set(model.folded.has(key) ? otherKeys : [...otherKeys, key]) });
 }
 
 function closePane({ pane: _, ...model }: LiveModel): LiveModel {
@@ -134,22 +134,22 @@ function closePane({ pane: _, ...model }: LiveModel): LiveModel {
 // ---- navigation ----
 
 function navigate(model: LiveModel, key: string, now: number): LiveModel {
-  const page = Math.max(1, bodyRows(model, now) - 1);
+  const pageRows = Math.max(1, bodyRows(model, now) - 1);
   if (model.pane && (key === "pageup" || key === "pagedown")) {
-    const last = Math.max(0, model.pane.lines.length - 1);
-    const top = Math.max(0, Math.min(last, model.pane.top + (key === "pagedown" ? page : -page)));
+    const lastLine = Math.max(0, model.pane.lines.length - 1);
+    const top = Math.max(0, Math.min(lastLine, model.pane.top + (key === "pagedown" ? pageRows : -pageRows)));
     return { ...model, pane: { ...model.pane, top } };
   }
   const { selectables, lines } = model.body;
   const currentLine = selectables[model.selected]?.line ?? 0;
-  const above = selectables.findLastIndex(({ line }) => line < currentLine);
+  const indexAbove = selectables.findLastIndex(({ line }) => line < currentLine);
   const targets: Readonly<Record<string, number>> = {
     left: model.selected - 1,
     right: model.selected + 1,
-    up: selectables.findIndex(({ line }) => line === selectables[above]?.line),
+    up: selectables.findIndex(({ line }) => line === selectables[indexAbove]?.line),
     down: selectables.findIndex(({ line }) => line > currentLine),
-    pageup: selectables.findIndex(({ line }) => line >= currentLine - page),
-    pagedown: selectables.findLastIndex(({ line }) => line <= currentLine + page),
+    pageup: selectables.findIndex(({ line }) => line >= currentLine - pageRows),
+    pagedown: selectables.findLastIndex(({ line }) => line <= currentLine + pageRows),
     home: 0,
     end: selectables.length - 1,
   };
@@ -157,15 +157,16 @@ function navigate(model: LiveModel, key: string, now: number): LiveModel {
   if (target === undefined) return model;
   // Scroll past the last selectable name, so that the remaining lines can be read.
   if (target < 0 || target >= selectables.length)
-    return { ...model, top: key === "down" ? Math.max(0, lines.length - page - 1) : 0 };
+    return { ...model, top: key === "down" ? Math.max(0, lines.length - pageRows - 1) : 0 };
   return select(model, target, now);
 }
 
 function select(model: LiveModel, selected: number, now: number): LiveModel {
   const selectedLine = model.body.selectables[selected]?.line ?? 0;
   const rows = bodyRows(model, now);
-  const isFirst = selected === 0 || selectedLine < rows - 1;
-  const top = isFirst && selectedLine < rows ? 0 : Math.min(Math.max(model.top, selectedLine - rows + 2), selectedLine);
+  const isNearTop = selected === 0 || selectedLine < rows - 1;
+  const top =
+    isNearTop && selectedLine < rows ? 0 : Math.min(Math.max(model.top, selectedLine - rows + 2), selectedLine);
   return { ...model, selected, top };
 }
 
@@ -182,7 +183,7 @@ function editSearch(model: LiveModel, text: string, key: string, now: number): L
 function findNext(model: LiveModel, now: number): LiveModel {
   const { selectables, lines } = model.body;
   const query = model.lastSearch.toLowerCase();
-  const order = selectables.map((_, index) => (model.selected + 1 + index) % selectables.length);
+  const searchOrder = selectables.map((_, index) => (model.selected + 1 + index) % selectables.length);
   const isMatch = (index: number) => {
     const selectable = selectables[index];
     return (
@@ -192,6 +193,6 @@ function findNext(model: LiveModel, now: number): LiveModel {
         .includes(query)
     );
   };
-  const match = query === "" ? undefined : order.find(isMatch);
+  const match = query === "" ? undefined : searchOrder.find(isMatch);
   return match === undefined ? { ...model, notice: `'${model.lastSearch}' not found` } : select(model, match, now);
 }

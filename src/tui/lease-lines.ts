@@ -9,35 +9,37 @@ import type { StatusModel } from "../status/model.js";
 import { item, type Line, type Span, subjectSpan } from "../status/text/lines.js";
 
 /** The placement of each instance after the outstanding leases have expired. */
-export type Successors = Readonly<Record<string, Placement>>;
+export type TakeoverPlacements = Readonly<Record<string, Placement>>;
 
 /** Runs the scheduler as if the leases had expired. Returns no placements if no lease is outstanding. */
-export function predictSuccessors(state: ClusterState): Successors {
+export function predictTakeovers(state: ClusterState): TakeoverPlacements {
   const { leases } = state.status;
   if (!leases || leases.over) return {};
   return schedule({ ...extractSchedulerInput(state, leases.until), leases: "over" }).placements;
 }
 
-export function leaseLines({ state, view, now }: StatusModel, successors: Successors): Line[] {
+export function leaseLines({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): Line[] {
   const { leases } = state.status;
   if (!leases || leases.over) return [];
   const lostNodes = view.nodes
     .filter((node) => node.state === "lost" || node.state === "unseen")
     .map(({ name }) => name);
-  const leased = new Set(
-    view.observation.instances.flatMap((each) => (each.resource.requires === "lease" ? each.historyId : [])),
+  const leasedIds = new Set(
+    view.observation.instances.flatMap((instance) =>
+      instance.resource.requires === "lease" ? instance.historyId : [],
+    ),
   );
-  const waiting = view.resources
+  const awaitingExpiry = view.resources
     .flatMap(instanceViews)
-    .filter(({ historyId, on }) => leased.has(historyId) && on.every(({ node }) => lostNodes.includes(node)));
+    .filter(({ historyId, on }) => leasedIds.has(historyId) && on.every(({ node }) => lostNodes.includes(node)));
   const secondsLeft = (Math.max(0, leases.until - now) / 1000).toFixed(1);
-  return waiting.map(({ id, historyId, on }) => {
+  return awaitingExpiry.map(({ id, historyId, on }) => {
     const holders = on.length > 0 ? sortedNames(on.map(({ node }) => node)) : lostNodes;
     const holderSpans = holders.flatMap((name, index): Span[] => [
       { text: index > 0 ? " or " : "" },
       subjectSpan("node", name),
     ]);
-    const successor = successors[id]?.node;
+    const successor = takeovers[id]?.node;
     const takeover =
       successor === undefined
         ? [", but no node can take over"]

@@ -6,14 +6,14 @@
  */
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { type DisplayOptions, SUMMARY, withoutSections } from "../status/display-options.js";
+import { type DisplayOptions, SUMMARY_SECTIONS, withoutSections } from "../status/display-options.js";
 import { buildStatusModel, type StatusModel } from "../status/model.js";
 import { formatTime } from "../status/text/date.js";
 import { describeEntry } from "../status/text/journal-entries.js";
 import { type Line, line, styled } from "../status/text/lines.js";
 import type { CrmCommand } from "./actions.js";
 import { type Body, buildBody, EMPTY_BODY, subjectKey } from "./body.js";
-import { predictSuccessors, type Successors } from "./lease-lines.js";
+import { predictTakeovers, type TakeoverPlacements } from "./lease-lines.js";
 
 export interface LiveModel {
   readonly display: DisplayOptions;
@@ -23,7 +23,7 @@ export interface LiveModel {
   /** The latest status. Not refreshed while the connection is lost. */
   readonly status?: StatusModel;
   /** Computed once per cluster state, because it takes a scheduler run. */
-  readonly successors: Successors;
+  readonly successors: TakeoverPlacements;
   readonly body: Body;
   /** The `subjectKey` of each folded heading. */
   readonly folded: ReadonlySet<string>;
@@ -54,6 +54,7 @@ export type Mode =
   | { readonly kind: "choose"; readonly actions: readonly CrmCommand[] }
   | { readonly kind: "confirm"; readonly action: CrmCommand };
 
+/** The connection to the local daemon. `since` is in milliseconds since the epoch, like every `now` in this file. */
 export type Connection =
   | { readonly kind: "connecting" }
   | { readonly kind: "connected" }
@@ -62,7 +63,7 @@ export type Connection =
 /** The summary starts hidden, because the header has its essentials. The `D` key shows it. */
 export function newLiveModel(display: DisplayOptions, rows: number, columns: number): LiveModel {
   return {
-    display: { ...withoutSections(display, SUMMARY), nodeDetails: true },
+    display: { ...withoutSections(display, SUMMARY_SECTIONS), nodeDetails: true },
     rows,
     columns,
     connection: { kind: "connecting" },
@@ -80,7 +81,7 @@ export function newLiveModel(display: DisplayOptions, rows: number, columns: num
 }
 
 export function applyState(model: LiveModel, state: ClusterState, now: number): LiveModel {
-  const successors = predictSuccessors(state);
+  const successors = predictTakeovers(state);
   return rebuildBody({ ...model, connection: { kind: "connected" }, status: buildStatusModel(state, now), successors });
 }
 
@@ -91,9 +92,9 @@ export function advanceTime(model: LiveModel, now: number): LiveModel {
   return rebuildBody({ ...model, status: buildStatusModel(status.state, now) });
 }
 
-export function markDisconnected(model: LiveModel, why: string, now: number): LiveModel {
+export function markDisconnected(model: LiveModel, reason: string, now: number): LiveModel {
   const since = model.connection.kind === "lost" ? model.connection.since : now;
-  return { ...model, connection: { kind: "lost", why, since } };
+  return { ...model, connection: { kind: "lost", why: reason, since } };
 }
 
 export function resize(model: LiveModel, rows: number, columns: number): LiveModel {
@@ -118,11 +119,11 @@ export function showOutput(model: LiveModel, title: string, lines: readonly stri
 export function rebuildBody(model: LiveModel): LiveModel {
   if (!model.status) return model;
   const body = buildBody(model.status, model.successors, model.display, model.folded);
-  const before = model.body.selectables[model.selected]?.subject;
-  const same = body.selectables.flatMap(({ subject }, index) =>
-    before !== undefined && subjectKey(subject) === subjectKey(before) ? [index] : [],
+  const previousSubject = model.body.selectables[model.selected]?.subject;
+  const matchingIndexes = body.selectables.flatMap(({ subject }, index) =>
+    previousSubject !== undefined && subjectKey(subject) === subjectKey(previousSubject) ? [index] : [],
   );
-  const nearest = same.sort((a, b) => Math.abs(a - model.selected) - Math.abs(b - model.selected))[0];
+  const nearest = matchingIndexes.sort((a, b) => Math.abs(a - model.selected) - Math.abs(b - model.selected))[0];
   const selected = nearest ?? Math.max(0, Math.min(model.selected, body.selectables.length - 1));
   return { ...model, body, selected };
 }

@@ -8,9 +8,9 @@ import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { StatusModel } from "../status/model.js";
 import { fencingActionNoun } from "../status/text/fencing-lines.js";
 import { heading, item, type Line, styled, subjectSpan } from "../status/text/lines.js";
-import { leaseLines, type Successors } from "./lease-lines.js";
+import { leaseLines, type TakeoverPlacements } from "./lease-lines.js";
 
-export function progressLines(status: StatusModel, successors: Successors): Line[] {
+export function progressLines(status: StatusModel, successors: TakeoverPlacements): Line[] {
   const { state, now } = status;
   const operations = sortedKeys(state.status.nodes).flatMap((node) =>
     Object.values(state.status.nodes[node]?.operations ?? {})

@@ -24,7 +24,7 @@ import {
 
 const RETRY_MS = 1000;
 /** The ticking clock in the status bar shows that the screen is not frozen. */
-const CLOCK_MS = 1000;
+const CLOCK_TICK_MS = 1000;
 /** Repaints are delayed by this long, so that a burst of changes is painted once. */
 const PAINT_DELAY_MS = 40;
 const JOURNAL_ENTRIES = 50;
@@ -34,7 +34,7 @@ export interface LiveOptions {
   /** How often the status is rebuilt when the cluster state does not change. */
   readonly intervalMs: number;
   /** Runs a `crm` command and resolves to its output lines. */
-  readonly crm: (line: CrmCommand) => Promise<readonly string[]>;
+  readonly crm: (command: CrmCommand) => Promise<readonly string[]>;
 }
 
 /** Runs the live screen until the user quits. Resolves to the exit code. */
@@ -53,30 +53,30 @@ export async function runLiveScreen(options: LiveOptions): Promise<number> {
 class LiveScreen {
   private readonly box: blessed.Widgets.BoxElement;
   private readonly quit: Promise<void>;
-  private end: () => void = () => undefined;
+  private requestQuit: () => void = () => undefined;
   private model: LiveModel;
   private client: ClusterClient | undefined;
   private stopped = false;
   private refreshedAt = 0;
   private paintTimer: NodeJS.Timeout | undefined;
   private retryTimer: NodeJS.Timeout | undefined;
-  private clock: NodeJS.Timeout | undefined;
+  private clockTimer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly screen: blessed.Widgets.Screen,
     private readonly options: LiveOptions,
   ) {
     this.quit = new Promise((resolve) => {
-      this.end = resolve;
+      this.requestQuit = resolve;
     });
     this.box = blessed.box({ top: 0, left: 0, width: "100%", height: "100%", wrap: false, tags: false });
     screen.append(this.box);
     this.model = newLiveModel(options.display, Number(screen.height), Number(screen.width));
     screen.on("keypress", (character: string | undefined, key: { full?: string; name?: string }) =>
-      this.press(keyName(character, key)),
+      this.handleKey(keyName(character, key)),
     );
     screen.on("resize", () => this.show(resize(this.model, Number(screen.height), Number(screen.width))));
-    for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.once(signal, () => this.end());
+    for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.once(signal, () => this.requestQuit());
     this.tick();
     void this.watchCluster();
   }
@@ -87,25 +87,25 @@ class LiveScreen {
 
   stop(): void {
     this.stopped = true;
-    clearTimeout(this.clock);
+    clearTimeout(this.clockTimer);
     clearTimeout(this.paintTimer);
     clearTimeout(this.retryTimer);
     this.client?.close();
   }
 
-  private press(key: string): void {
+  private handleKey(key: string): void {
     const result = pressKey(this.model, key, Date.now());
     if (result === "quit") {
-      this.end();
+      this.requestQuit();
       return;
     }
     this.show(result.model);
     if (result.crm) void this.runCommand(result.crm);
   }
 
-  private async runCommand(line: CrmCommand): Promise<void> {
-    const output = await this.options.crm(line);
-    const commandLine = line.filter((word) => word !== "--yes").join(" ");
+  private async runCommand(command: CrmCommand): Promise<void> {
+    const output = await this.options.crm(command);
+    const commandLine = command.filter((word) => word !== "--yes").join(" ");
     this.show(showOutput(this.model, `crm ${commandLine}`, output));
   }
 
@@ -118,8 +118,8 @@ class LiveScreen {
   }
 
   private armClock(now: number): void {
-    clearTimeout(this.clock);
-    this.clock = setTimeout(() => this.tick(), Math.min(CLOCK_MS, Math.max(1, this.msUntilRefresh(now))));
+    clearTimeout(this.clockTimer);
+    this.clockTimer = setTimeout(() => this.tick(), Math.min(CLOCK_TICK_MS, Math.max(1, this.msUntilRefresh(now))));
   }
 
   /** Returns the time until the status must be rebuilt to keep its timers current. */
@@ -136,7 +136,7 @@ class LiveScreen {
         this.show(markDisconnected(this.model, errorMessage(error), Date.now()));
       }
       this.client?.close();
-      if (!this.stopped) await this.pause();
+      if (!this.stopped) await this.waitBeforeRetry();
     }
   }
 
@@ -149,7 +149,7 @@ class LiveScreen {
     if (response.kind === "journal") this.show(applyJournal(this.model, response.entries));
   }
 
-  private pause(): Promise<void> {
+  private waitBeforeRetry(): Promise<void> {
     return new Promise((resolve) => {
       this.retryTimer = setTimeout(resolve, RETRY_MS);
     });
@@ -163,8 +163,8 @@ class LiveScreen {
 
   private paint(): void {
     this.paintTimer = undefined;
-    const print = this.hasColours() ? colouredText : inverseText;
-    this.box.setContent(renderFrame(this.model, Date.now()).map(print).join("\n"));
+    const renderLine = this.hasColours() ? colouredText : inverseText;
+    this.box.setContent(renderFrame(this.model, Date.now()).map(renderLine).join("\n"));
     this.screen.render();
   }
 

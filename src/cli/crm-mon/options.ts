@@ -4,9 +4,9 @@ import { parseDuration } from "../../core/model/duration.js";
 import {
   DEFAULT_DISPLAY,
   type DisplayOptions,
-  type FencingLevel,
+  type FencingHistoryLevel,
   FULL_DISPLAY,
-  SUMMARY,
+  SUMMARY_SECTIONS,
   withFencingLevel,
   withoutSections,
   withSections,
@@ -184,7 +184,7 @@ function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
   if (options.has("failcounts")) display = withSections(display, ["failcounts"]);
   if (options.has("operations") || options.has("timing-details")) display = withSections(display, ["operations"]);
   if (options.has("show-node-attributes")) display = withSections(display, ["attributes"]);
-  if (options.has("hide-headers")) display = withoutSections(display, SUMMARY);
+  if (options.has("hide-headers")) display = withoutSections(display, SUMMARY_SECTIONS);
   if (options.has("L") || options.has("neg-locations"))
     display = { ...withSections(display, ["bans"]), banPrefix: options.get("neg-locations") ?? "" };
   const level = options.has("m") ? "2" : options.get("fence-history");
@@ -201,7 +201,7 @@ function applySections(options: ParsedOptions, initial: DisplayOptions): Display
   return display;
 }
 
-function parseFencingLevel(text: string): FencingLevel {
+function parseFencingLevel(text: string): FencingHistoryLevel {
   const level = ([0, 1, 2, 3] as const).find((candidate) => text === String(candidate));
   if (level === undefined) throw usageError(`unknown fencing level '${text}': use 0, 1, 2 or 3`);
   return level;

@@ -4,7 +4,7 @@ import {
   DEFAULT_DISPLAY,
   type DisplayOptions,
   FULL_DISPLAY,
-  SUMMARY,
+  SUMMARY_SECTIONS,
   withoutSections,
   withSections,
 } from "../../status/display-options.js";
@@ -21,12 +21,12 @@ const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChan
   ["ops", (options) => withSections(options, ["operations"])],
   ["timing", (options) => ({ ...withSections(options, ["operations"]), timing: true })],
   ["failcounts", (options) => withSections(options, ["failcounts"])],
-  ["noheaders", (options) => withoutSections(options, SUMMARY)],
+  ["noheaders", (options) => withoutSections(options, SUMMARY_SECTIONS)],
   ["detail", (options) => ({ ...options, detail: true })],
   ["brief", (options) => ({ ...options, brief: true })],
   ["full", withFullDetail],
   ["verbose", (options) => ({ ...options, detail: true })],
-  ["quiet", (options) => withoutSections(options, SUMMARY)],
+  ["quiet", (options) => withoutSections(options, SUMMARY_SECTIONS)],
 ]);
 
 /** The output formats other than text. */

@@ -11,18 +11,18 @@ import type { AttributeReader } from "./attribute-values.js";
 import { makeXmlId } from "./ids.js";
 import type { CibProblems } from "./problems.js";
 
-const KNOWN = ["acl_role", "acl_target", "acl_permission", "role"];
+const SUPPORTED_TAGS = ["acl_role", "acl_target", "acl_permission", "role"];
 
 export class AccessReader {
   constructor(
     private readonly problems: CibProblems,
-    private readonly read: AttributeReader,
+    private readonly attributeReader: AttributeReader,
   ) {}
 
   readSection(section: XmlElement | undefined): Pick<Configuration, "aclRoles" | "aclTargets"> {
-    for (const each of section?.children ?? []) {
-      const unknown = [each, ...each.children].find(({ tag }) => !KNOWN.includes(tag));
-      if (unknown) this.problems.warning(unknown, `<${unknown.tag}> is not supported and grants no access`);
+    for (const child of section?.children ?? []) {
+      const unsupported = [child, ...child.children].find(({ tag }) => !SUPPORTED_TAGS.includes(tag));
+      if (unsupported) this.problems.warning(unsupported, `<${unsupported.tag}> is not supported and grants no access`);
     }
     const aclRoles = childrenOf(section, "acl_role").map((role) => this.readRole(role));
     const aclTargets = childrenOf(section, "acl_target").map((target) => this.readTarget(target));
@@ -36,20 +36,20 @@ export class AccessReader {
     const permissions = childrenOf(role, "acl_permission").map(({ attributes }) => {
       return `${attributes.kind} ${readSubject(attributes)}`;
     });
-    return { id: this.read.required(role, "id"), permissions };
+    return { id: this.attributeReader.required(role, "id"), permissions };
   }
 
   private readTarget(target: XmlElement): AclTarget {
-    const roles = childrenOf(target, "role").map((role) => this.read.required(role, "id"));
-    return { id: target.attributes.name ?? this.read.required(target, "id"), roles };
+    const roles = childrenOf(target, "role").map((role) => this.attributeReader.required(role, "id"));
+    return { id: target.attributes.name ?? this.attributeReader.required(target, "id"), roles };
   }
 }
 
 function readSubject({ reference, "object-type": type, attribute, xpath = "" }: XmlElement["attributes"]): string {
   if (reference !== undefined) return `ref:${reference}`;
   if (type !== undefined) return `type:${type}${attribute === undefined ? "" : ` attribute:${attribute}`}`;
-  const short = xpathToSubject(xpath);
-  return /^(ref|type):/.test(short) ? `xpath:${xpath}` : short;
+  const abbreviated = xpathToSubject(xpath);
+  return /^(ref|type):/.test(abbreviated) ? `xpath:${xpath}` : abbreviated;
 }
 
 export function printAccess({ aclRoles = [], aclTargets = [] }: Configuration): readonly XmlElement[] {

@@ -7,7 +7,7 @@
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Values } from "../../core/cib/configuration.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
-import type { SetReader } from "./attribute-sets.js";
+import type { AttributeSetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
 import { makeXmlId } from "./ids.js";
 import { printSets } from "./print-attribute-sets.js";
@@ -16,8 +16,8 @@ import type { CibProblems } from "./problems.js";
 export class AlertReader {
   constructor(
     private readonly problems: CibProblems,
-    private readonly read: AttributeReader,
-    private readonly sets: SetReader,
+    private readonly attributeReader: AttributeReader,
+    private readonly setReader: AttributeSetReader,
   ) {}
 
   readSection(section: XmlElement | undefined): readonly Alert[] {
@@ -27,14 +27,17 @@ export class AlertReader {
   private readAlert(alert: XmlElement): Alert {
     const selection = childOf(alert, "select");
     const select = ALERT_SUBJECTS.filter((subject) => childOf(selection, `select_${subject}`));
-    const names = childrenOf(childOf(selection, "select_attributes"), "attribute");
+    const selectedAttributes = childrenOf(childOf(selection, "select_attributes"), "attribute");
     return {
-      id: this.read.required(alert, "id"),
-      path: this.read.required(alert, "path"),
+      id: this.attributeReader.required(alert, "id"),
+      path: this.attributeReader.required(alert, "path"),
       ...this.readOptions(alert),
       ...defined({
         select: select.length > 0 ? select : undefined,
-        selectAttributes: names.length > 0 ? names.map((each) => this.read.required(each, "name")) : undefined,
+        selectAttributes:
+          selectedAttributes.length > 0
+            ? selectedAttributes.map((attribute) => this.attributeReader.required(attribute, "name"))
+            : undefined,
       }),
       recipients: childrenOf(alert, "recipient").map((recipient): AlertRecipient => {
         const { id, value = "" } = recipient.attributes;
@@ -43,18 +46,18 @@ export class AlertReader {
     };
   }
 
-  private readOptions(from: XmlElement) {
+  private readOptions(owner: XmlElement) {
     return {
-      attributes: this.readValues(from, "instance_attributes"),
-      meta: this.readValues(from, "meta_attributes"),
-      ...defined({ description: from.attributes.description }),
+      attributes: this.readValues(owner, "instance_attributes"),
+      meta: this.readValues(owner, "meta_attributes"),
+      ...defined({ description: owner.attributes.description }),
     };
   }
 
-  private readValues(from: XmlElement, tag: string): Values {
-    const { plain, sets = [] } = this.sets.readValuesOrSets(from, tag);
+  private readValues(owner: XmlElement, tag: string): Values {
+    const { plain, sets = [] } = this.setReader.readValuesOrSets(owner, tag);
     if (sets.length === 0) return plain;
-    this.problems.warning(from, `<${tag}> of an alert is ignored: multiple sets and rules are not supported yet`);
+    this.problems.warning(owner, `<${tag}> of an alert is ignored: multiple sets and rules are not supported yet`);
     return {};
   }
 }
@@ -64,7 +67,7 @@ export function printAlert(alert: Alert): XmlElement {
   return element("alert", defined({ id, description, path }), [
     ...printOptions(alert, id),
     ...printSelection(alert),
-    ...recipients.map((each, index) => printRecipient(each, makeXmlId(id, "recipient", String(index + 1)))),
+    ...recipients.map((recipient, index) => printRecipient(recipient, makeXmlId(id, "recipient", String(index + 1)))),
   ]);
 }
 
@@ -82,7 +85,11 @@ function printOptions({ attributes, meta }: Alert | AlertRecipient, id: string):
 
 function printSelection({ id, select, selectAttributes = [] }: Alert): readonly XmlElement[] {
   if (!select) return [];
-  const names = selectAttributes.map((name) => element("attribute", { id: makeXmlId(id, "select", name), name }));
-  const subjects = select.map((subject) => element(`select_${subject}`, {}, subject === "attributes" ? names : []));
+  const attributeElements = selectAttributes.map((name) =>
+    element("attribute", { id: makeXmlId(id, "select", name), name }),
+  );
+  const subjects = select.map((subject) =>
+    element(`select_${subject}`, {}, subject === "attributes" ? attributeElements : []),
+  );
   return [element("select", {}, subjects)];
 }

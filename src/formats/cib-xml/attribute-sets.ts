@@ -26,29 +26,30 @@ export interface ValuesOrSets {
   readonly sets?: readonly AttributeSet[];
 }
 
-export class SetReader {
+/** Reads attribute sets and rules. `byId` holds the possible targets of an `id-ref`. */
+export class AttributeSetReader {
   constructor(
     private readonly problems: CibProblems,
-    private readonly read: AttributeReader,
+    private readonly attributeReader: AttributeReader,
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
   readValuesOrSets(parent: XmlElement | undefined, tag: string): ValuesOrSets {
     const sets = this.readSets(parent, tag);
-    const [only] = sets;
-    if (!only) return { plain: {} };
-    return sets.length === 1 && !only.rule ? { plain: only.values } : { plain: {}, sets };
+    const [firstSet] = sets;
+    if (!firstSet) return { plain: {} };
+    return sets.length === 1 && !firstSet.rule ? { plain: firstSet.values } : { plain: {}, sets };
   }
 
   readSets(parent: XmlElement | undefined, tag: string): readonly AttributeSet[] {
     return (parent?.children ?? []).filter((child) => child.tag === tag).map((child) => this.readSet(child));
   }
 
-  resolve(from: XmlElement): XmlElement {
-    const reference = from.attributes["id-ref"];
-    const target = resolveIdRef(from, this.byId);
-    if (reference !== undefined && target === from) {
-      this.problems.error(from, `id-ref to ${quoted(reference)}, but no <${from.tag}> has this id`, "id-ref");
+  resolve(element: XmlElement): XmlElement {
+    const reference = element.attributes["id-ref"];
+    const target = resolveIdRef(element, this.byId);
+    if (reference !== undefined && target === element) {
+      this.problems.error(element, `id-ref to ${quoted(reference)}, but no <${element.tag}> has this id`, "id-ref");
     }
     return target;
   }
@@ -56,11 +57,11 @@ export class SetReader {
   private readSet(original: XmlElement): AttributeSet {
     const set = this.resolve(original);
     const rule = childOf(set, "rule");
-    const copied = set !== original;
+    const isReference = set !== original;
     return {
-      id: copied ? "" : (set.attributes.id ?? ""),
-      score: this.read.score(set) ?? 0,
-      ...(rule ? { rule: copied ? withoutIds(this.readRule(rule)) : this.readRule(rule) } : {}),
+      id: isReference ? "" : (set.attributes.id ?? ""),
+      score: this.attributeReader.score(set) ?? 0,
+      ...(rule ? { rule: isReference ? withoutIds(this.readRule(rule)) : this.readRule(rule) } : {}),
       values: this.readPairs(set),
     };
   }
@@ -74,28 +75,28 @@ export class SetReader {
     return values;
   }
 
-  private readPair(original: XmlElement, into: Record<string, string>): void {
+  private readPair(original: XmlElement, values: Record<string, string>): void {
     const pair = this.resolve(original);
-    const name = original.attributes.name ?? this.read.required(pair, "name");
+    const name = original.attributes.name ?? this.attributeReader.required(pair, "name");
     if (name === "__proto__") this.problems.error(pair, "the name __proto__ is not allowed", "name");
-    else if (!Object.hasOwn(into, name)) into[name] = pair.attributes.value ?? "";
+    else if (!Object.hasOwn(values, name)) values[name] = pair.attributes.value ?? "";
   }
 
   readRule(original: XmlElement): Rule {
     const rule = this.resolve(original);
-    return rule === original ? this.readOwnRule(rule) : withoutIds(this.readOwnRule(rule));
+    return rule === original ? this.readResolvedRule(rule) : withoutIds(this.readResolvedRule(rule));
   }
 
-  private readOwnRule(rule: XmlElement): Rule {
-    const from = rule.attributes;
+  private readResolvedRule(rule: XmlElement): Rule {
+    const attributes = rule.attributes;
     return {
       kind: "rule",
-      id: from.id ?? "",
-      boolean: this.read.choice(rule, "boolean-op", ["and", "or"] as const) ?? "and",
+      id: attributes.id ?? "",
+      boolean: this.attributeReader.choice(rule, "boolean-op", ["and", "or"] as const) ?? "and",
       ...defined({
-        score: this.read.score(rule),
-        scoreAttribute: from["score-attribute"],
-        role: this.read.role(rule, "role"),
+        score: this.attributeReader.score(rule),
+        scoreAttribute: attributes["score-attribute"],
+        role: this.attributeReader.role(rule, "role"),
       }),
       conditions: rule.children.flatMap((child) => this.readCondition(child)),
     };
@@ -123,13 +124,14 @@ export class SetReader {
     return {
       kind: "attribute",
       id,
-      attribute: this.read.required(element, "attribute"),
+      attribute: this.attributeReader.required(element, "attribute"),
       operation:
-        this.read.choice(element, "operation", ATTRIBUTE_OPERATIONS) ?? this.reportInvalidOperation(element, "eq"),
+        this.attributeReader.choice(element, "operation", ATTRIBUTE_OPERATIONS) ??
+        this.reportInvalidOperation(element, "eq"),
       ...defined({
-        type: this.read.choice(element, "type", VALUE_TYPES),
+        type: this.attributeReader.choice(element, "type", VALUE_TYPES),
         value,
-        valueSource: this.read.choice(element, "value-source", VALUE_SOURCES),
+        valueSource: this.attributeReader.choice(element, "value-source", VALUE_SOURCES),
       }),
     };
   }
@@ -139,7 +141,7 @@ export class SetReader {
     return {
       kind: "date",
       id,
-      operation: this.read.choice(element, "operation", DATE_OPERATIONS) ?? "in_range",
+      operation: this.attributeReader.choice(element, "operation", DATE_OPERATIONS) ?? "in_range",
       ...defined({
         start,
         end,
@@ -156,8 +158,8 @@ export class SetReader {
 
   private readOperationCondition(element: XmlElement): OperationCondition {
     const { id = "" } = element.attributes;
-    const name = this.read.required(element, "name");
-    return { kind: "operation", id, name, ...defined({ interval: this.read.interval(element) }) };
+    const name = this.attributeReader.required(element, "name");
+    return { kind: "operation", id, name, ...defined({ interval: this.attributeReader.interval(element) }) };
   }
 
   private reportInvalidOperation<T>(element: XmlElement, fallback: T): T {
@@ -173,10 +175,10 @@ function withoutIds<T extends Condition>(condition: T): T {
 }
 
 /** Returns the target of the element's `id-ref`, or the element itself if there is no target with the same tag. */
-export function resolveIdRef(from: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
-  const reference = from.attributes["id-ref"];
+export function resolveIdRef(element: XmlElement, byId: ReadonlyMap<string, XmlElement>): XmlElement {
+  const reference = element.attributes["id-ref"];
   const target = reference === undefined ? undefined : byId.get(reference);
-  return target?.tag === from.tag ? target : from;
+  return target?.tag === element.tag ? target : element;
 }
 
 function readDateParts(element: XmlElement | undefined): Values | undefined {

@@ -4,7 +4,7 @@ import { defined } from "../common/defined.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { AccessReader } from "./access.js";
 import { AlertReader } from "./alerts.js";
-import type { SetReader } from "./attribute-sets.js";
+import type { AttributeSetReader } from "./attribute-sets.js";
 import { type AttributeReader, optionalInteger } from "./attribute-values.js";
 import { ConstraintReader } from "./constraints.js";
 import type { CibProblems } from "./problems.js";
@@ -13,30 +13,32 @@ import { ResourceReader } from "./resources.js";
 export class ConfigurationReader {
   constructor(
     private readonly problems: CibProblems,
-    private readonly read: AttributeReader,
-    private readonly sets: SetReader,
+    private readonly attributeReader: AttributeReader,
+    private readonly setReader: AttributeSetReader,
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
   readConfiguration(section: XmlElement | undefined): Configuration {
-    const properties = this.sets.readValuesOrSets(childOf(section, "crm_config"), "cluster_property_set");
-    const rscDefaults = this.sets.readValuesOrSets(childOf(section, "rsc_defaults"), "meta_attributes");
-    const opDefaults = this.sets.readValuesOrSets(childOf(section, "op_defaults"), "meta_attributes");
-    const resources = new ResourceReader(this.problems, this.read, this.sets, this.byId);
-    const { resources: list, templates } = resources.readSection(childOf(section, "resources"));
+    const properties = this.setReader.readValuesOrSets(childOf(section, "crm_config"), "cluster_property_set");
+    const rscDefaults = this.setReader.readValuesOrSets(childOf(section, "rsc_defaults"), "meta_attributes");
+    const opDefaults = this.setReader.readValuesOrSets(childOf(section, "op_defaults"), "meta_attributes");
+    const resourceReader = new ResourceReader(this.problems, this.attributeReader, this.setReader, this.byId);
+    const { resources: topLevelResources, templates } = resourceReader.readSection(childOf(section, "resources"));
     const tags = childrenOf(childOf(section, "tags"), "tag").map((tag) => this.readTag(tag));
-    const alerts = new AlertReader(this.problems, this.read, this.sets).readSection(childOf(section, "alerts"));
+    const alerts = new AlertReader(this.problems, this.attributeReader, this.setReader).readSection(
+      childOf(section, "alerts"),
+    );
     return {
       properties: properties.plain,
       nodes: this.readNodes(childOf(section, "nodes")),
-      resources: list,
-      constraints: new ConstraintReader(this.problems, this.read, this.sets).readSection(
+      resources: topLevelResources,
+      constraints: new ConstraintReader(this.problems, this.attributeReader, this.setReader).readSection(
         childOf(section, "constraints"),
       ),
       fencingTopology: this.readFencingTopology(childOf(section, "fencing-topology")),
       rscDefaults: rscDefaults.plain,
       opDefaults: opDefaults.plain,
-      ...new AccessReader(this.problems, this.read).readSection(childOf(section, "acls")),
+      ...new AccessReader(this.problems, this.attributeReader).readSection(childOf(section, "acls")),
       ...defined({
         propertySets: properties.sets,
         rscDefaultSets: rscDefaults.sets,
@@ -53,40 +55,41 @@ export class ConfigurationReader {
   }
 
   private readNode(element: XmlElement): NodeConfig {
-    const attributes = this.sets.readValuesOrSets(element, "instance_attributes");
-    const utilization = this.sets.readValuesOrSets(element, "utilization");
-    const remote = element.attributes.type === "remote";
+    const attributes = this.setReader.readValuesOrSets(element, "instance_attributes");
+    const utilization = this.setReader.readValuesOrSets(element, "utilization");
+    const isRemote = element.attributes.type === "remote";
     return {
       attributes: attributes.plain,
       ...defined({
         attributeSets: attributes.sets,
         utilization: Object.keys(utilization.plain).length > 0 ? utilization.plain : undefined,
         utilizationSets: utilization.sets,
-        type: remote ? ("remote" as const) : undefined,
+        type: isRemote ? ("remote" as const) : undefined,
       }),
     };
   }
 
   private readFencingTopology(section: XmlElement | undefined): readonly FencingLevel[] {
     return childrenOf(section, "fencing-level").map((level) => {
-      const { id, target, devices = "", ...more } = level.attributes;
-      const attribute = more["target-attribute"];
+      const { id, target, devices = "", ...otherAttributes } = level.attributes;
+      const attribute = otherAttributes["target-attribute"];
       return {
         target: target ?? "",
-        index: optionalInteger(more.index) ?? 0,
+        index: optionalInteger(otherAttributes.index) ?? 0,
         devices: devices.split(",").map((device) => device.trim()),
         ...defined({
           id,
-          targetPattern: more["target-pattern"],
-          targetAttribute: attribute === undefined ? undefined : { name: attribute, value: more["target-value"] ?? "" },
+          targetPattern: otherAttributes["target-pattern"],
+          targetAttribute:
+            attribute === undefined ? undefined : { name: attribute, value: otherAttributes["target-value"] ?? "" },
         }),
       };
     });
   }
 
   private readTag(element: XmlElement): Tag {
-    const members = childrenOf(element, "obj_ref").map((member) => this.read.required(member, "id"));
-    return { id: this.read.required(element, "id"), members };
+    const members = childrenOf(element, "obj_ref").map((member) => this.attributeReader.required(member, "id"));
+    return { id: this.attributeReader.required(element, "id"), members };
   }
 }
 

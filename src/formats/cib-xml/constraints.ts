@@ -12,19 +12,19 @@ import type {
   ResourceSet,
   TicketConstraint,
 } from "../../core/cib/configuration.js";
-import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
+import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
-import type { SetReader } from "./attribute-sets.js";
+import type { AttributeSetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./problems.js";
 
 export class ConstraintReader {
   constructor(
     private readonly problems: CibProblems,
-    private readonly read: AttributeReader,
-    private readonly sets: SetReader,
+    private readonly attributeReader: AttributeReader,
+    private readonly setReader: AttributeSetReader,
   ) {}
 
   readSection(section: XmlElement | undefined): readonly Constraint[] {
@@ -48,9 +48,9 @@ export class ConstraintReader {
   /** Refuses lifetime rules that the model cannot hold: without them the constraint would apply at other times. */
   private checkLifetime(element: XmlElement): void {
     const lifetime = childOf(element, "lifetime");
-    const isPair = element.tag === "rsc_colocation" && !childOf(element, "resource_set");
-    const allowed = isPair || element.tag === "rsc_location" ? 1 : 0;
-    if (lifetime && childrenOf(lifetime, "rule").length > allowed)
+    const isPairColocation = element.tag === "rsc_colocation" && !childOf(element, "resource_set");
+    const maxRules = isPairColocation || element.tag === "rsc_location" ? 1 : 0;
+    if (lifetime && childrenOf(lifetime, "rule").length > maxRules)
       this.problems.error(
         lifetime,
         "lifetime is supported only with one rule, on a location or a colocation of two resources",
@@ -58,22 +58,29 @@ export class ConstraintReader {
   }
 
   private readLocation(element: XmlElement): (LocationConstraint | LocationRuleConstraint)[] {
-    const of = this.readSubject(element);
-    if (!of) return [];
-    const id = this.read.required(element, "id");
-    const rules = childrenOf(element, "rule").map((rule) => this.sets.readRule(rule));
+    const subject = this.readSubject(element);
+    if (!subject) return [];
+    const id = this.attributeReader.required(element, "id");
+    const rules = childrenOf(element, "rule").map((rule) => this.setReader.readRule(rule));
     const lifetime = childOf(childOf(element, "lifetime"), "rule");
     const { node } = element.attributes;
-    const score = this.read.score(element);
-    const common = defined({
-      role: this.read.role(element, "role"),
-      discovery: this.read.choice(element, "resource-discovery", DISCOVERIES),
+    const score = this.attributeReader.score(element);
+    const commonFields = defined({
+      role: this.attributeReader.role(element, "role"),
+      discovery: this.attributeReader.choice(element, "resource-discovery", DISCOVERY_MODES),
     });
-    if (of.kind === "resource" && node && score !== undefined && rules.length === 0 && !lifetime) {
-      return [{ kind: "location", id, resource: of.id, node, score, ...common }];
+    if (subject.kind === "resource" && node && score !== undefined && rules.length === 0 && !lifetime) {
+      return [{ kind: "location", id, resource: subject.id, node, score, ...commonFields }];
     }
-    const optionalFields = defined({ node, score, lifetime: lifetime && this.sets.readRule(lifetime) });
-    const constraint: LocationRuleConstraint = { kind: "location-rule", id, of, rules, ...optionalFields, ...common };
+    const optionalFields = defined({ node, score, lifetime: lifetime && this.setReader.readRule(lifetime) });
+    const constraint: LocationRuleConstraint = {
+      kind: "location-rule",
+      id,
+      of: subject,
+      rules,
+      ...optionalFields,
+      ...commonFields,
+    };
     return [toExpiringLocation(constraint) ?? constraint];
   }
 
@@ -89,87 +96,87 @@ export class ConstraintReader {
 
   private readColocation(element: XmlElement): ColocationConstraint | ColocationSetConstraint {
     const sets = this.readResourceSets(element);
-    const common = {
-      id: this.read.required(element, "id"),
-      score: this.read.score(element) ?? 0,
+    const commonFields = {
+      id: this.attributeReader.required(element, "id"),
+      score: this.attributeReader.score(element) ?? 0,
       ...defined({
         nodeAttribute: element.attributes["node-attribute"],
-        influence: this.read.boolean(element, "influence"),
+        influence: this.attributeReader.boolean(element, "influence"),
       }),
     };
-    if (sets.length > 0) return { kind: "colocation-set", ...common, sets };
+    if (sets.length > 0) return { kind: "colocation-set", ...commonFields, sets };
     const lifetime = childOf(childOf(element, "lifetime"), "rule");
     return {
       kind: "colocation",
-      ...common,
-      resource: this.read.required(element, "rsc"),
-      with: this.read.required(element, "with-rsc"),
+      ...commonFields,
+      resource: this.attributeReader.required(element, "rsc"),
+      with: this.attributeReader.required(element, "with-rsc"),
       ...defined({
-        role: this.read.role(element, "rsc-role"),
-        withRole: this.read.role(element, "with-rsc-role"),
-        lifetime: lifetime && this.sets.readRule(lifetime),
+        role: this.attributeReader.role(element, "rsc-role"),
+        withRole: this.attributeReader.role(element, "with-rsc-role"),
+        lifetime: lifetime && this.setReader.readRule(lifetime),
       }),
     };
   }
 
   private readOrder(element: XmlElement): OrderConstraint | OrderSetConstraint {
-    const id = this.read.required(element, "id");
+    const id = this.attributeReader.required(element, "id");
     const orderKind = this.readOrderKind(element);
-    const symmetrical = this.read.boolean(element, "symmetrical") ?? orderKind !== "Serialize";
+    const symmetrical = this.attributeReader.boolean(element, "symmetrical") ?? orderKind !== "Serialize";
     const sets = this.readResourceSets(element);
     if (sets.length > 0) return { kind: "order-set", id, orderKind, symmetrical, sets };
-    const firstAction = this.read.choice(element, "first-action", ORDER_ACTIONS) ?? "start";
+    const firstAction = this.attributeReader.choice(element, "first-action", ORDER_ACTIONS) ?? "start";
     return {
       kind: "order",
       id,
       orderKind,
-      first: this.read.required(element, "first"),
+      first: this.attributeReader.required(element, "first"),
       firstAction,
-      then: this.read.required(element, "then"),
-      thenAction: this.read.choice(element, "then-action", ORDER_ACTIONS) ?? firstAction,
+      then: this.attributeReader.required(element, "then"),
+      thenAction: this.attributeReader.choice(element, "then-action", ORDER_ACTIONS) ?? firstAction,
       symmetrical,
-      ...defined({ requireAll: this.read.boolean(element, "require-all") }),
+      ...defined({ requireAll: this.attributeReader.boolean(element, "require-all") }),
     };
   }
 
   /** Older configurations use a score instead of a kind. A missing or positive score means Mandatory. */
   private readOrderKind(element: XmlElement): OrderConstraint["orderKind"] {
-    const kind = this.read.choice(element, "kind", ORDER_KINDS);
+    const kind = this.attributeReader.choice(element, "kind", ORDER_KINDS);
     if (kind || element.attributes.kind !== undefined) return kind ?? "Mandatory";
-    return (this.read.score(element) ?? 1) > 0 ? "Mandatory" : "Optional";
+    return (this.attributeReader.score(element) ?? 1) > 0 ? "Mandatory" : "Optional";
   }
 
   private readTicket(element: XmlElement): TicketConstraint {
     const sets = this.readResourceSets(element);
     return {
       kind: "ticket",
-      id: this.read.required(element, "id"),
-      ticket: this.read.required(element, "ticket"),
+      id: this.attributeReader.required(element, "id"),
+      ticket: this.attributeReader.required(element, "ticket"),
       ...defined({
-        resource: sets.length > 0 ? undefined : this.read.required(element, "rsc"),
-        role: this.read.role(element, "rsc-role"),
+        resource: sets.length > 0 ? undefined : this.attributeReader.required(element, "rsc"),
+        role: this.attributeReader.role(element, "rsc-role"),
         sets: sets.length > 0 ? sets : undefined,
-        lossPolicy: this.read.choice(element, "loss-policy", LOSS_POLICIES),
+        lossPolicy: this.attributeReader.choice(element, "loss-policy", LOSS_POLICIES),
       }),
     };
   }
 
   private readResourceSets(element: XmlElement): readonly ResourceSet[] {
-    return childrenOf(element, "resource_set").map((set) => this.readResourceSet(this.sets.resolve(set)));
+    return childrenOf(element, "resource_set").map((set) => this.readResourceSet(this.setReader.resolve(set)));
   }
 
   private readResourceSet(element: XmlElement): ResourceSet {
     return {
-      id: this.read.required(element, "id"),
-      members: childrenOf(element, "resource_ref").map((member) => this.read.required(member, "id")),
+      id: this.attributeReader.required(element, "id"),
+      members: childrenOf(element, "resource_ref").map((member) => this.attributeReader.required(member, "id")),
       ...defined({
-        sequential: this.read.boolean(element, "sequential"),
-        requireAll: this.read.boolean(element, "require-all"),
-        ordering: this.read.choice(element, "ordering", ["group", "listed"] as const),
-        action: this.read.choice(element, "action", ORDER_ACTIONS),
-        role: this.read.role(element, "role"),
-        score: this.read.score(element),
-        kind: this.read.choice(element, "kind", ORDER_KINDS),
+        sequential: this.attributeReader.boolean(element, "sequential"),
+        requireAll: this.attributeReader.boolean(element, "require-all"),
+        ordering: this.attributeReader.choice(element, "ordering", ["group", "listed"] as const),
+        action: this.attributeReader.choice(element, "action", ORDER_ACTIONS),
+        role: this.attributeReader.role(element, "role"),
+        score: this.attributeReader.score(element),
+        kind: this.attributeReader.choice(element, "kind", ORDER_KINDS),
       }),
     };
   }

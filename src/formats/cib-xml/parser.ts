@@ -1,20 +1,20 @@
 /** Parses and validates a CIB for `crm configure load` and `crm configure import`. */
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
-import { problemList, type ReportProblem, sortedProblems } from "../common/problem.js";
+import { createProblemList, type ReportProblem, sortedProblems } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { readCib } from "./reader.js";
 
 export function parseCibXml(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
   const sourceMap = new SourceMap();
-  const { problems, report } = problemList(file);
-  const skipped = problemList(file);
+  const { problems, report } = createProblemList(file);
+  const skippedBundles = createProblemList(file);
   const reportBundle: ReportProblem = context.dropInvalid
-    ? (at, message) => skipped.report(at, `skipped: ${message}`)
+    ? (position, message) => skippedBundles.report(position, `skipped: ${message}`)
     : report;
   const { configuration, problems: errors, problemKind, warnings } = readCib(text, file, { sourceMap, reportBundle });
   if (errors.length > 0)
     return { kind: "problems", problems: errors, ...(problemKind === "data" ? { wrongFormat: true } : {}) };
   const result = validateParsed(configuration, context, { file, sourceMap, problems, report });
   if (result.kind === "problems") return result;
-  return { ...result, warnings: [...warnings, ...sortedProblems([...skipped.problems, ...result.warnings])] };
+  return { ...result, warnings: [...warnings, ...sortedProblems([...skippedBundles.problems, ...result.warnings])] };
 }

@@ -24,10 +24,10 @@ export function printConstraint(constraint: Constraint): XmlElement {
       return printLocationRule(constraint);
     case "colocation": {
       const { resource, role, with: primary, withRole, lifetime } = constraint;
-      const roles = { rsc: resource, "rsc-role": role, "with-rsc": primary, "with-rsc-role": withRole };
+      const resourceAttributes = { rsc: resource, "rsc-role": role, "with-rsc": primary, "with-rsc-role": withRole };
       return element(
         "rsc_colocation",
-        defined({ id, score: formatScore(constraint.score), ...roles, ...colocationOptions(constraint) }),
+        defined({ id, score: formatScore(constraint.score), ...resourceAttributes, ...colocationOptions(constraint) }),
         printLifetime(id, lifetime),
       );
     }
@@ -39,14 +39,17 @@ export function printConstraint(constraint: Constraint): XmlElement {
       );
     case "order": {
       const { first, firstAction, then, thenAction } = constraint;
-      const actions = {
+      const actionAttributes = {
         first,
         "first-action": firstAction === "start" ? undefined : firstAction,
         then,
         "then-action": thenAction === firstAction ? undefined : thenAction,
       };
-      const requireAll = booleanText(constraint.requireAll);
-      return element("rsc_order", defined({ id, ...orderOptions(constraint), ...actions, "require-all": requireAll }));
+      const requireAll = formatBoolean(constraint.requireAll);
+      return element(
+        "rsc_order",
+        defined({ id, ...orderOptions(constraint), ...actionAttributes, "require-all": requireAll }),
+      );
     }
     case "order-set":
       return element("rsc_order", defined({ id, ...orderOptions(constraint) }), printResourceSets(id, constraint.sets));
@@ -84,18 +87,18 @@ function printExpiringLocation(
 }
 
 function printLocationRule(constraint: LocationRuleConstraint): XmlElement {
-  const { id, of, node, score, rules, role, discovery, lifetime } = constraint;
+  const { id, of: subject, node, score, rules, role, discovery, lifetime } = constraint;
   const attributes = {
     id,
-    rsc: of.kind === "resource" ? of.id : undefined,
-    "rsc-pattern": of.kind === "pattern" ? of.pattern : undefined,
+    rsc: subject.kind === "resource" ? subject.id : undefined,
+    "rsc-pattern": subject.kind === "pattern" ? subject.pattern : undefined,
     node,
     score: score === undefined ? undefined : formatScore(score),
     role,
     "resource-discovery": discovery,
   };
   return element("rsc_location", defined(attributes), [
-    ...(of.kind === "sets" ? printResourceSets(id, of.sets) : []),
+    ...(subject.kind === "sets" ? printResourceSets(id, subject.sets) : []),
     ...rules.map((rule, index) => printRule(rule, makeXmlId(id, index === 0 ? "rule" : `rule-${index}`))),
     ...printLifetime(id, lifetime),
   ]);
@@ -110,8 +113,8 @@ function printResourceSets(id: string, sets: readonly ResourceSet[]): readonly X
   return sets.map((set, index) => {
     const attributes = {
       id: set.id || makeXmlId(id, String(index)),
-      sequential: booleanText(set.sequential),
-      "require-all": booleanText(set.requireAll),
+      sequential: formatBoolean(set.sequential),
+      "require-all": formatBoolean(set.requireAll),
       ordering: set.ordering,
       action: set.action,
       role: set.role,
@@ -129,14 +132,14 @@ interface ColocationOptions {
 }
 
 function colocationOptions({ nodeAttribute, influence }: ColocationOptions) {
-  return { "node-attribute": nodeAttribute, influence: booleanText(influence) };
+  return { "node-attribute": nodeAttribute, influence: formatBoolean(influence) };
 }
 
 function orderOptions({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">) {
-  const byDefault = orderKind !== "Serialize";
-  return { kind: orderKind, symmetrical: symmetrical === byDefault ? undefined : String(symmetrical) };
+  const defaultSymmetrical = orderKind !== "Serialize";
+  return { kind: orderKind, symmetrical: symmetrical === defaultSymmetrical ? undefined : String(symmetrical) };
 }
 
-function booleanText(value: boolean | undefined): string | undefined {
+function formatBoolean(value: boolean | undefined): string | undefined {
   return value === undefined ? undefined : String(value);
 }

@@ -21,8 +21,8 @@ export function printResource(resource: Resource): XmlElement {
 export function printPrimitive(primitive: Primitive | Template): XmlElement {
   const { id, description, kind } = primitive;
   const template = kind === "primitive" ? primitive.template : undefined;
-  const { class: standard, provider, type } = primitive.agent;
-  const agent = template === undefined ? defined({ class: standard, provider, type }) : { template };
+  const { class: agentClass, provider, type } = primitive.agent;
+  const agent = template === undefined ? defined({ class: agentClass, provider, type }) : { template };
   return element(kind, { id, ...agent, ...defined({ description }) }, [
     ...printOptions(primitive),
     ...printSets("utilization", makeXmlId(id, "utilization"), primitive.utilization, primitive.utilizationSets),
@@ -30,9 +30,9 @@ export function printPrimitive(primitive: Primitive | Template): XmlElement {
   ]);
 }
 
-type WithOptions = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
+type OptionsOwner = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
 
-function printOptions({ id, params, paramSets, meta, metaSets }: WithOptions): readonly XmlElement[] {
+function printOptions({ id, params, paramSets, meta, metaSets }: OptionsOwner): readonly XmlElement[] {
   return [
     ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), params, paramSets),
     ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), meta, metaSets),

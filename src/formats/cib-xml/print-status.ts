@@ -10,7 +10,7 @@ import type {
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
-import { configurationElement, SCHEMA } from "./printer.js";
+import { CIB_SCHEMA, configurationElement } from "./printer.js";
 import { applyNotes } from "./xml-notes.js";
 
 export function printSchedulerInput(input: ScheduleInput, attributes: Values): string {
@@ -23,7 +23,7 @@ export function schedulerInputElement(input: ScheduleInput, attributes: Values):
   const nodeIds = Object.fromEntries(nodes.map(({ name, id }) => [name, id]));
   const section = applyNotes(configurationElement(configuration, { nodeIds }), configuration.xmlNotes ?? []);
   const cibAttributes = {
-    "validate-with": SCHEMA,
+    "validate-with": CIB_SCHEMA,
     ...attributes,
     "have-quorum": quorate ? "1" : "0",
     ...(dc === undefined ? {} : { "dc-uuid": nodeIds[dc] ?? dc }),
@@ -34,17 +34,23 @@ export function schedulerInputElement(input: ScheduleInput, attributes: Values):
 function statusElement(states: readonly NodeStateInput[], tickets: ScheduleInput["tickets"]): XmlElement {
   const ticketElements = Object.entries(tickets).map(([name, ticket]) => printTicket(name, ticket));
   return element("status", {}, [
-    ...states.map(printState),
+    ...states.map(printNodeState),
     ...(ticketElements.length > 0 ? [element("tickets", {}, ticketElements)] : []),
   ]);
 }
 
 function printTicket(id: string, { granted, standby, lastGranted, attributes }: TicketState): XmlElement {
-  const since = defined({ "last-granted": lastGranted?.toString() });
-  return element("ticket_state", { ...attributes, id, granted: String(granted), standby: String(standby), ...since });
+  const lastGrantedAttribute = defined({ "last-granted": lastGranted?.toString() });
+  return element("ticket_state", {
+    ...attributes,
+    id,
+    granted: String(granted),
+    standby: String(standby),
+    ...lastGrantedAttribute,
+  });
 }
 
-function printState(state: NodeStateInput): XmlElement {
+function printNodeState(state: NodeStateInput): XmlElement {
   const { id, name, inCluster, peerOnline, join, expected } = state;
   const crmd = typeof peerOnline === "boolean" ? (peerOnline ? "online" : "offline") : peerOnline?.toString();
   const attributes = {
@@ -57,10 +63,10 @@ function printState(state: NodeStateInput): XmlElement {
       expected,
     }),
   };
-  return element("node_state", attributes, [...printAttributes(state), ...printHistories(state)]);
+  return element("node_state", attributes, [...printTransientAttributes(state), ...printHistories(state)]);
 }
 
-function printAttributes({ id, attributes }: NodeStateInput): XmlElement[] {
+function printTransientAttributes({ id, attributes }: NodeStateInput): XmlElement[] {
   const pairs = Object.entries(attributes).map(([name, value]) =>
     element("nvpair", { id: `status-${id}-${name.replace(/[^\w.-]/g, ".")}`, name, value }),
   );
@@ -88,7 +94,7 @@ function printHistory({ resource, agent, shutdownLock, operations }: ResourceHis
 function printOperation(operation: OperationHistory): XmlElement {
   const { id, key, rc, status, callId, interval, exitReason } = operation;
   const transitionKey = formatTransitionKey(operation);
-  const magic = transitionKey === undefined ? undefined : `${status}:${rc};${transitionKey}`;
+  const transitionMagic = transitionKey === undefined ? undefined : `${status}:${rc};${transitionKey}`;
   return element("lrm_rsc_op", {
     id,
     operation_key: key,
@@ -96,7 +102,7 @@ function printOperation(operation: OperationHistory): XmlElement {
     ...defined({
       crm_feature_set: operation.featureSet,
       "transition-key": transitionKey,
-      "transition-magic": magic,
+      "transition-magic": transitionMagic,
     }),
     ...(exitReason === "" ? {} : { "exit-reason": exitReason }),
     ...defined({ on_node: operation.onNode }),
@@ -121,7 +127,8 @@ function printOperation(operation: OperationHistory): XmlElement {
 }
 
 /**
- * Unknown action and transition ids are printed as -1. Readers ignore a key without an owner, so one is always printed.
+ * Unknown action and transition ids are printed as -1. A key is valid only with an owner (the DC's UUID), so a
+ * placeholder is printed if that is unknown.
  */
 function formatTransitionKey({
   actionId,

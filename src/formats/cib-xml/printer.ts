@@ -25,27 +25,27 @@ export interface PrintContext {
 }
 
 /** The schema of all printed CIBs, regardless of the schema that was read. */
-export const SCHEMA = "pacemaker-3.10";
+export const CIB_SCHEMA = "pacemaker-3.10";
 
 /** Prints a complete CIB with an empty status section. */
 export function printCib(configuration: Configuration, context: PrintContext = {}): string {
   const section = applyNotes(configurationElement(configuration, context), configuration.xmlNotes ?? []);
-  const { epoch, number } = context.version ?? { epoch: 1, number: 0 };
-  const versions = {
+  const { epoch, number: nodeId } = context.version ?? { epoch: 1, number: 0 };
+  const versionAttributes = {
     admin_epoch: "0",
     epoch: String(epoch),
-    num_updates: String(number),
-    "validate-with": SCHEMA,
+    num_updates: String(nodeId),
+    "validate-with": CIB_SCHEMA,
   };
-  return printXml(element("cib", versions, [section, element("status")]));
+  return printXml(element("cib", versionAttributes, [section, element("status")]));
 }
 
 /** The `<configuration>` element in canonical form, without XML notes applied. */
 export function configurationElement(configuration: Configuration, context: PrintContext): XmlElement {
   const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = configuration;
-  const defaults = (set: XmlElement["children"], tag: string) => element(tag, {}, set);
+  const wrapInSection = (sets: XmlElement["children"], tag: string) => element(tag, {}, sets);
   return element("configuration", {}, [
-    defaults(
+    wrapInSection(
       printSets("cluster_property_set", "cib-bootstrap-options", properties, configuration.propertySets),
       "crm_config",
     ),
@@ -53,9 +53,12 @@ export function configurationElement(configuration: Configuration, context: Prin
     element("resources", {}, [...templates.map(printPrimitive), ...configuration.resources.map(printResource)]),
     element("constraints", {}, configuration.constraints.map(printConstraint)),
     element("tags", {}, tags.map(printTag)),
-    element("fencing-topology", {}, configuration.fencingTopology.map(printLevel)),
-    defaults(printSets("meta_attributes", "rsc-options", rscDefaults, configuration.rscDefaultSets), "rsc_defaults"),
-    defaults(printSets("meta_attributes", "op-options", opDefaults, configuration.opDefaultSets), "op_defaults"),
+    element("fencing-topology", {}, configuration.fencingTopology.map(printFencingLevel)),
+    wrapInSection(
+      printSets("meta_attributes", "rsc-options", rscDefaults, configuration.rscDefaultSets),
+      "rsc_defaults",
+    ),
+    wrapInSection(printSets("meta_attributes", "op-options", opDefaults, configuration.opDefaultSets), "op_defaults"),
     ...printAccess(configuration),
     ...(alerts.length > 0 ? [element("alerts", {}, alerts.map(printAlert))] : []),
   ]);
@@ -70,8 +73,8 @@ function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): r
   ];
 }
 
-function printNode(name: NodeName, node: NodeConfig, number: number | string | undefined): XmlElement {
-  const id = number === undefined ? name : String(number);
+function printNode(name: NodeName, node: NodeConfig, nodeId: number | string | undefined): XmlElement {
+  const id = nodeId === undefined ? name : String(nodeId);
   const setId = makeXmlId("nodes", name);
   return element("node", defined({ id, uname: name, type: node.type }), [
     ...printSets("instance_attributes", setId, node.attributes, node.attributeSets),
@@ -87,7 +90,7 @@ function printTag({ id, members }: Tag): XmlElement {
   );
 }
 
-function printLevel(level: FencingLevel): XmlElement {
+function printFencingLevel(level: FencingLevel): XmlElement {
   const { target, targetPattern, targetAttribute, index } = level;
   const targetName = targetAttribute?.name ?? targetPattern ?? target;
   const attributes = {

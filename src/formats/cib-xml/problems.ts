@@ -2,20 +2,20 @@
  * Collects errors and warnings while a CIB is parsed. An error rejects the CIB. A warning marks something that is
  * ignored, as Pacemaker ignores it.
  */
-import { type Position, type Problem, problemList, sortedProblems } from "../common/problem.js";
+import { createProblemList, type Position, type Problem, sortedProblems } from "../common/problem.js";
 import { LineTable, type XmlElement } from "../xml/element.js";
 
 export class CibProblems {
   private readonly errorList;
   private readonly warningList;
-  private table: LineTable | undefined;
+  private lineTable: LineTable | undefined;
 
   constructor(
     private readonly text: string,
     file: string,
   ) {
-    this.errorList = problemList(file);
-    this.warningList = problemList(file);
+    this.errorList = createProblemList(file);
+    this.warningList = createProblemList(file);
   }
 
   get errors(): readonly Problem[] {
@@ -26,28 +26,28 @@ export class CibProblems {
     return sortedProblems(this.warningList.problems);
   }
 
-  error(at: XmlElement, message: string, attribute?: string): void {
-    this.errorList.report(this.position(at, attribute), message);
+  error(element: XmlElement, message: string, attribute?: string): void {
+    this.errorList.report(this.position(element, attribute), message);
   }
 
   errorAt(offset: number, message: string): void {
     this.errorList.report(this.positionAt(offset), message);
   }
 
-  warning(at: XmlElement, message: string, attribute?: string): void {
-    this.warningList.report(this.position(at, attribute), message);
+  warning(element: XmlElement, message: string, attribute?: string): void {
+    this.warningList.report(this.position(element, attribute), message);
   }
 
   /** The position of the attribute if it is given and exists, and otherwise of the start tag. */
-  position(at: XmlElement, attribute?: string): Position {
-    if (attribute === undefined) return this.positionAt(at.offset);
-    const end = this.text.indexOf(">", at.offset);
-    const name = this.text.slice(at.offset, end).search(new RegExp(`[\\s"']${attribute}\\s*=`));
-    return this.positionAt(name < 0 ? at.offset : at.offset + name + 1);
+  position(element: XmlElement, attribute?: string): Position {
+    if (attribute === undefined) return this.positionAt(element.offset);
+    const tagEnd = this.text.indexOf(">", element.offset);
+    const attributeOffset = this.text.slice(element.offset, tagEnd).search(new RegExp(`[\\s"']${attribute}\\s*=`));
+    return this.positionAt(attributeOffset < 0 ? element.offset : element.offset + attributeOffset + 1);
   }
 
   private positionAt(offset: number): Position {
-    this.table ??= new LineTable(this.text);
-    return this.table.position(Math.max(0, offset));
+    this.lineTable ??= new LineTable(this.text);
+    return this.lineTable.position(Math.max(0, offset));
   }
 }

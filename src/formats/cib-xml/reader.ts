@@ -15,7 +15,7 @@ import type { Problem, ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { readXml } from "../xml/reader.js";
-import { resolveIdRef, SetReader } from "./attribute-sets.js";
+import { AttributeSetReader, resolveIdRef } from "./attribute-sets.js";
 import { AttributeReader } from "./attribute-values.js";
 import { ConfigurationReader, readNodeName } from "./configuration.js";
 import { configurationElement } from "./printer.js";
@@ -30,7 +30,7 @@ export interface CibDocument {
   /** If there are errors, the other fields are empty. `problemKind` is `data` if the text is not XML or not a CIB. */
   readonly problems: readonly Problem[];
   readonly problemKind?: "data" | "configuration";
-  /** Parts that were ignored, as Pacemaker ignores them. */
+  /** Problems with elements and attributes that were ignored, as Pacemaker ignores them. */
   readonly warnings: readonly Problem[];
   /** The attributes of `<cib>`, such as `validate-with`, `epoch` and `crm_feature_set`. */
   readonly attributes: Values;
@@ -73,7 +73,7 @@ export function readCib(
     if (reportBundle) reportBundle(problems.position(bundle), message);
     else problems.error(bundle, message);
   }
-  // Notes preserve whatever the model omits, so they would write a skipped bundle back.
+  // XML notes preserve everything that the model omits, so they would write a skipped bundle back.
   const document = readDocument(cib, histories, problems, notes && bundles.length === 0);
   const { errors, warnings } = problems;
   if (errors.length > 0) return { ...EMPTY_DOCUMENT, problems: errors, problemKind: "configuration", warnings };
@@ -134,17 +134,20 @@ export function readConfigurationElement(section: XmlElement): Configuration {
 }
 
 function readSection(section: XmlElement | undefined, problems: CibProblems) {
-  const read = new AttributeReader(problems);
+  const attributeReader = new AttributeReader(problems);
   const byId = section ? checkStructure(section, problems) : new Map<string, XmlElement>();
-  const sets = new SetReader(problems, read, byId);
-  return { byId, configuration: new ConfigurationReader(problems, read, sets, byId).readConfiguration(section) };
+  const setReader = new AttributeSetReader(problems, attributeReader, byId);
+  return {
+    byId,
+    configuration: new ConfigurationReader(problems, attributeReader, setReader, byId).readConfiguration(section),
+  };
 }
 
 function readDocument(
   cib: XmlElement,
   histories: HistoriesByElement,
   problems: CibProblems,
-  notes: boolean,
+  withXmlNotes: boolean,
 ): CibDocument {
   const section = childOf(cib, "configuration");
   if (!section) problems.error(cib, "the CIB has no <configuration>");
@@ -154,11 +157,11 @@ function readDocument(
   const nameById = new Map(nodes.map((node) => [node.attributes.id ?? "", readNodeName(node)]));
   const states = readNodeStates(status, nameById, histories);
   const xmlNotes =
-    notes && section
-      ? computeNotes(section, configurationElement(configuration, {}), (from) => resolveIdRef(from, byId))
+    withXmlNotes && section
+      ? computeNotes(section, configurationElement(configuration, {}), (element) => resolveIdRef(element, byId))
       : [];
   const dc = findDc(cib, nameById, states);
-  const executionDate = readDate(cib.attributes["execution-date"]);
+  const executionDate = parseEpochMs(cib.attributes["execution-date"]);
   return {
     ...EMPTY_DOCUMENT,
     attributes: cib.attributes,
@@ -190,7 +193,7 @@ function findProperty(configuration: Configuration, name: string): string | unde
   return sets.find((values) => values[name] !== undefined)?.[name];
 }
 
-function readDate(text: string | undefined): number | undefined {
+function parseEpochMs(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   return /^\d{1,12}$/.test(text) ? Number(text) * 1000 : parseTime(text);
 }

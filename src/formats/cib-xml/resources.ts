@@ -12,11 +12,11 @@ import type {
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childrenOf, type XmlElement } from "../xml/element.js";
-import type { SetReader } from "./attribute-sets.js";
+import type { AttributeSetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./problems.js";
 
-const CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
+const AGENT_CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 
 export interface ResourcesSection {
   readonly resources: readonly Resource[];
@@ -26,8 +26,8 @@ export interface ResourcesSection {
 export class ResourceReader {
   constructor(
     private readonly problems: CibProblems,
-    private readonly read: AttributeReader,
-    private readonly sets: SetReader,
+    private readonly attributeReader: AttributeReader,
+    private readonly setReader: AttributeSetReader,
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
@@ -41,8 +41,8 @@ export class ResourceReader {
     return { resources, templates };
   }
 
-  private readResource(element: XmlElement, kinds: readonly Resource["kind"][]): Resource[] {
-    const kind = kinds.find((word) => word === element.tag);
+  private readResource(element: XmlElement, allowedKinds: readonly Resource["kind"][]): Resource[] {
+    const kind = allowedKinds.find((candidate) => candidate === element.tag);
     switch (kind) {
       case "primitive":
         return [this.readPrimitive(element)];
@@ -56,7 +56,7 @@ export class ResourceReader {
   }
 
   private readPrimitive(element: XmlElement): Primitive {
-    const utilization = this.sets.readValuesOrSets(element, "utilization");
+    const utilization = this.setReader.readValuesOrSets(element, "utilization");
     return {
       kind: "primitive",
       ...this.readOptions(element),
@@ -77,10 +77,10 @@ export class ResourceReader {
 
   /** The fields that all resource types share. */
   private readOptions(element: XmlElement) {
-    const params = this.sets.readValuesOrSets(element, "instance_attributes");
-    const meta = this.sets.readValuesOrSets(element, "meta_attributes");
+    const params = this.setReader.readValuesOrSets(element, "instance_attributes");
+    const meta = this.setReader.readValuesOrSets(element, "meta_attributes");
     return {
-      id: this.read.required(element, "id"),
+      id: this.attributeReader.required(element, "id"),
       params: params.plain,
       meta: meta.plain,
       ...defined({ paramSets: params.sets, metaSets: meta.sets, description: element.attributes.description }),
@@ -99,13 +99,17 @@ export class ResourceReader {
 
   private readOwnAgent(element: XmlElement): AgentName {
     const { class: agentClass = "", provider } = element.attributes;
-    const known = CLASSES.find((word) => word === agentClass);
-    if (!known) this.problems.error(element, `unsupported agent class ${quoted(agentClass)}`, "class");
-    return { class: known ?? "ocf", ...defined({ provider }), type: this.read.required(element, "type") };
+    const supportedClass = AGENT_CLASSES.find((candidate) => candidate === agentClass);
+    if (!supportedClass) this.problems.error(element, `unsupported agent class ${quoted(agentClass)}`, "class");
+    return {
+      class: supportedClass ?? "ocf",
+      ...defined({ provider }),
+      type: this.attributeReader.required(element, "type"),
+    };
   }
 
   private readOperations(original: XmlElement): OperationConfig[] {
-    const operations = this.sets.resolve(original);
+    const operations = this.setReader.resolve(original);
     return childrenOf(operations, "op").map((child) =>
       this.readOperation(child, operations === original ? child.attributes.id : undefined),
     );
@@ -114,16 +118,17 @@ export class ResourceReader {
   /** If `OCF_CHECK_LEVEL` is the only instance attribute, it is stored with the operation's options. */
   private readOperation(element: XmlElement, id: string | undefined): OperationConfig {
     const { id: _id, name: _name, interval: _interval, ...attributes } = element.attributes;
-    const params = this.sets.readSets(element, "instance_attributes");
-    const meta = this.sets.readSets(element, "meta_attributes");
-    const [only] = params;
-    const plain = only && params.length === 1 && !only.rule && Object.keys(only.values).join() === "OCF_CHECK_LEVEL";
+    const params = this.setReader.readSets(element, "instance_attributes");
+    const meta = this.setReader.readSets(element, "meta_attributes");
+    const [firstSet] = params;
+    const hasOnlyCheckLevel =
+      firstSet && params.length === 1 && !firstSet.rule && Object.keys(firstSet.values).join() === "OCF_CHECK_LEVEL";
     return {
-      name: this.read.required(element, "name"),
-      interval: this.read.interval(element) ?? 0,
-      options: plain ? { ...attributes, ...only.values } : attributes,
+      name: this.attributeReader.required(element, "name"),
+      interval: this.attributeReader.interval(element) ?? 0,
+      options: hasOnlyCheckLevel ? { ...attributes, ...firstSet.values } : attributes,
       ...defined({
-        paramSets: params.length > 0 && !plain ? params : undefined,
+        paramSets: params.length > 0 && !hasOnlyCheckLevel ? params : undefined,
         metaSets: meta.length > 0 ? meta : undefined,
         id,
       }),
@@ -133,20 +138,22 @@ export class ResourceReader {
   private readGroup(element: XmlElement): Group {
     const members = childrenOf(element, "primitive").map((child) => this.readPrimitive(child));
     if (members.length === 0) this.problems.error(element, "a group must contain at least one primitive");
-    return { kind: "group", ...this.readCollectiveOptions(element), members };
+    return { kind: "group", ...this.readGroupOrCloneOptions(element), members };
   }
 
   private readClone(element: XmlElement): Clone[] {
-    const inner = element.children.filter((child) => child.tag === "primitive" || child.tag === "group");
-    const [cloned, second] = inner.flatMap((child) => this.readResource(child, ["primitive", "group"]));
-    if (second) this.problems.error(element, "a clone must contain only one resource");
+    const resourceElements = element.children.filter((child) => child.tag === "primitive" || child.tag === "group");
+    const [cloned, extraResource] = resourceElements.flatMap((child) =>
+      this.readResource(child, ["primitive", "group"]),
+    );
+    if (extraResource) this.problems.error(element, "a clone must contain only one resource");
     if (!cloned) this.problems.error(element, "a clone must contain a primitive or a group");
     if (cloned?.kind !== "primitive" && cloned?.kind !== "group") return [];
-    return [{ kind: "clone", ...this.readCollectiveOptions(element), child: cloned }];
+    return [{ kind: "clone", ...this.readGroupOrCloneOptions(element), child: cloned }];
   }
 
   /** The fields of a group or clone. `params` is set only if there are any. */
-  private readCollectiveOptions(element: XmlElement) {
+  private readGroupOrCloneOptions(element: XmlElement) {
     const { params, ...options } = this.readOptions(element);
     return { ...options, ...(Object.keys(params).length > 0 ? { params } : {}) };
   }

@@ -7,39 +7,39 @@ import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
 
 const OPTION_SETS = ["instance_attributes", "meta_attributes"];
-const PAIRS = ["nvpair", "rule"];
-const PRIMITIVE = [...OPTION_SETS, "operations", "utilization"];
-const CONDITIONS = ["rule", "expression", "date_expression", "rsc_expression", "op_expression"];
-const CONSTRAINT = ["resource_set", "rule", "lifetime"];
+const SET_CHILDREN = ["nvpair", "rule"];
+const PRIMITIVE_CHILDREN = [...OPTION_SETS, "operations", "utilization"];
+const RULE_CHILDREN = ["rule", "expression", "date_expression", "rsc_expression", "op_expression"];
+const CONSTRAINT_CHILDREN = ["resource_set", "rule", "lifetime"];
 
-const CHILDREN: Readonly<Record<string, readonly string[]>> = {
+const ALLOWED_CHILDREN: Readonly<Record<string, readonly string[]>> = {
   configuration: [
     ...["crm_config", "nodes", "resources", "constraints", "fencing-topology", "rsc_defaults", "op_defaults"],
     ...["acls", "tags", "alerts"],
   ],
   crm_config: ["cluster_property_set"],
-  cluster_property_set: PAIRS,
-  instance_attributes: PAIRS,
-  meta_attributes: PAIRS,
-  utilization: PAIRS,
-  rule: CONDITIONS,
+  cluster_property_set: SET_CHILDREN,
+  instance_attributes: SET_CHILDREN,
+  meta_attributes: SET_CHILDREN,
+  utilization: SET_CHILDREN,
+  rule: RULE_CHILDREN,
   date_expression: ["duration", "date_spec"],
   nodes: ["node"],
   node: ["instance_attributes", "utilization"],
   rsc_defaults: ["meta_attributes"],
   op_defaults: ["meta_attributes"],
   resources: ["primitive", "template", "group", "clone", "bundle"],
-  primitive: PRIMITIVE,
-  template: PRIMITIVE,
+  primitive: PRIMITIVE_CHILDREN,
+  template: PRIMITIVE_CHILDREN,
   group: [...OPTION_SETS, "primitive"],
   clone: [...OPTION_SETS, "primitive", "group"],
   operations: ["op", ...OPTION_SETS],
   op: OPTION_SETS,
   constraints: ["rsc_location", "rsc_colocation", "rsc_order", "rsc_ticket"],
-  rsc_location: CONSTRAINT,
-  rsc_colocation: CONSTRAINT,
-  rsc_order: CONSTRAINT,
-  rsc_ticket: CONSTRAINT,
+  rsc_location: CONSTRAINT_CHILDREN,
+  rsc_colocation: CONSTRAINT_CHILDREN,
+  rsc_order: CONSTRAINT_CHILDREN,
+  rsc_ticket: CONSTRAINT_CHILDREN,
   lifetime: ["rule"],
   resource_set: ["resource_ref"],
   "fencing-topology": ["fencing-level"],
@@ -53,7 +53,7 @@ const CHILDREN: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The content of these elements is not checked. */
-const OPAQUE: ReadonlySet<string> = new Set(["acls", "bundle"]);
+const UNCHECKED_TAGS: ReadonlySet<string> = new Set(["acls", "bundle"]);
 
 /** Exempt from the uniqueness check: node ids have their own namespace, and a reference's id names its target. */
 const NON_UNIQUE_ID_TAGS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);
@@ -72,8 +72,8 @@ function checkElement(element: XmlElement, byId: Map<string, XmlElement>, proble
     if (byId.has(id)) problems.error(element, `duplicate id ${quoted(id)}`, "id");
     else byId.set(id, element);
   }
-  if (OPAQUE.has(element.tag)) return;
-  const allowed = CHILDREN[element.tag] ?? [];
+  if (UNCHECKED_TAGS.has(element.tag)) return;
+  const allowed = ALLOWED_CHILDREN[element.tag] ?? [];
   for (const child of element.children) {
     if (allowed.includes(child.tag)) checkElement(child, byId, problems);
     else problems.error(child, `<${child.tag}> is not allowed in <${element.tag}>`);
@@ -98,12 +98,12 @@ function checkReferences(element: XmlElement, byId: ReadonlyMap<string, XmlEleme
 
 /** A constraint may name a clone instance, such as `web:0`. */
 function checkReference(
-  from: XmlElement,
+  referrer: XmlElement,
   attribute: string,
   name: string,
   byId: ReadonlyMap<string, XmlElement>,
   problems: CibProblems,
 ): void {
   if (byId.has(name) || byId.has(name.replace(/:\d+$/, ""))) return;
-  problems.warning(from, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
+  problems.warning(referrer, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
 }

@@ -10,7 +10,7 @@ export function recordPositions(section: XmlElement, sourceMap: SourceMap, probl
 }
 
 /** Maps constraint attributes to path components, where the two names differ. */
-const CONSTRAINT_PARTS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+const CONSTRAINT_ATTRIBUTE_PATHS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   rsc_location: { rsc: ["location"], "rsc-pattern": ["location"] },
   rsc_colocation: { rsc: ["colocation"], "with-rsc": ["with"], "rsc-role": ["role"], "with-rsc-role": ["with-role"] },
   rsc_order: {
@@ -22,7 +22,7 @@ const CONSTRAINT_PARTS: Readonly<Record<string, Readonly<Record<string, readonly
   rsc_ticket: { rsc: ["resource"], "rsc-role": ["role"] },
 };
 
-const OPTION_PARTS: Readonly<Record<string, string>> = {
+const SET_TAG_PATHS: Readonly<Record<string, string>> = {
   instance_attributes: "params",
   meta_attributes: "meta",
   utilization: "utilization",
@@ -35,7 +35,7 @@ class PositionRecorder {
   ) {}
 
   recordConfiguration(section: XmlElement): void {
-    for (const part of section.children) this.record([part.tag.replace("-", "_")], part);
+    for (const child of section.children) this.record([child.tag.replace("-", "_")], child);
     this.recordSets(["properties"], childOf(section, "crm_config"), "cluster_property_set");
     this.recordSets(["rsc_defaults"], childOf(section, "rsc_defaults"), "meta_attributes");
     this.recordSets(["op_defaults"], childOf(section, "op_defaults"), "meta_attributes");
@@ -57,17 +57,17 @@ class PositionRecorder {
   }
 
   /** Records the position of the attribute if it exists, and otherwise of the element. */
-  private record(path: Path, at: XmlElement, attribute?: string): void {
-    const elementPosition = this.problems.position(at);
-    this.sourceMap.record(path, attribute === undefined ? elementPosition : this.problems.position(at, attribute));
+  private record(path: Path, element: XmlElement, attribute?: string): void {
+    const elementPosition = this.problems.position(element);
+    this.sourceMap.record(path, attribute === undefined ? elementPosition : this.problems.position(element, attribute));
   }
 
   /** Plain values are recorded directly under `path`, and multiple sets under their index. */
   private recordSets(path: Path, parent: XmlElement | undefined, tag: string): void {
     const sets = childrenOf(parent, tag);
     for (const [index, set] of sets.entries()) {
-      const plain = sets.length === 1 && !childOf(set, "rule");
-      const setPath = plain ? path : [...path, String(index)];
+      const isPlain = sets.length === 1 && !childOf(set, "rule");
+      const setPath = isPlain ? path : [...path, String(index)];
       this.record(setPath, set);
       for (const child of set.children) {
         const { name } = child.attributes;
@@ -89,7 +89,7 @@ class PositionRecorder {
     this.record(path, resource);
     if (resource.attributes.class !== undefined) this.record([...path, "agent"], resource, "class");
     if (resource.attributes.template !== undefined) this.record([...path, "template"], resource, "template");
-    for (const [tag, part] of Object.entries(OPTION_PARTS)) this.recordSets([...path, part], resource, tag);
+    for (const [tag, component] of Object.entries(SET_TAG_PATHS)) this.recordSets([...path, component], resource, tag);
     this.recordOperations(
       path,
       childrenOf(resource, "operations").flatMap((operations) => childrenOf(operations, "op")),
@@ -103,10 +103,10 @@ class PositionRecorder {
     const counts = new Map<string, number>();
     for (const operation of operations) {
       const { name = "" } = operation.attributes;
-      const several = operations.filter((other) => other.attributes.name === name).length > 1;
-      const number = counts.get(name) ?? 0;
-      counts.set(name, number + 1);
-      const path = [...parentPath, "op", name, ...(several ? [String(number)] : [])];
+      const isNameRepeated = operations.filter((other) => other.attributes.name === name).length > 1;
+      const occurrence = counts.get(name) ?? 0;
+      counts.set(name, occurrence + 1);
+      const path = [...parentPath, "op", name, ...(isNameRepeated ? [String(occurrence)] : [])];
       this.record(path, operation);
       for (const attribute of Object.keys(operation.attributes))
         this.record([...path, attribute], operation, attribute);
@@ -117,10 +117,10 @@ class PositionRecorder {
 
   private recordConstraint(constraint: XmlElement): void {
     const path = ["constraints", constraint.attributes.id ?? ""];
-    const parts = CONSTRAINT_PARTS[constraint.tag] ?? {};
+    const attributePaths = CONSTRAINT_ATTRIBUTE_PATHS[constraint.tag] ?? {};
     this.record(path, constraint);
     for (const attribute of Object.keys(constraint.attributes)) {
-      this.record([...path, ...(parts[attribute] ?? [attribute])], constraint, attribute);
+      this.record([...path, ...(attributePaths[attribute] ?? [attribute])], constraint, attribute);
     }
     for (const [index, rule] of childrenOf(constraint, "rule").entries()) {
       this.record([...path, "rules", String(index)], rule);
@@ -133,16 +133,16 @@ class PositionRecorder {
 
   private recordAlert(alert: XmlElement): void {
     const path = ["alerts", alert.attributes.id ?? ""];
-    this.recordAlertPart(path, alert);
+    this.recordAlertOrRecipient(path, alert);
     this.record([...path, "path"], alert, "path");
     for (const [index, recipient] of childrenOf(alert, "recipient").entries())
-      this.recordAlertPart([...path, "recipients", String(index)], recipient);
+      this.recordAlertOrRecipient([...path, "recipients", String(index)], recipient);
   }
 
-  private recordAlertPart(path: Path, part: XmlElement): void {
-    this.record(path, part);
-    this.recordSets([...path, "attributes"], part, "instance_attributes");
-    this.recordSets([...path, "meta"], part, "meta_attributes");
+  private recordAlertOrRecipient(path: Path, element: XmlElement): void {
+    this.record(path, element);
+    this.recordSets([...path, "attributes"], element, "instance_attributes");
+    this.recordSets([...path, "meta"], element, "meta_attributes");
   }
 
   private recordMembers(path: Path, set: XmlElement): void {
@@ -151,11 +151,13 @@ class PositionRecorder {
   }
 
   private recordLevel(level: XmlElement): void {
-    const { target, index = "", ...more } = level.attributes;
-    const attribute = more["target-attribute"];
-    const pattern = more["target-pattern"];
+    const { target, index = "", ...otherAttributes } = level.attributes;
+    const attribute = otherAttributes["target-attribute"];
+    const pattern = otherAttributes["target-pattern"];
     const name =
-      attribute === undefined ? (target ?? `pattern:${pattern}`) : `attr:${attribute}=${more["target-value"]}`;
+      attribute === undefined
+        ? (target ?? `pattern:${pattern}`)
+        : `attr:${attribute}=${otherAttributes["target-value"]}`;
     this.record(["fencing_topology", name], level);
     this.record(["fencing_topology", name, String(Number(index) - 1)], level);
   }

@@ -42,8 +42,8 @@ function readNodeState(
       remote: parseBoolean(element.attributes.remote_node ?? "") || undefined,
       inCluster: parseFlagOrTime(in_ccm),
       peerOnline: crmd === "online" ? true : crmd === "offline" ? false : parseFlagOrTime(crmd),
-      join: (["down", "pending", "member", "banned"] as const).find((word) => word === join),
-      expected: (["down", "member"] as const).find((word) => word === expected),
+      join: (["down", "pending", "member", "banned"] as const).find((candidate) => candidate === join),
+      expected: (["down", "member"] as const).find((candidate) => candidate === expected),
     }),
     attributes: transientValues(element, "instance_attributes"),
     utilization: transientValues(element, "utilization"),
@@ -51,7 +51,7 @@ function readNodeState(
   };
 }
 
-/** The value is a boolean or, in newer CIBs, the Unix time since which it has been true (0 for false). */
+/** The value is a boolean or, in newer CIBs, the Unix time in seconds since which it has been true (0 for false). */
 function parseFlagOrTime(text: string | undefined): boolean | number | undefined {
   const number = optionalInteger(text);
   return number !== undefined && number !== 1 ? number : parseBoolean(text ?? "");
@@ -59,7 +59,7 @@ function parseFlagOrTime(text: string | undefined): boolean | number | undefined
 
 /** Transient attributes last until the node restarts. */
 function transientValues(state: XmlElement, tag: "instance_attributes" | "utilization"): Values {
-  return readPairs(childrenOf(state, "transient_attributes").flatMap((all) => childrenOf(all, tag)));
+  return readPairs(childrenOf(state, "transient_attributes").flatMap((container) => childrenOf(container, tag)));
 }
 
 /** If a name occurs more than once, the first value wins. */
@@ -83,36 +83,36 @@ function readResourceHistory(element: XmlElement): ResourceHistory {
   };
 }
 
-/** Runs for every record of a large history, so it builds one object of one shape: absent values are undefined. */
-function readOperation({ attributes: from }: XmlElement): OperationHistory {
-  const key = TRANSITION_KEY.exec(from["transition-key"] ?? readMagic(from).key ?? "");
-  const { id = "" } = from;
+/** Runs for every record of a large history. For speed, every result has all fields; absent values are undefined. */
+function readOperation({ attributes }: XmlElement): OperationHistory {
+  const transitionKey = TRANSITION_KEY.exec(attributes["transition-key"] ?? parseTransitionMagic(attributes).key ?? "");
+  const { id = "" } = attributes;
   return {
     id,
-    key: from.operation_key ?? id,
-    operation: from.operation ?? "",
-    interval: optionalInteger(from.interval) ?? 0,
-    callId: optionalInteger(from["call-id"]) ?? 0,
-    rc: optionalInteger(from["rc-code"]) ?? readMagic(from).rc ?? 0,
-    status: optionalInteger(from["op-status"]) ?? readMagic(from).status ?? 0,
-    exitReason: from["exit-reason"] ?? "",
-    actionId: key ? Number(key[1]) : undefined,
-    transitionId: key ? Number(key[2]) : undefined,
-    expectedRc: key ? Number(key[3]) : undefined,
-    transitionOwner: key?.[4],
-    lastRcChange: optionalInteger(from["last-rc-change"]),
-    lastRun: optionalInteger(from["last-run"]),
-    execMs: optionalInteger(from["exec-time"]),
-    queueMs: optionalInteger(from["queue-time"]),
-    migrateSource: from.migrate_source,
-    migrateTarget: from.migrate_target,
-    digest: from["op-digest"],
-    restartDigest: from["op-restart-digest"],
-    restartNames: splitWords(from["op-force-restart"]),
-    secureDigest: from["op-secure-digest"],
-    secureNames: splitWords(from["op-secure-params"]),
-    featureSet: from.crm_feature_set,
-    onNode: from.on_node,
+    key: attributes.operation_key ?? id,
+    operation: attributes.operation ?? "",
+    interval: optionalInteger(attributes.interval) ?? 0,
+    callId: optionalInteger(attributes["call-id"]) ?? 0,
+    rc: optionalInteger(attributes["rc-code"]) ?? parseTransitionMagic(attributes).rc ?? 0,
+    status: optionalInteger(attributes["op-status"]) ?? parseTransitionMagic(attributes).status ?? 0,
+    exitReason: attributes["exit-reason"] ?? "",
+    actionId: transitionKey ? Number(transitionKey[1]) : undefined,
+    transitionId: transitionKey ? Number(transitionKey[2]) : undefined,
+    expectedRc: transitionKey ? Number(transitionKey[3]) : undefined,
+    transitionOwner: transitionKey?.[4],
+    lastRcChange: optionalInteger(attributes["last-rc-change"]),
+    lastRun: optionalInteger(attributes["last-run"]),
+    execMs: optionalInteger(attributes["exec-time"]),
+    queueMs: optionalInteger(attributes["queue-time"]),
+    migrateSource: attributes.migrate_source,
+    migrateTarget: attributes.migrate_target,
+    digest: attributes["op-digest"],
+    restartDigest: attributes["op-restart-digest"],
+    restartNames: splitWords(attributes["op-force-restart"]),
+    secureDigest: attributes["op-secure-digest"],
+    secureNames: splitWords(attributes["op-secure-params"]),
+    featureSet: attributes.crm_feature_set,
+    onNode: attributes.on_node,
   };
 }
 
@@ -120,7 +120,7 @@ function readOperation({ attributes: from }: XmlElement): OperationHistory {
 const TRANSITION_KEY = /^(-?\d{1,15}):(-?\d{1,15}):(-?\d{1,15}):(.*)$/;
 
 /** `transition-magic` is `STATUS:RC;KEY`. It repeats attributes that old records lack. */
-function readMagic(attributes: Values) {
+function parseTransitionMagic(attributes: Values) {
   const [, status, rc, key] = /^(-?\d+):(-?\d+);(.*)$/.exec(attributes["transition-magic"] ?? "") ?? [];
   return { status: optionalInteger(status), rc: optionalInteger(rc), key };
 }
@@ -133,10 +133,11 @@ function splitWords(text: string | undefined): readonly string[] | undefined {
 export function readTickets(section: XmlElement | undefined): Readonly<Record<string, TicketState>> {
   const tickets: Record<string, TicketState> = {};
   const legacy = readPairs(childrenOf(section, "instance_attributes"));
-  for (const [name, parts] of Object.entries(legacyTickets(legacy))) tickets[name] = ticketState(parts);
+  for (const [name, ticketAttributes] of Object.entries(legacyTickets(legacy)))
+    tickets[name] = ticketState(ticketAttributes);
   for (const { attributes } of childrenOf(section, "ticket_state")) {
-    const { id, ...parts } = attributes;
-    if (id !== undefined && id !== "__proto__") tickets[id] = ticketState(parts);
+    const { id, ...ticketAttributes } = attributes;
+    if (id !== undefined && id !== "__proto__") tickets[id] = ticketState(ticketAttributes);
   }
   return tickets;
 }
@@ -144,11 +145,11 @@ export function readTickets(section: XmlElement | undefined): Readonly<Record<st
 function legacyTickets(values: Values): Readonly<Record<string, Record<string, string>>> {
   const tickets: Record<string, Record<string, string>> = {};
   for (const [attribute, value] of Object.entries(values)) {
-    const [, part = "", name = ""] =
+    const [, field = "", name = ""] =
       /^(.*?)-ticket-(.+)$/.exec(attribute) ?? /^(last-granted|standby)-(.+)$/.exec(attribute) ?? [];
     if (!name || name === "__proto__") continue;
     tickets[name] ??= {};
-    (tickets[name] as Record<string, string>)[part] = value;
+    (tickets[name] as Record<string, string>)[field] = value;
   }
   return tickets;
 }

@@ -11,25 +11,25 @@ import { parseScore } from "../../core/model/score.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
 export function upgradeCib(cib: XmlElement): XmlElement {
-  const [major = 3] =
+  const [majorVersion = 3] =
     /^pacemaker-(\d+)/
       .exec(cib.attributes["validate-with"] ?? "")
       ?.slice(1)
       .map(Number) ?? [];
   const upgrade = (xmlElement: XmlElement): XmlElement =>
-    upgradeMaster(major < 3 ? upgradeToVersion3(xmlElement) : xmlElement);
+    upgradeMaster(majorVersion < 3 ? upgradeToVersion3(xmlElement) : xmlElement);
   return mapChildren(cib, (child) => (child.tag === "configuration" ? mapTree(child, upgrade) : child));
 }
 
-function mapChildren(parent: XmlElement, change: (child: XmlElement) => XmlElement): XmlElement {
-  const children = parent.children.map(change);
+function mapChildren(parent: XmlElement, transform: (child: XmlElement) => XmlElement): XmlElement {
+  const children = parent.children.map(transform);
   return children.every((child, index) => child === parent.children[index]) ? parent : { ...parent, children };
 }
 
-/** Applies `change` to every element, children first. */
-function mapTree(xmlElement: XmlElement, change: (element: XmlElement) => XmlElement): XmlElement {
-  if (xmlElement.children.length === 0) return change(xmlElement);
-  return change(mapChildren(xmlElement, (child) => mapTree(child, change)));
+/** Applies `transform` to every element, children first. */
+function mapTree(xmlElement: XmlElement, transform: (element: XmlElement) => XmlElement): XmlElement {
+  if (xmlElement.children.length === 0) return transform(xmlElement);
+  return transform(mapChildren(xmlElement, (child) => mapTree(child, transform)));
 }
 
 // ---- before 4.0 ----
@@ -87,35 +87,35 @@ const RENAMED_PROPERTIES: Readonly<Record<string, string>> = {
 };
 
 /** Cluster properties that could once be written with `_`. */
-const HYPHENATED: ReadonlySet<string> = new Set([
+const HYPHENATED_PROPERTIES: ReadonlySet<string> = new Set([
   ...Object.keys(PROPERTIES_MOVED_TO_DEFAULTS),
   ...["no-quorum-policy", "symmetric-cluster", "stonith-enabled", "stonith-action", "startup-fencing", "cluster-delay"],
   ...["stop-orphan-resources", "stop-orphan-actions", "remove-after-stop", "short-resource-names", "batch-limit"],
   ...["start-failure-is-fatal", "transition-idle-timeout", "default-resource-failure-stickiness"],
 ]);
 
-function propertyName(original: string): string {
+function currentPropertyName(original: string): string {
   const hyphenated = original.replaceAll("_", "-");
-  const name = HYPHENATED.has(hyphenated) ? hyphenated : original;
+  const name = HYPHENATED_PROPERTIES.has(hyphenated) ? hyphenated : original;
   return Object.hasOwn(RENAMED_PROPERTIES, name) ? (RENAMED_PROPERTIES[name] as string) : name;
 }
 
 function moveDefaults(configuration: XmlElement): XmlElement {
   const moved: Record<"rsc_defaults" | "op_defaults", XmlElement[]> = { rsc_defaults: [], op_defaults: [] };
-  const properties = (set: XmlElement): XmlElement =>
+  const upgradePropertySet = (set: XmlElement): XmlElement =>
     mapPairs(set, (property) => {
-      const name = propertyName(property.attributes.name ?? "");
+      const name = currentPropertyName(property.attributes.name ?? "");
       const target = Object.hasOwn(PROPERTIES_MOVED_TO_DEFAULTS, name) ? PROPERTIES_MOVED_TO_DEFAULTS[name] : undefined;
       if (!target) return [withName(property, name)];
       moved[target[0]].push(withName(property, target[1]));
       return [];
     });
-  const changed = mapChildren(configuration, (section) =>
-    section.tag === "crm_config" ? mapChildren(section, properties) : section,
+  const upgraded = mapChildren(configuration, (section) =>
+    section.tag === "crm_config" ? mapChildren(section, upgradePropertySet) : section,
   );
   return (["rsc_defaults", "op_defaults"] as const).reduce(
     (result, tag) => addDefaults(result, tag, moved[tag]),
-    changed,
+    upgraded,
   );
 }
 
@@ -124,16 +124,16 @@ function addDefaults(configuration: XmlElement, tag: string, pairs: readonly Xml
   if (pairs.length === 0) return configuration;
   const section = childOf(configuration, tag);
   const children = addPairs(section?.children ?? [], "meta_attributes", `${tag}-upgraded`, pairs);
-  const changed = section ? { ...section, children } : element(tag, {}, children, configuration.offset);
-  const others = configuration.children.map((child) => (child === section ? changed : child));
-  return { ...configuration, children: section ? others : [...others, changed] };
+  const upgraded = section ? { ...section, children } : element(tag, {}, children, configuration.offset);
+  const sections = configuration.children.map((child) => (child === section ? upgraded : child));
+  return { ...configuration, children: section ? sections : [...sections, upgraded] };
 }
 
 function upgradeOrderScore(order: XmlElement): XmlElement {
   const { score, kind, ...attributes } = order.attributes;
   if (score === undefined) return order;
-  const derived = (parseScore(score) ?? 0) > 0 ? "Mandatory" : "Optional";
-  return { ...order, attributes: { ...attributes, kind: kind ?? derived } };
+  const kindFromScore = (parseScore(score) ?? 0) > 0 ? "Mandatory" : "Optional";
+  return { ...order, attributes: { ...attributes, kind: kind ?? kindFromScore } };
 }
 
 /** Operation options that used to be instance attributes. */
@@ -144,7 +144,7 @@ const OPERATION_OPTIONS: ReadonlySet<string> = new Set([
 
 function moveOperationOptions(operation: XmlElement): XmlElement {
   const options: Record<string, string> = {};
-  const changed = mapChildren(operation, (child) => {
+  const upgraded = mapChildren(operation, (child) => {
     if (child.tag !== "instance_attributes") return child;
     return mapPairs(child, (xmlElement) => {
       const { name = "", value } = xmlElement.attributes;
@@ -153,9 +153,11 @@ function moveOperationOptions(operation: XmlElement): XmlElement {
       return [];
     });
   });
-  if (changed === operation) return operation;
-  const children = changed.children.filter((child) => child.tag !== "instance_attributes" || child.children.length > 0);
-  return { ...changed, attributes: { ...options, ...changed.attributes }, children };
+  if (upgraded === operation) return operation;
+  const children = upgraded.children.filter(
+    (child) => child.tag !== "instance_attributes" || child.children.length > 0,
+  );
+  return { ...upgraded, attributes: { ...options, ...upgraded.attributes }, children };
 }
 
 /** Moves `requires` from the start operation to the resource's meta-attributes. */
@@ -164,15 +166,15 @@ function moveRequires(resource: XmlElement): XmlElement {
   const requires = childrenOf(resource, "operations")
     .flatMap((operations) => operations.children)
     .flatMap(({ attributes }) => (attributes.name === "start" ? [attributes.requires ?? attributes.prereq] : []))
-    .find((word) => word !== undefined);
-  const changed = mapChildren(resource, (child) =>
+    .find((requirementValue) => requirementValue !== undefined);
+  const upgraded = mapChildren(resource, (child) =>
     child.tag === "operations" ? mapChildren(child, removeRequires) : child,
   );
-  if (requires === undefined) return changed;
+  if (requires === undefined) return upgraded;
   const requirement = nvpairElement(`${id}-meta_attributes-requires`, "requires", requires);
   return {
-    ...changed,
-    children: addPairs(changed.children, "meta_attributes", `${id}-meta_attributes`, [requirement]),
+    ...upgraded,
+    children: addPairs(upgraded.children, "meta_attributes", `${id}-meta_attributes`, [requirement]),
   };
 }
 
@@ -199,11 +201,11 @@ function renamePairs(set: XmlElement, newNames: Values): XmlElement {
   );
 }
 
-function mapPairs(set: XmlElement, change: (xmlElement: XmlElement) => readonly XmlElement[]): XmlElement {
-  const children = set.children.flatMap((child) => (child.tag === "nvpair" ? change(child) : [child]));
-  const same =
+function mapPairs(set: XmlElement, transform: (xmlElement: XmlElement) => readonly XmlElement[]): XmlElement {
+  const children = set.children.flatMap((child) => (child.tag === "nvpair" ? transform(child) : [child]));
+  const isUnchanged =
     children.length === set.children.length && children.every((child, index) => child === set.children[index]);
-  return same ? set : { ...set, children };
+  return isUnchanged ? set : { ...set, children };
 }
 
 /** Adds the missing pairs to the first set without a rule, or to a new set if there is none. */

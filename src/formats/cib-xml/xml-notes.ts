@@ -14,22 +14,22 @@ import { readXml } from "../xml/reader.js";
 
 /** Compares the original XML with the canonical XML. `resolve` returns the target of an `id-ref`. */
 export function computeNotes(
-  written: XmlElement,
-  ours: XmlElement,
+  originalRoot: XmlElement,
+  canonicalRoot: XmlElement,
   resolve: (element: XmlElement) => XmlElement,
 ): readonly XmlNote[] {
   const notes: XmlNote[] = [];
   const compare = (original: XmlElement, canonical: XmlElement, path: string): void => {
-    const before = keyedChildren(canonical.children);
-    const after = keyedChildren(original.children, resolve);
-    const note = { path, ...attributeNotes(original, canonical), ...childNotes(after, before) };
+    const canonicalChildren = keyedChildren(canonical.children);
+    const originalChildren = keyedChildren(original.children, resolve);
+    const note = { path, ...attributeNotes(original, canonical), ...childNotes(originalChildren, canonicalChildren) };
     if (note.attributes ?? note.children ?? note.without) notes.push(note);
-    for (const [key, child] of after) {
-      const same = before.get(key);
-      if (same) compare(child, same, `${path}/${key}`);
+    for (const [key, child] of originalChildren) {
+      const counterpart = canonicalChildren.get(key);
+      if (counterpart) compare(child, counterpart, `${path}/${key}`);
     }
   };
-  compare(written, ours, "");
+  compare(originalRoot, canonicalRoot, "");
   return notes;
 }
 
@@ -44,16 +44,23 @@ function attributeNotes(original: XmlElement, canonical: XmlElement): Pick<XmlNo
 }
 
 function childNotes(
-  after: ReadonlyMap<string, XmlElement>,
-  before: ReadonlyMap<string, XmlElement>,
+  originalChildren: ReadonlyMap<string, XmlElement>,
+  canonicalChildren: ReadonlyMap<string, XmlElement>,
 ): Pick<XmlNote, "children" | "without"> {
-  const without = [...before].flatMap(([key, child]) => (after.has(key) ? [] : [{ key, xml: printXmlFlat(child) }]));
-  const common = [...before.keys()].filter((key) => after.has(key));
-  const isSameOrder = common.length === after.size && [...after.keys()].every((key, index) => key === common[index]);
-  const children = [...after].map(([key, child]) => (before.has(key) ? { key } : { key, xml: printXmlFlat(child) }));
+  const without = [...canonicalChildren].flatMap(([key, child]) =>
+    originalChildren.has(key) ? [] : [{ key, xml: printXmlFlat(child) }],
+  );
+  const commonKeys = [...canonicalChildren.keys()].filter((key) => originalChildren.has(key));
+  const isSameOrder =
+    commonKeys.length === originalChildren.size &&
+    [...originalChildren.keys()].every((key, index) => key === commonKeys[index]);
+  const children = [...originalChildren].map(([key, child]) =>
+    canonicalChildren.has(key) ? { key } : { key, xml: printXmlFlat(child) },
+  );
   return { ...(isSameOrder ? {} : { children }), ...(without.length > 0 ? { without } : {}) };
 }
 
+/** Returns the canonical XML with the original details restored, wherever the notes still apply. */
 export function applyNotes(root: XmlElement, notes: readonly XmlNote[]): XmlElement {
   return notes.length === 0 ? root : new NoteApplier(notes).apply(root);
 }
@@ -64,69 +71,75 @@ class NoteApplier {
   private readonly canonicalById = new Map<string, XmlElement>();
   /** Elements that were written as `id-ref`. A reference is kept only while it is still equal to its target. */
   private readonly references: { readonly canonical: XmlElement; readonly path: string; readonly to: string }[] = [];
-  private readonly broken = new Set<string>();
+  private readonly staleReferencePaths = new Set<string>();
 
   constructor(notes: readonly XmlNote[]) {
     this.byPath = new Map(notes.map((note) => [note.path, note]));
   }
 
   apply(root: XmlElement): XmlElement {
-    const first = this.applyAt(root, "");
+    const firstPass = this.applyAt(root, "");
     for (const { canonical, path, to } of this.references) {
       const target = this.canonicalById.get(to);
-      if (!target || !equalIgnoringIds(canonical, target)) this.broken.add(path);
+      if (!target || !equalIgnoringIds(canonical, target)) this.staleReferencePaths.add(path);
     }
-    return this.broken.size === 0 ? first : this.applyAt(root, "");
+    return this.staleReferencePaths.size === 0 ? firstPass : this.applyAt(root, "");
   }
 
   private applyAt(canonical: XmlElement, path: string): XmlElement {
-    const keys = keyedChildren(canonical.children);
+    const childrenByKey = keyedChildren(canonical.children);
     const note = this.byPath.get(path);
-    const noted =
-      note && !this.broken.has(path) && stillApplies(note, keys) ? applyNote(canonical, keys, note) : undefined;
-    const { attributes, children } = noted ?? { attributes: canonical.attributes, children: [...keys] };
+    const restored =
+      note && !this.staleReferencePaths.has(path) && stillApplies(note, childrenByKey)
+        ? applyNote(canonical, childrenByKey, note)
+        : undefined;
+    const { attributes, children } = restored ?? { attributes: canonical.attributes, children: [...childrenByKey] };
     const { id, "id-ref": to } = attributes;
     if (id !== undefined) this.canonicalById.set(id, canonical);
     if (to !== undefined) this.references.push({ canonical, path, to });
     const printedChildren = children.map(([key, child]) =>
-      keys.get(key) === child ? this.applyAt(child, `${path}/${key}`) : child,
+      childrenByKey.get(key) === child ? this.applyAt(child, `${path}/${key}`) : child,
     );
     return { ...canonical, attributes, children: printedChildren };
   }
 }
 
 /** A note applies if the children that the original omitted are unchanged and, for an `id-ref`, none were added. */
-function stillApplies({ attributes = [], without = [] }: XmlNote, keys: ReadonlyMap<string, XmlElement>): boolean {
-  const same = without.every(({ key, xml }) => {
-    const child = keys.get(key);
+function stillApplies(
+  { attributes = [], without = [] }: XmlNote,
+  childrenByKey: ReadonlyMap<string, XmlElement>,
+): boolean {
+  const areOmittedUnchanged = without.every(({ key, xml }) => {
+    const child = childrenByKey.get(key);
     return child !== undefined && printXmlFlat(child) === xml;
   });
-  const refers = attributes.some(({ name, written }) => name === "id-ref" && written !== undefined);
-  return same && (!refers || keys.size === without.length);
+  const isReference = attributes.some(({ name, written }) => name === "id-ref" && written !== undefined);
+  return areOmittedUnchanged && (!isReference || childrenByKey.size === without.length);
 }
 
 /** Compares two elements, ignoring their ids. */
-function equalIgnoringIds(one: XmlElement, other: XmlElement): boolean {
-  const { id: _, ...attributes } = one.attributes;
-  const { id: __, ...others } = other.attributes;
-  const names = one.tag === "nvpair" ? ["value"] : [...new Set([...Object.keys(attributes), ...Object.keys(others)])];
+function equalIgnoringIds(left: XmlElement, right: XmlElement): boolean {
+  const { id: _, ...attributes } = left.attributes;
+  const { id: __, ...rightAttributes } = right.attributes;
+  const names =
+    left.tag === "nvpair" ? ["value"] : [...new Set([...Object.keys(attributes), ...Object.keys(rightAttributes)])];
   return (
-    names.every((name) => attributes[name] === others[name]) &&
-    one.children.length === other.children.length &&
-    one.children.every((child, index) => equalIgnoringIds(child, other.children[index] as XmlElement))
+    names.every((name) => attributes[name] === rightAttributes[name]) &&
+    left.children.length === right.children.length &&
+    left.children.every((child, index) => equalIgnoringIds(child, right.children[index] as XmlElement))
   );
 }
 
-function applyNote(canonical: XmlElement, keys: ReadonlyMap<string, XmlElement>, note: XmlNote) {
+function applyNote(canonical: XmlElement, childrenByKey: ReadonlyMap<string, XmlElement>, note: XmlNote) {
   const without = new Set(note.without?.map(({ key }) => key));
-  const kept = [...keys].filter(([key]) => !without.has(key));
+  const kept = [...childrenByKey].filter(([key]) => !without.has(key));
   return {
-    attributes: writtenAttributes(canonical, note),
+    attributes: restoreAttributes(canonical, note),
     children: note.children ? restoreOrder(kept, note.children) : kept,
   };
 }
 
-function writtenAttributes(canonical: XmlElement, { attributes = [] }: XmlNote): XmlElement["attributes"] {
+function restoreAttributes(canonical: XmlElement, { attributes = [] }: XmlNote): XmlElement["attributes"] {
   const result: Record<string, string> = { ...canonical.attributes };
   for (const { name, ours, written } of attributes) {
     if (canonical.attributes[name] !== ours) continue;
@@ -139,21 +152,21 @@ function writtenAttributes(canonical: XmlElement, { attributes = [] }: XmlNote):
 /** Restores the original order. A child that was added since stays after its canonical predecessor. */
 function restoreOrder(
   kept: readonly (readonly [string, XmlElement])[],
-  noted: NonNullable<XmlNote["children"]>,
+  originalOrder: NonNullable<XmlNote["children"]>,
 ): (readonly [string, XmlElement])[] {
   const byKey = new Map(kept);
-  const known = new Set(noted.map(({ key }) => key));
-  const added = new Map<string | undefined, (readonly [string, XmlElement])[]>();
-  let before: string | undefined;
+  const originalKeys = new Set(originalOrder.map(({ key }) => key));
+  const addedByPredecessor = new Map<string | undefined, (readonly [string, XmlElement])[]>();
+  let predecessor: string | undefined;
   for (const entry of kept) {
-    if (known.has(entry[0])) before = entry[0];
-    else added.set(before, [...(added.get(before) ?? []), entry]);
+    if (originalKeys.has(entry[0])) predecessor = entry[0];
+    else addedByPredecessor.set(predecessor, [...(addedByPredecessor.get(predecessor) ?? []), entry]);
   }
-  const result = [...(added.get(undefined) ?? [])];
-  for (const { key, xml } of noted) {
+  const result = [...(addedByPredecessor.get(undefined) ?? [])];
+  for (const { key, xml } of originalOrder) {
     const child = byKey.get(key) ?? parseElement(xml);
     if (child) result.push([key, child]);
-    result.push(...(added.get(key) ?? []));
+    result.push(...(addedByPredecessor.get(key) ?? []));
   }
   return result;
 }

@@ -19,14 +19,14 @@ import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
 import { valuesTree } from "./print-options.js";
 
 const OPTION_KEYS = ["description", "attributes", "meta"] as const;
-const KEYS = ["path", "select", "select-attributes", "recipients", ...OPTION_KEYS] as const;
+const ALERT_KEYS = ["path", "select", "select-attributes", "recipients", ...OPTION_KEYS] as const;
 
 export function readAlert(fields: YamlFields, { key: id, value }: YamlEntry, path: Path): Alert {
-  const record = fields.record(value, `alert ${id}`, path, KEYS);
+  const record = fields.record(value, `alert ${id}`, path, ALERT_KEYS);
   const select = fields
     .list(record.select, "select", [...path, "select"])
-    .flatMap(([each]) => fields.choice(each, "select", ALERT_SUBJECTS) ?? []);
-  const names = record["select-attributes"];
+    .flatMap(([item]) => fields.choice(item, "select", ALERT_SUBJECTS) ?? []);
+  const attributeNames = record["select-attributes"];
   const recipients = fields.list(record.recipients, "recipients", [...path, "recipients"]);
   return {
     id,
@@ -34,9 +34,9 @@ export function readAlert(fields: YamlFields, { key: id, value }: YamlEntry, pat
     ...readOptions(fields, record, path),
     ...defined({
       select: record.select && select,
-      selectAttributes: names && fields.texts(names, "select-attributes", [...path, "select"]),
+      selectAttributes: attributeNames && fields.texts(attributeNames, "select-attributes", [...path, "select"]),
     }),
-    recipients: recipients.map(([each, itemPath]) => readRecipient(fields, each, itemPath)),
+    recipients: recipients.map(([item, itemPath]) => readRecipient(fields, item, itemPath)),
   };
 }
 
@@ -70,8 +70,8 @@ export function alertTree({ path, select, selectAttributes, recipients, ...optio
 }
 
 function recipientTree({ id, value, ...options }: AlertRecipient): YamlTree {
-  const optional = mappingTree({ id, ...optionTrees(options) });
-  return optional.size === 0 ? value : new Map([["value", value], ...optional]);
+  const optionalFields = mappingTree({ id, ...optionTrees(options) });
+  return optionalFields.size === 0 ? value : new Map([["value", value], ...optionalFields]);
 }
 
 function optionTrees({ description, attributes, meta }: Pick<Alert, (typeof OPTION_KEYS)[number]>) {

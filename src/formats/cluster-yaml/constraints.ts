@@ -14,7 +14,7 @@ import type { Constraint, LocationSubject, OrderAction, ResourceSet } from "../.
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import type { Score } from "../../core/model/score.js";
-import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
+import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import type { YamlFields } from "../common/yaml-fields.js";
@@ -25,10 +25,10 @@ const SET_KEYS = [
   ...(["id", "resources", "sequential", "require-all", "ordering", "action", "role", "score", "kind"] as const),
 ];
 
-export class YamlConstraints {
+export class YamlConstraintReader {
   constructor(
     private readonly fields: YamlFields,
-    private readonly options: OptionsReader,
+    private readonly optionsReader: OptionsReader,
   ) {}
 
   readConstraint({ key: id, at, value: item }: YamlEntry, path: Path): Constraint | undefined {
@@ -47,33 +47,33 @@ export class YamlConstraints {
     const { fields } = this;
     const keys = ["location", "node", "score", "role", "until", "discovery", "rules", "lifetime"] as const;
     const record = fields.record(item, `location ${id}`, path, keys);
-    const of = record.location && this.readSubject(record.location, [...path, "location"]);
-    const optional = defined({
+    const subject = record.location && this.readSubject(record.location, [...path, "location"]);
+    const options = defined({
       role: fields.role(record.role, "role"),
-      discovery: fields.choice(record.discovery, "discovery", DISCOVERIES),
+      discovery: fields.choice(record.discovery, "discovery", DISCOVERY_MODES),
     });
-    const plain = of?.kind === "resource" && !record.rules && !record.lifetime;
-    if (plain || record.until) {
+    const isPlainLocation = subject?.kind === "resource" && !record.rules && !record.lifetime;
+    if (isPlainLocation || record.until) {
       const node = fields.required(item, record.node, "node");
       const score = this.readRequiredScore(item, record.score);
       const until = fields.text(record.until, "until");
-      if (of?.kind !== "resource" || node === undefined || score === undefined) return undefined;
-      return { kind: "location", id, resource: of.id, node, score, ...optional, ...defined({ until }) };
+      if (subject?.kind !== "resource" || node === undefined || score === undefined) return undefined;
+      return { kind: "location", id, resource: subject.id, node, score, ...options, ...defined({ until }) };
     }
     const rules = fields.list(record.rules, "rules", [...path, "rules"]);
     const optionalFields = defined({
       node: fields.text(record.node, "node"),
       score: fields.score(record.score),
-      lifetime: record.lifetime && this.options.readRule(record.lifetime, [...path, "lifetime"]),
+      lifetime: record.lifetime && this.optionsReader.readRule(record.lifetime, [...path, "lifetime"]),
     });
-    if (!of) return undefined;
+    if (!subject) return undefined;
     return {
       kind: "location-rule",
       id,
-      of,
-      rules: rules.map(([rule, itemPath]) => this.options.readRule(rule, itemPath)),
+      of: subject,
+      rules: rules.map(([rule, itemPath]) => this.optionsReader.readRule(rule, itemPath)),
       ...optionalFields,
-      ...optional,
+      ...options,
     };
   }
 
@@ -97,20 +97,20 @@ export class YamlConstraints {
     const record = fields.record(item, `colocation ${id}`, path, keys);
     const sets = record.colocation && this.readSetsMapping(record.colocation, "colocation", path);
     const score = this.readRequiredScore(item, record.score);
-    const common = defined({
+    const commonFields = defined({
       nodeAttribute: fields.text(record["node-attribute"], "node-attribute"),
       influence: fields.flag(record.influence, "influence"),
     });
-    if (sets) return score === undefined ? undefined : { kind: "colocation-set", id, score, sets, ...common };
+    if (sets) return score === undefined ? undefined : { kind: "colocation-set", id, score, sets, ...commonFields };
     const resource = fields.required(item, record.colocation, "colocation");
     const primary = fields.required(item, record.with, "with");
-    const optional = defined({
+    const options = defined({
       role: fields.role(record.role, "role"),
       withRole: fields.role(record["with-role"], "with-role"),
-      lifetime: record.lifetime && this.options.readRule(record.lifetime, [...path, "lifetime"]),
+      lifetime: record.lifetime && this.optionsReader.readRule(record.lifetime, [...path, "lifetime"]),
     });
     if (resource === undefined || primary === undefined || score === undefined) return undefined;
-    return { kind: "colocation", id, score, resource, with: primary, ...optional, ...common };
+    return { kind: "colocation", id, score, resource, with: primary, ...options, ...commonFields };
   }
 
   private readOrder(id: string, item: YamlMapping, path: Path): Constraint | undefined {
@@ -120,28 +120,33 @@ export class YamlConstraints {
     const symmetrical = fields.flag(record.symmetrical, "symmetrical") ?? orderKind !== "Serialize";
     const sets = record.order && this.readSetsMapping(record.order, "order", path);
     if (sets) return { kind: "order-set", id, orderKind, symmetrical, sets };
-    const ends = this.readOrderEnds(record.order, path);
+    const firstAndThen = this.readFirstAndThen(record.order, path);
     const requireAll = fields.flag(record["require-all"], "require-all");
-    return ends && { kind: "order", id, orderKind, ...ends, symmetrical, ...defined({ requireAll }) };
+    return firstAndThen && { kind: "order", id, orderKind, ...firstAndThen, symmetrical, ...defined({ requireAll }) };
   }
 
-  private readOrderEnds(item: YamlItem | undefined, path: Path) {
+  private readFirstAndThen(item: YamlItem | undefined, path: Path) {
     const list = this.fields.list(item, "order", [...path, "order"]);
-    const [first, then, ...optionalFields] = list;
-    if (!first || !then || optionalFields.length > 0) {
+    const [first, then, ...extraItems] = list;
+    if (!first || !then || extraItems.length > 0) {
       const message = "order must name two resources; for more, use a set: { sets: [{ resources: [a, b, c] }] }";
       if (item?.kind === "list") this.fields.report(item.at, message);
       return undefined;
     }
-    const before = this.readOrderEnd(first[0]);
+    const firstStep = this.readResourceAction(first[0]);
     // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
-    const after = this.readOrderEnd(then[0], before?.action);
-    if (!before || !after) return undefined;
-    return { first: before.resource, firstAction: before.action, then: after.resource, thenAction: after.action };
+    const thenStep = this.readResourceAction(then[0], firstStep?.action);
+    if (!firstStep || !thenStep) return undefined;
+    return {
+      first: firstStep.resource,
+      firstAction: firstStep.action,
+      then: thenStep.resource,
+      thenAction: thenStep.action,
+    };
   }
 
   /** `RSC` or `RSC:ACTION`. */
-  private readOrderEnd(item: YamlItem, defaultAction: OrderAction = "start") {
+  private readResourceAction(item: YamlItem, defaultAction: OrderAction = "start") {
     const text = readText(item, "a resource in order", this.fields.report);
     if (text === undefined) return undefined;
     const [resource = "", actionName, ...rest] = text.split(":");
@@ -156,13 +161,13 @@ export class YamlConstraints {
     const { fields } = this;
     const record = fields.record(item, `ticket ${id}`, path, ["ticket", "resource", "role", "sets", "loss-policy"]);
     const ticket = fields.text(record.ticket, "ticket");
-    const optional = defined({
+    const options = defined({
       resource: fields.text(record.resource, "resource"),
       role: fields.role(record.role, "role"),
       sets: record.sets && this.readSets(record.sets, path),
       lossPolicy: fields.choice(record["loss-policy"], "loss-policy", LOSS_POLICIES),
     });
-    return ticket === undefined ? undefined : { kind: "ticket", id, ticket, ...optional };
+    return ticket === undefined ? undefined : { kind: "ticket", id, ticket, ...options };
   }
 
   private readRequiredScore(parent: YamlItem, item: YamlItem | undefined): Score | undefined {
@@ -178,9 +183,9 @@ export class YamlConstraints {
   }
 
   private readSets(item: YamlItem | undefined, parentPath: Path): readonly ResourceSet[] {
-    return this.fields.list(item, "sets", [...parentPath, "sets"]).map(([each, path]): ResourceSet => {
+    return this.fields.list(item, "sets", [...parentPath, "sets"]).map(([setItem, path]): ResourceSet => {
       const { fields } = this;
-      const record = fields.record(each, "a set", path, SET_KEYS);
+      const record = fields.record(setItem, "a set", path, SET_KEYS);
       return {
         id: fields.text(record.id, "id") ?? "",
         members: fields.texts(record.resources, "resources", path),

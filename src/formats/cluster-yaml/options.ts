@@ -36,7 +36,7 @@ export class OptionsReader {
   }
 
   readSets(item: YamlItem | undefined, label: string, path: Path): readonly AttributeSet[] {
-    return this.fields.list(item, label, path).map(([each, itemPath]) => this.readSet(each, label, itemPath));
+    return this.fields.list(item, label, path).map(([child, itemPath]) => this.readSet(child, label, itemPath));
   }
 
   private readSet(item: YamlItem, label: string, path: Path): AttributeSet {
@@ -63,17 +63,17 @@ export class OptionsReader {
         scoreAttribute: fields.text(record["score-attribute"], "score-attribute"),
         role: fields.role(record.role, "role"),
       }),
-      conditions: conditions.flatMap(([each, itemPath]) => this.readCondition(each, itemPath) ?? []),
+      conditions: conditions.flatMap(([child, itemPath]) => this.readCondition(child, itemPath) ?? []),
     };
   }
 
   private readCondition(item: YamlItem, path: Path): Condition | undefined {
     const keys = item.kind === "mapping" ? item.entries.map(({ key }) => key) : [];
     if (item.kind === "mapping") {
-      if (keys.includes("attribute")) return this.readAttribute(item, path);
-      if (keys.includes("date")) return this.readDate(item, path);
-      if (keys.includes("resource")) return this.readResource(item, path);
-      if (keys.includes("op")) return this.readOperation(item, path);
+      if (keys.includes("attribute")) return this.readAttributeCondition(item, path);
+      if (keys.includes("date")) return this.readDateCondition(item, path);
+      if (keys.includes("resource")) return this.readResourceCondition(item, path);
+      if (keys.includes("op")) return this.readOperationCondition(item, path);
       if (keys.includes("and") || keys.includes("or")) return this.readRule(item, path);
     }
     this.fields.report(
@@ -83,7 +83,7 @@ export class OptionsReader {
     return undefined;
   }
 
-  private readAttribute(item: YamlMapping, path: Path): Condition {
+  private readAttributeCondition(item: YamlMapping, path: Path): Condition {
     const keys = ["id", "attribute", "operation", "value", "type", "value-source"] as const;
     const { fields } = this;
     const record = fields.record(item, "a condition", path, keys);
@@ -108,7 +108,7 @@ export class OptionsReader {
     return fallback;
   }
 
-  private readDate(item: YamlMapping, path: Path): Condition {
+  private readDateCondition(item: YamlMapping, path: Path): Condition {
     const { fields } = this;
     const record = fields.record(item, "a condition", path, ["id", "date", "start", "end", "duration", "spec"]);
     return {
@@ -124,25 +124,25 @@ export class OptionsReader {
     };
   }
 
-  private readResource(item: YamlMapping, path: Path): Condition {
+  private readResourceCondition(item: YamlMapping, path: Path): Condition {
     const { fields } = this;
     const record = fields.record(item, "a condition", path, ["id", "resource"]);
     const keys = ["class", "provider", "type"] as const;
-    const parts: { [K in (typeof keys)[number]]?: YamlItem } = record.resource
+    const agentFields: { [K in (typeof keys)[number]]?: YamlItem } = record.resource
       ? fields.record(record.resource, "resource", [...path, "resource"], keys)
       : {};
     return {
       kind: "resource",
       id: fields.text(record.id, "id") ?? "",
       ...defined({
-        class: fields.text(parts.class, "class"),
-        provider: fields.text(parts.provider, "provider"),
-        type: fields.text(parts.type, "type"),
+        class: fields.text(agentFields.class, "class"),
+        provider: fields.text(agentFields.provider, "provider"),
+        type: fields.text(agentFields.type, "type"),
       }),
     };
   }
 
-  private readOperation(item: YamlMapping, path: Path): Condition {
+  private readOperationCondition(item: YamlMapping, path: Path): Condition {
     const { fields } = this;
     const record = fields.record(item, "a condition", path, ["id", "op", "interval"]);
     const name = fields.text(record.op, "op") ?? "";

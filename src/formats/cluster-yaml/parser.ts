@@ -23,15 +23,15 @@ import type { Path } from "../../core/cib/path.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import { type Problem, problemList, quoted, type ReportProblem } from "../common/problem.js";
+import { createProblemList, type Problem, quoted, type ReportProblem } from "../common/problem.js";
 import { addSourceComments, type ImportSource } from "../common/source-comments.js";
 import { YamlFields } from "../common/yaml-fields.js";
 import { readYaml, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
 import { readAlert } from "./alerts.js";
-import { YamlConstraints } from "./constraints.js";
+import { YamlConstraintReader } from "./constraints.js";
 import { OptionsReader } from "./options.js";
 import { printClusterYaml } from "./printer.js";
-import { YamlResources } from "./resources.js";
+import { YamlResourceReader } from "./resources.js";
 
 export { printClusterYaml };
 
@@ -51,10 +51,10 @@ const SECTIONS = [
 ] as const;
 
 export function parseClusterYaml(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
-  const { problems, report } = problemList(file);
-  const read = readDocument(text, report);
-  if (!read) return { kind: "problems", problems };
-  return validateParsed(read.configuration, context, { file, sourceMap: read.sourceMap, problems, report });
+  const { problems, report } = createProblemList(file);
+  const document = readDocument(text, report);
+  if (!document) return { kind: "problems", problems };
+  return validateParsed(document.configuration, context, { file, sourceMap: document.sourceMap, problems, report });
 }
 
 /** Parses without validating. The configuration is empty if there are syntax errors. */
@@ -62,9 +62,9 @@ export function readClusterYaml(
   text: string,
   file: string,
 ): { readonly configuration: Configuration; readonly problems: readonly Problem[] } {
-  const { problems, report } = problemList(file);
-  const read = readDocument(text, report);
-  return { configuration: problems.length === 0 && read ? read.configuration : EMPTY_CONFIGURATION, problems };
+  const { problems, report } = createProblemList(file);
+  const document = readDocument(text, report);
+  return { configuration: problems.length === 0 && document ? document.configuration : EMPTY_CONFIGURATION, problems };
 }
 
 /** Prints the configuration with a comment on each line that names its source. `findSource` takes validation paths. */
@@ -73,8 +73,8 @@ export function printWithSources(
   findSource: (path: Path) => ImportSource | undefined,
 ): string {
   const text = printClusterYaml(configuration);
-  const read = readDocument(text, () => undefined);
-  return read ? addSourceComments(text, read.sourceMap.keys(), findSource) : text;
+  const document = readDocument(text, () => undefined);
+  return document ? addSourceComments(text, document.sourceMap.keys(), findSource) : text;
 }
 
 function readDocument(text: string, report: ReportProblem) {
@@ -86,13 +86,13 @@ function readDocument(text: string, report: ReportProblem) {
 
 class ClusterReader {
   private readonly options: OptionsReader;
-  private readonly constraints: YamlConstraints;
-  private readonly resources: YamlResources;
+  private readonly constraints: YamlConstraintReader;
+  private readonly resources: YamlResourceReader;
 
   constructor(private readonly fields: YamlFields) {
     this.options = new OptionsReader(fields);
-    this.constraints = new YamlConstraints(fields, this.options);
-    this.resources = new YamlResources(fields, this.options);
+    this.constraints = new YamlConstraintReader(fields, this.options);
+    this.resources = new YamlResourceReader(fields, this.options);
   }
 
   readConfiguration(root: YamlItem): Configuration {
@@ -101,7 +101,7 @@ class ClusterReader {
     const rscDefaults = this.options.readValuesOrSets(record.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
     const opDefaults = this.options.readValuesOrSets(record.op_defaults, "op_defaults", ["op_defaults"]);
     const templates = this.readSection(record.templates, "templates", (entry, path) =>
-      this.resources.template(entry, path),
+      this.resources.readTemplate(entry, path),
     );
     const tags = this.readSection(record.tags, "tags", (entry, path) => this.readTag(entry, path));
     const aclRoles = this.readSection(record.acl_roles, "acl_roles", ({ key: id, value }, path) => {
@@ -142,8 +142,12 @@ class ClusterReader {
     };
   }
 
-  private readSection<T>(item: YamlItem | undefined, section: string, read: (entry: YamlEntry, path: Path) => T): T[] {
-    return this.fields.entries(item, section, [section]).map((entry) => read(entry, [section, entry.key]));
+  private readSection<T>(
+    item: YamlItem | undefined,
+    section: string,
+    readEntry: (entry: YamlEntry, path: Path) => T,
+  ): T[] {
+    return this.fields.entries(item, section, [section]).map((entry) => readEntry(entry, [section, entry.key]));
   }
 
   // ---- nodes and tags ----
@@ -172,16 +176,16 @@ class ClusterReader {
     const { fields } = this;
     const levels = fields.list(value, `the levels of ${key}`, path);
     return levels.map(([level, levelPath], index) => {
-      const detailed = level.kind === "mapping";
-      const record = detailed ? fields.record(level, "a level", levelPath, ["id", "index", "devices"]) : {};
+      const isMapping = level.kind === "mapping";
+      const record = isMapping ? fields.record(level, "a level", levelPath, ["id", "index", "devices"]) : {};
       const label = "the devices of a fencing level";
-      const devices = fields.texts(detailed ? record.devices : level, label, levelPath);
-      const number = fields.text(record.index, "index");
-      if (number !== undefined && !/^\d{1,3}$/.test(number))
-        fields.report(level.at, `index is ${quoted(number)}, but must be a whole number`);
+      const devices = fields.texts(isMapping ? record.devices : level, label, levelPath);
+      const indexText = fields.text(record.index, "index");
+      if (indexText !== undefined && !/^\d{1,3}$/.test(indexText))
+        fields.report(level.at, `index is ${quoted(indexText)}, but must be a whole number`);
       return {
         ...parseFencingTarget(key),
-        index: number === undefined ? index + 1 : Number(number) || 0,
+        index: indexText === undefined ? index + 1 : Number(indexText) || 0,
         devices,
         ...defined({ id: fields.text(record.id, "id") }),
       };

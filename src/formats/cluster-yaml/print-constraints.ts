@@ -18,23 +18,23 @@ export function constraintTree(constraint: Constraint): YamlTree {
       return mappingTree({ location: resource, node, score: formatScore(constraint.score), role, until, discovery });
     }
     case "location-rule": {
-      const { of, node, score, role, discovery, rules, lifetime } = constraint;
+      const { of: subject, node, score, role, discovery, rules, lifetime } = constraint;
       return mappingTree({
-        location: subjectTree(of),
+        location: subjectTree(subject),
         node,
-        score: scoreText(score),
+        score: formatOptionalScore(score),
         role,
         discovery,
-        rules: rules.length > 0 || (of.kind === "resource" && !lifetime) ? rules.map(ruleTree) : undefined,
+        rules: rules.length > 0 || (subject.kind === "resource" && !lifetime) ? rules.map(ruleTree) : undefined,
         lifetime: lifetime && ruleTree(lifetime),
       });
     }
     case "colocation": {
       const { resource, role, withRole, nodeAttribute, influence, lifetime } = constraint;
       const score = formatScore(constraint.score);
-      const ends = { colocation: resource, with: constraint.with, score, role, "with-role": withRole };
+      const pairFields = { colocation: resource, with: constraint.with, score, role, "with-role": withRole };
       return mappingTree({
-        ...ends,
+        ...pairFields,
         ...colocationOptions(nodeAttribute, influence),
         lifetime: lifetime && ruleTree(lifetime),
       });
@@ -60,35 +60,35 @@ export function constraintTree(constraint: Constraint): YamlTree {
   }
 }
 
-function subjectTree(of: LocationSubject): YamlTree {
-  switch (of.kind) {
+function subjectTree(subject: LocationSubject): YamlTree {
+  switch (subject.kind) {
     case "resource":
-      return of.id;
+      return subject.id;
     case "pattern":
-      return mappingTree({ pattern: of.pattern });
+      return mappingTree({ pattern: subject.pattern });
     case "sets":
-      return setsTree(of.sets);
+      return setsTree(subject.sets);
   }
 }
 
 function colocationOptions(nodeAttribute: string | undefined, influence: boolean | undefined) {
-  return { "node-attribute": nodeAttribute, influence: flagText(influence) };
+  return { "node-attribute": nodeAttribute, influence: formatBoolean(influence) };
 }
 
 function orderTree(order: OrderConstraint): YamlTree {
   const { firstAction, thenAction } = order;
-  const plain = firstAction === "start" && thenAction === "start";
-  const end = (id: string, action: OrderAction) => (plain ? id : `${id}:${action}`);
+  const areDefaultActions = firstAction === "start" && thenAction === "start";
+  const formatResourceAction = (id: string, action: OrderAction) => (areDefaultActions ? id : `${id}:${action}`);
   return mappingTree({
-    order: [end(order.first, firstAction), end(order.then, thenAction)],
+    order: [formatResourceAction(order.first, firstAction), formatResourceAction(order.then, thenAction)],
     ...orderOptions(order),
-    "require-all": flagText(order.requireAll),
+    "require-all": formatBoolean(order.requireAll),
   });
 }
 
 function orderOptions({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">) {
-  const byDefault = orderKind !== "Serialize";
-  return { kind: orderKind, symmetrical: symmetrical === byDefault ? undefined : String(symmetrical) };
+  const defaultSymmetrical = orderKind !== "Serialize";
+  return { kind: orderKind, symmetrical: symmetrical === defaultSymmetrical ? undefined : String(symmetrical) };
 }
 
 function setsTree(sets: readonly ResourceSet[]): YamlTree {
@@ -99,20 +99,20 @@ function setTree(set: ResourceSet): YamlTree {
   return mappingTree({
     id: set.id || undefined,
     resources: set.members,
-    sequential: flagText(set.sequential),
-    "require-all": flagText(set.requireAll),
+    sequential: formatBoolean(set.sequential),
+    "require-all": formatBoolean(set.requireAll),
     ordering: set.ordering,
     action: set.action,
     role: set.role,
-    score: scoreText(set.score),
+    score: formatOptionalScore(set.score),
     kind: set.kind,
   });
 }
 
-function scoreText(score: Score | undefined): string | undefined {
+function formatOptionalScore(score: Score | undefined): string | undefined {
   return score === undefined ? undefined : formatScore(score);
 }
 
-function flagText(value: boolean | undefined): string | undefined {
+function formatBoolean(value: boolean | undefined): string | undefined {
   return value === undefined ? undefined : String(value);
 }

@@ -43,12 +43,12 @@ function conditionTree(condition: Condition): YamlTree {
     }
     case "date": {
       const { operation, start, end, duration, spec } = condition;
-      const parts = { duration: duration && valuesTree(duration), spec: spec && valuesTree(spec) };
-      return mappingTree({ id, date: operation, start, end, ...parts });
+      const dateFields = { duration: duration && valuesTree(duration), spec: spec && valuesTree(spec) };
+      return mappingTree({ id, date: operation, start, end, ...dateFields });
     }
     case "resource": {
-      const { class: standard, provider, type } = condition;
-      const resource = mappingTree({ class: standard, provider, type });
+      const { class: agentClass, provider, type } = condition;
+      const resource = mappingTree({ class: agentClass, provider, type });
       return new Map<string, YamlTree>([...mappingTree({ id }), ["resource", resource]]);
     }
     case "operation": {

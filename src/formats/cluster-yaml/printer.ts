@@ -80,16 +80,16 @@ function resourceTree(resource: Resource): YamlTree {
   }
 }
 
-function primitiveTree(body: Primitive | Template): YamlTree {
-  const template = body.kind === "primitive" ? body.template : undefined;
+function primitiveTree(primitive: Primitive | Template): YamlTree {
+  const template = primitive.kind === "primitive" ? primitive.template : undefined;
   return mappingTree({
-    agent: template === undefined ? formatAgent(body.agent) : undefined,
+    agent: template === undefined ? formatAgent(primitive.agent) : undefined,
     template,
-    description: body.description,
-    params: optionsTree(body.params, body.paramSets),
-    meta: optionsTree(body.meta, body.metaSets),
-    utilization: optionsTree(body.utilization, body.utilizationSets),
-    op: operationsTree(body.operations),
+    description: primitive.description,
+    params: optionsTree(primitive.params, primitive.paramSets),
+    meta: optionsTree(primitive.meta, primitive.metaSets),
+    utilization: optionsTree(primitive.utilization, primitive.utilizationSets),
+    op: operationsTree(primitive.operations),
   });
 }
 
@@ -97,21 +97,23 @@ function primitiveTree(body: Primitive | Template): YamlTree {
 function operationsTree(operations: readonly OperationConfig[]): YamlTree {
   const byName = new Map<string, OperationConfig[]>();
   for (const operation of operations) byName.set(operation.name, [...(byName.get(operation.name) ?? []), operation]);
-  const inOrder = [...byName.values()].flat().every((operation, index) => operation === operations[index]);
-  if (!inOrder)
-    return operations.map((each) => new Map<string, YamlTree>([["name", each.name], ...operationTree(each)]));
-  const tree = (all: readonly OperationConfig[]): YamlTree => {
-    const [only] = all;
-    return only && all.length === 1 ? operationTree(only) : all.map(operationTree);
+  const keepsOrder = [...byName.values()].flat().every((operation, index) => operation === operations[index]);
+  if (!keepsOrder)
+    return operations.map(
+      (operation) => new Map<string, YamlTree>([["name", operation.name], ...operationTree(operation)]),
+    );
+  const sameNameTree = (sameName: readonly OperationConfig[]): YamlTree => {
+    const [firstOperation] = sameName;
+    return firstOperation && sameName.length === 1 ? operationTree(firstOperation) : sameName.map(operationTree);
   };
-  return new Map([...byName].map(([name, all]) => [name, tree(all)]));
+  return new Map([...byName].map(([name, sameName]) => [name, sameNameTree(sameName)]));
 }
 
 function operationTree({ id, interval, options, paramSets, metaSets }: OperationConfig): ReadonlyMap<string, YamlTree> {
-  const recurring: Values = interval > 0 ? { interval: formatDuration(interval) } : {};
+  const intervalField: Values = interval > 0 ? { interval: formatDuration(interval) } : {};
   return new Map([
     ...mappingTree({ id }),
-    ...valuesTree({ ...recurring, ...options }),
+    ...valuesTree({ ...intervalField, ...options }),
     ...mappingTree({ params: paramSets?.map(setTree), meta: metaSets?.map(setTree) }),
   ]);
 }
@@ -123,8 +125,8 @@ function topologyTree(levels: readonly FencingLevel[]): YamlTree {
   const byTarget = new Map<string, YamlTree[]>();
   for (const level of [...levels].sort((a, b) => a.index - b.index)) {
     const name = formatLevelTarget(level);
-    const previous = byTarget.get(name) ?? [];
-    byTarget.set(name, [...previous, levelTree(level, previous.length + 1)]);
+    const targetLevels = byTarget.get(name) ?? [];
+    byTarget.set(name, [...targetLevels, levelTree(level, targetLevels.length + 1)]);
   }
   const targets = [...new Set(levels.map(formatLevelTarget))];
   return new Map(targets.map((target) => [target, byTarget.get(target) ?? []]));

@@ -25,16 +25,16 @@ import type { YamlFields } from "../common/yaml-fields.js";
 import { readText, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
 import type { OptionsReader } from "./options.js";
 
-const COLLECTIVE_KEYS = ["params", "meta", "description"] as const;
-type CollectiveFields = { readonly [K in (typeof COLLECTIVE_KEYS)[number]]?: YamlItem };
+const GROUP_OR_CLONE_KEYS = ["params", "meta", "description"] as const;
+type GroupOrCloneFields = { readonly [K in (typeof GROUP_OR_CLONE_KEYS)[number]]?: YamlItem };
 
-export class YamlResources {
+export class YamlResourceReader {
   /** The agent of each template. Templates are parsed before the primitives that use them. */
   private readonly agents = new Map<string, AgentName>();
 
   constructor(
     private readonly fields: YamlFields,
-    private readonly options: OptionsReader,
+    private readonly optionsReader: OptionsReader,
   ) {}
 
   readResource(entry: YamlEntry, path: Path): Resource {
@@ -48,20 +48,20 @@ export class YamlResources {
   }
 
   private readPrimitive(entry: YamlEntry, path: Path): Primitive {
-    return { kind: "primitive", ...this.readBody(entry, path, "resource") };
+    return { kind: "primitive", ...this.readPrimitiveFields(entry, path, "resource") };
   }
 
-  template(entry: YamlEntry, path: Path): Template {
-    const { template: _, ...body } = this.readBody(entry, path, "template");
+  readTemplate(entry: YamlEntry, path: Path): Template {
+    const { template: _, ...body } = this.readPrimitiveFields(entry, path, "template");
     this.agents.set(entry.key, body.agent);
     return { kind: "template", ...body };
   }
 
-  private readBody(entry: YamlEntry, path: Path, kind: string): Omit<Primitive, "kind"> {
+  private readPrimitiveFields(entry: YamlEntry, path: Path, kind: string): Omit<Primitive, "kind"> {
     const keys = ["agent", "template", "params", "meta", "utilization", "op", "description"] as const;
     const record = this.fields.record(entry.value, `${kind} ${entry.key}`, path, keys);
-    const params = this.options.readValuesOrSets(record.params, "params", [...path, "params"]);
-    const meta = this.options.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
+    const params = this.optionsReader.readValuesOrSets(record.params, "params", [...path, "params"]);
+    const meta = this.optionsReader.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
     const template = this.fields.text(record.template, "template");
     return {
       id: entry.key,
@@ -74,7 +74,7 @@ export class YamlResources {
         description: this.fields.text(record.description, "description"),
         paramSets: params.sets,
         metaSets: meta.sets,
-        ...this.options.readUtilization(record.utilization, path),
+        ...this.optionsReader.readUtilization(record.utilization, path),
       }),
     };
   }
@@ -93,20 +93,20 @@ export class YamlResources {
   }
 
   private readGroup(entry: YamlEntry, path: Path): Group {
-    const record = this.fields.record(entry.value, `group ${entry.key}`, path, ["group", ...COLLECTIVE_KEYS]);
+    const record = this.fields.record(entry.value, `group ${entry.key}`, path, ["group", ...GROUP_OR_CLONE_KEYS]);
     const members = this.fields.entries(record.group, `the members of group ${entry.key}`, path);
     return {
       kind: "group",
       id: entry.key,
       members: members.map((member) => this.readPrimitive(member, [...path, member.key])),
-      ...this.readCollectiveOptions(record, path),
+      ...this.readGroupOrCloneOptions(record, path),
     };
   }
 
   /** The options of a group or clone. `params` is set only if the text has it. */
-  private readCollectiveOptions(record: CollectiveFields, path: Path) {
-    const params = this.options.readValuesOrSets(record.params, "params", [...path, "params"]);
-    const meta = this.options.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
+  private readGroupOrCloneOptions(record: GroupOrCloneFields, path: Path) {
+    const params = this.optionsReader.readValuesOrSets(record.params, "params", [...path, "params"]);
+    const meta = this.optionsReader.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
     return {
       meta: meta.plain,
       ...defined({
@@ -119,7 +119,7 @@ export class YamlResources {
   }
 
   private readClone(entry: YamlEntry, path: Path): Resource {
-    const record = this.fields.record(entry.value, `clone ${entry.key}`, path, ["clone", ...COLLECTIVE_KEYS]);
+    const record = this.fields.record(entry.value, `clone ${entry.key}`, path, ["clone", ...GROUP_OR_CLONE_KEYS]);
     const children = this.fields.entries(record.clone, `clone ${entry.key}`, path);
     const [first] = children;
     if (!first || children.length > 1) {
@@ -127,7 +127,7 @@ export class YamlResources {
       if (!first) return { kind: "group", id: entry.key, members: [], meta: {} };
     }
     const child = this.readCloneChild(first, [...path, first.key]);
-    return { kind: "clone", id: entry.key, child, ...this.readCollectiveOptions(record, path) };
+    return { kind: "clone", id: entry.key, child, ...this.readGroupOrCloneOptions(record, path) };
   }
 
   private readCloneChild(entry: YamlEntry, path: Path): Clone["child"] {
@@ -147,14 +147,14 @@ export class YamlResources {
       if (value.kind !== "list") return [this.readOperation(key, value, [...path, key])];
       return this.fields
         .list(value, `operation ${key}`, [...path, key])
-        .map(([each, operationPath]) => this.readOperation(key, each, operationPath));
+        .map(([operationItem, operationPath]) => this.readOperation(key, operationItem, operationPath));
     });
   }
 
   private readOperationList(items: readonly YamlItem[], path: Path): OperationConfig[] {
     const operationName = (item: YamlItem) => {
-      const record = item.kind === "mapping" ? item.entries.find(({ key }) => key === "name")?.value : undefined;
-      return record?.kind === "scalar" ? record.text : "";
+      const nameItem = item.kind === "mapping" ? item.entries.find(({ key }) => key === "name")?.value : undefined;
+      return nameItem?.kind === "scalar" ? nameItem.text : "";
     };
     return items.flatMap((item, index) => {
       const name = operationName(item);
@@ -162,31 +162,31 @@ export class YamlResources {
         this.fields.report(item.at, "an operation in a list must be a mapping with a `name` key");
         return [];
       }
-      const number = items.slice(0, index).filter((other) => operationName(other) === name).length;
-      const several = items.filter((other) => operationName(other) === name).length > 1;
-      const operationPath = [...path, name, ...(several ? [String(number)] : [])];
+      const occurrence = items.slice(0, index).filter((other) => operationName(other) === name).length;
+      const isNameRepeated = items.filter((other) => operationName(other) === name).length > 1;
+      const operationPath = [...path, name, ...(isNameRepeated ? [String(occurrence)] : [])];
       this.fields.sourceMap.record(operationPath, item.at);
-      const others = item.entries.filter(({ key }) => key !== "name");
-      return [this.readOperation(name, { ...item, entries: others }, operationPath)];
+      const optionEntries = item.entries.filter(({ key }) => key !== "name");
+      return [this.readOperation(name, { ...item, entries: optionEntries }, operationPath)];
     });
   }
 
   private readOperation(name: string, item: YamlItem, path: Path): OperationConfig {
     const { fields } = this;
     const entries = fields.entries(item, `operation ${name}`, path);
-    const setsOf = (key: string) => {
+    const readSetsUnder = (key: string) => {
       const sets = entries.find((entry) => entry.key === key && entry.value.kind === "list");
-      return sets && this.options.readSets(sets.value, key, [...path, key]);
+      return sets && this.optionsReader.readSets(sets.value, key, [...path, key]);
     };
-    const [paramSets, metaSets] = [setsOf("params"), setsOf("meta")];
-    const plain = entries.filter(({ value }) => value.kind !== "list");
-    const written = fields.values({ kind: "mapping", entries: plain, at: item.at }, `operation ${name}`, path);
-    const { id, interval, ...options } = written;
-    const ms = parseDuration(interval ?? "0");
-    if (ms === undefined) {
+    const [paramSets, metaSets] = [readSetsUnder("params"), readSetsUnder("meta")];
+    const scalarEntries = entries.filter(({ value }) => value.kind !== "list");
+    const values = fields.values({ kind: "mapping", entries: scalarEntries, at: item.at }, `operation ${name}`, path);
+    const { id, interval, ...options } = values;
+    const intervalMs = parseDuration(interval ?? "0");
+    if (intervalMs === undefined) {
       const message = `interval is ${quoted(interval ?? "")}, but must be a duration such as 10s or 500ms`;
       fields.report(fields.sourceMap.find([...path, "interval"]), message);
     }
-    return { name, interval: ms ?? 0, options, ...defined({ id, paramSets, metaSets }) };
+    return { name, interval: intervalMs ?? 0, options, ...defined({ id, paramSets, metaSets }) };
   }
 }

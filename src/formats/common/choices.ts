@@ -2,7 +2,7 @@
 
 export const ORDER_KINDS = ["Mandatory", "Optional", "Serialize"] as const;
 export const ORDER_ACTIONS = ["start", "stop", "promote", "demote"] as const;
-export const DISCOVERIES = ["always", "never", "exclusive"] as const;
+export const DISCOVERY_MODES = ["always", "never", "exclusive"] as const;
 export const LOSS_POLICIES = ["fence", "stop", "freeze", "demote"] as const;
 
 export const ATTRIBUTE_OPERATIONS = ["lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_defined"] as const;

@@ -11,7 +11,7 @@ import type { Issue } from "../../core/cib/validation/issue.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { validateChange } from "../../core/cib/validation/validate.js";
 import type { NodeName } from "../../core/model/names.js";
-import { type Position, type Problem, problemList, type ReportProblem, sortedProblems } from "./problem.js";
+import { createProblemList, type Position, type Problem, type ReportProblem, sortedProblems } from "./problem.js";
 import type { SourceMap } from "./source-map.js";
 
 export interface ConfigurationContext {
@@ -24,7 +24,7 @@ export interface ConfigurationContext {
   /** Drop invalid objects with a warning instead of rejecting the whole configuration. */
   readonly dropInvalid?: boolean;
   /** Merges the parsed configuration into `base`. If absent, the parsed configuration replaces `base`. */
-  readonly merge?: (read: Configuration) => Configuration;
+  readonly merge?: (parsed: Configuration) => Configuration;
 }
 
 export type ConfigurationResult =
@@ -42,11 +42,11 @@ export type ConfigurationResult =
       readonly wrongFormat?: boolean;
     };
 
-/** Validates a parsed configuration. `text` has the source positions of its parts and the syntax errors so far. */
+/** Validates a parsed configuration. `source` holds the source positions and the syntax errors found so far. */
 export function validateParsed(
   parsed: Configuration,
   context: ConfigurationContext,
-  text: {
+  source: {
     readonly file: string;
     readonly sourceMap: SourceMap;
     readonly problems: readonly Problem[];
@@ -54,26 +54,26 @@ export function validateParsed(
   },
 ): ConfigurationResult {
   const merged = context.merge ? context.merge(parsed) : parsed;
-  const complete = context.base ? restoreHiddenDetails(merged, context.base) : merged;
-  const warnings = problemList(text.file);
+  const restored = context.base ? restoreHiddenDetails(merged, context.base) : merged;
+  const warnings = createProblemList(source.file);
   const nodes = Object.keys(context.nodeIds);
-  const { configuration, removed: leftOut } = context.dropInvalid
-    ? pruneInvalid(complete, { nodes })
-    : { configuration: complete, removed: [] };
-  for (const { path, part, message } of leftOut)
-    warnings.report(text.sourceMap.find(path, part), `skipped: ${message}`);
+  const { configuration, removed: dropped } = context.dropInvalid
+    ? pruneInvalid(restored, { nodes })
+    : { configuration: restored, removed: [] };
+  for (const { path, part, message } of dropped)
+    warnings.report(source.sourceMap.find(path, part), `skipped: ${message}`);
   const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
-  const reported = new Set(text.problems.map(positionKey));
+  const reportedPositions = new Set(source.problems.map(positionKey));
   for (const { severity, path, part, message, hint, unsupported } of issues) {
     if (unsupported && context.simulationOnly) continue;
-    const at = text.sourceMap.find(path, part);
+    const at = source.sourceMap.find(path, part);
     if (severity === "warning") warnings.report(at, message, hint);
-    else if (!reported.has(positionKey(at))) text.report(at, message, hint);
+    else if (!reportedPositions.has(positionKey(at))) source.report(at, message, hint);
   }
-  if (text.problems.length > 0) return { kind: "problems", problems: sortedProblems(text.problems) };
+  if (source.problems.length > 0) return { kind: "problems", problems: sortedProblems(source.problems) };
   const locate = ({ path, part, message, hint }: Issue): Problem => {
-    const at = text.sourceMap.find(path, part);
-    return { file: text.file, ...at, message, ...(hint === undefined ? {} : { hint }) };
+    const at = source.sourceMap.find(path, part);
+    return { file: source.file, ...at, message, ...(hint === undefined ? {} : { hint }) };
   };
   return { kind: "ok", configuration, warnings: sortedProblems(warnings.problems), locate };
 }

@@ -5,17 +5,27 @@ import { defined } from "./defined.js";
 
 /** Converts such a rule to a plain location constraint with `until`. Returns undefined for any other rule. */
 export function toExpiringLocation(location: LocationRuleConstraint): LocationConstraint | undefined {
-  const { id, of, rules, discovery, lifetime } = location;
+  const { id, of: subject, rules, discovery, lifetime } = location;
   const [rule] = rules;
-  if (of.kind !== "resource" || !rule || rules.length > 1 || lifetime) return undefined;
+  if (subject.kind !== "resource" || !rule || rules.length > 1 || lifetime) return undefined;
   if (location.node !== undefined || rule.score === undefined || rule.boolean === "or") return undefined;
-  const [nodeTest, dateTest, extra] = rule.conditions;
-  if (nodeTest?.kind !== "attribute" || dateTest?.kind !== "date" || extra) return undefined;
+  const [nodeTest, dateTest, extraCondition] = rule.conditions;
+  if (nodeTest?.kind !== "attribute" || dateTest?.kind !== "date" || extraCondition) return undefined;
   const { value: node, valueSource } = nodeTest;
-  const isNode = nodeTest.attribute === "#uname" && nodeTest.operation === "eq" && node !== undefined && !valueSource;
+  const testsNodeName =
+    nodeTest.attribute === "#uname" && nodeTest.operation === "eq" && node !== undefined && !valueSource;
   const { end: until } = dateTest;
-  if (!isNode || dateTest.operation !== "lt" || until === undefined || parseTime(until) === undefined) return undefined;
+  if (!testsNodeName || dateTest.operation !== "lt" || until === undefined || parseTime(until) === undefined)
+    return undefined;
   if (dateTest.start !== undefined || (location.role && rule.role)) return undefined;
   const role = location.role ?? rule.role;
-  return { kind: "location", id, resource: of.id, node, score: rule.score, ...defined({ role, discovery }), until };
+  return {
+    kind: "location",
+    id,
+    resource: subject.id,
+    node,
+    score: rule.score,
+    ...defined({ role, discovery }),
+    until,
+  };
 }

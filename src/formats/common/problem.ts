@@ -21,11 +21,12 @@ export interface Problem extends Position {
 /** Records a problem and returns, so that parsing continues. */
 export type ReportProblem = (at: Position, message: string, hint?: string) => void;
 
-export const START: Position = { line: 1, column: 1 };
+export const START_OF_FILE: Position = { line: 1, column: 1 };
 
 const MAX_PROBLEMS = 100;
 
-export function problemList(file: string): { readonly problems: Problem[]; readonly report: ReportProblem } {
+/** Creates an empty list of problems in `file`, and the function that appends to it. */
+export function createProblemList(file: string): { readonly problems: Problem[]; readonly report: ReportProblem } {
   const problems: Problem[] = [];
   const report: ReportProblem = ({ line, column }, message, hint) => {
     if (problems.length >= MAX_PROBLEMS) return;

@@ -40,18 +40,23 @@ export function addSourceComments(
   const byLine = new Map<number, ImportSource[]>();
   for (const [path, { line }] of keys) {
     const source = findSource(path);
-    const known = byLine.get(line) ?? [];
-    if (source && !known.some(({ at }) => at === source.at)) byLine.set(line, [...known, source]);
+    const lineSources = byLine.get(line) ?? [];
+    if (source && !lineSources.some(({ at }) => at === source.at)) byLine.set(line, [...lineSources, source]);
   }
   const lines = text.split("\n");
-  const margin = Math.max(0, ...lines.map(({ length }) => length).filter((length) => length <= MAX_COMMENT_COLUMN));
-  let previous: readonly ImportSource[] = [];
+  const commentColumn = Math.max(
+    0,
+    ...lines.map(({ length }) => length).filter((length) => length <= MAX_COMMENT_COLUMN),
+  );
+  let previousSources: readonly ImportSource[] = [];
   return lines
     .map((line, index) => {
       const sources = byLine.get(index + 1) ?? [];
-      const comment = sources.flatMap((source) => formatSource(source, previous.includes(source)) || []).join(", ");
-      if (sources.length > 0) previous = sources;
-      return comment === "" ? line : `${line.padEnd(margin)}  # ${comment}`;
+      const comment = sources
+        .flatMap((source) => formatSource(source, previousSources.includes(source)) || [])
+        .join(", ");
+      if (sources.length > 0) previousSources = sources;
+      return comment === "" ? line : `${line.padEnd(commentColumn)}  # ${comment}`;
     })
     .join("\n");
 }

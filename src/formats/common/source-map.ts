@@ -3,7 +3,7 @@
  * Validation reports paths, but users need line numbers.
  */
 import type { Path } from "../../core/cib/path.js";
-import { type Position, START } from "./problem.js";
+import { type Position, START_OF_FILE } from "./problem.js";
 
 interface EntryPosition {
   readonly key: Position;
@@ -18,12 +18,13 @@ export class SourceMap {
   }
 
   /**
-   * The position of the key or value at `path`. For a path that is not in the text, that of its nearest ancestor's key.
+   * Returns the position of the key or value at `path`. If the path is not in the text, returns the position of its
+   * nearest ancestor's key.
    */
   find(path: Path, part: "key" | "value" = "value"): Position {
     const entry = this.byPath.get(pathKey(path));
     if (entry) return entry[part];
-    return path.length > 0 ? this.find(path.slice(0, -1), "key") : START;
+    return path.length > 0 ? this.find(path.slice(0, -1), "key") : START_OF_FILE;
   }
 
   /** Every recorded path, with the position of its key. */

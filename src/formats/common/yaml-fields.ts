@@ -41,15 +41,15 @@ export class YamlFields {
   /** The items of a list, each with its path. */
   list(item: YamlItem | undefined, label: string, path: Path): readonly (readonly [YamlItem, Path])[] {
     if (!item) return [];
-    return readList(item, label, this.report).map((each, index) => {
+    return readList(item, label, this.report).map((listItem, index) => {
       const itemPath = [...path, String(index)];
-      this.sourceMap.record(itemPath, each.at);
-      return [each, itemPath];
+      this.sourceMap.record(itemPath, listItem.at);
+      return [listItem, itemPath];
     });
   }
 
   texts(item: YamlItem | undefined, label: string, path: Path): readonly string[] {
-    return this.list(item, label, path).flatMap(([each]) => readText(each, label, this.report) ?? []);
+    return this.list(item, label, path).flatMap(([listItem]) => readText(listItem, label, this.report) ?? []);
   }
 
   values(item: YamlItem | undefined, label: string, path: Path): Values {
@@ -89,8 +89,8 @@ export class YamlFields {
 
   /** Matches case-insensitively. */
   choice<T extends string>(item: YamlItem | undefined, key: string, choices: readonly T[]): T | undefined {
-    const find = (text: string) => choices.find((choice) => choice.toLowerCase() === text.toLowerCase());
-    return this.parse(item, key, `one of ${choices.join(", ")}`, find, choices);
+    const findChoice = (text: string) => choices.find((choice) => choice.toLowerCase() === text.toLowerCase());
+    return this.parse(item, key, `one of ${choices.join(", ")}`, findChoice, choices);
   }
 
   private parse<T>(

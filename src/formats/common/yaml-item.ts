@@ -7,7 +7,7 @@
  */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
 import { nearestName } from "../../core/model/nearest-name.js";
-import { type Position, quoted, type ReportProblem, START } from "./problem.js";
+import { type Position, quoted, type ReportProblem, START_OF_FILE } from "./problem.js";
 
 export type YamlItem = YamlScalar | YamlList | YamlMapping;
 
@@ -40,12 +40,12 @@ export interface YamlEntry {
 const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 const MAX_ITEMS = 200_000;
 const MAX_DEPTH = 40;
-const TOO_DEEP = "the YAML is nested too deeply";
+const TOO_DEEP_MESSAGE = "the YAML is nested too deeply";
 
 /** Returns undefined, after reporting the reason, if the text is not a single valid YAML document. */
 export function readYaml(text: string, report: ReportProblem): YamlItem | undefined {
   if (text.length > MAX_FILE_LENGTH) {
-    report(START, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
+    report(START_OF_FILE, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return undefined;
   }
   const lines = new LineCounter();
@@ -53,18 +53,18 @@ export function readYaml(text: string, report: ReportProblem): YamlItem | undefi
   if (!document) return undefined;
   const positionAt = (offset: number): Position => {
     const { line, col } = lines.linePos(Math.min(offset, text.length));
-    return line > 0 ? { line, column: col } : START;
+    return line > 0 ? { line, column: col } : START_OF_FILE;
   };
   const errors = [...document.errors, ...document.warnings];
   const tooDeep = errors.find(({ message }) => message.includes("call stack"));
   if (tooDeep) {
-    report(positionAt(tooDeep.pos[0]), TOO_DEEP);
+    report(positionAt(tooDeep.pos[0]), TOO_DEEP_MESSAGE);
     return undefined;
   }
   for (const error of errors) report(positionAt(error.pos[0]), firstLine(error.message));
   if (errors.length > 0) return undefined;
   if (!document.contents) {
-    report(START, "the file is empty");
+    report(START_OF_FILE, "the file is empty");
     return undefined;
   }
   return new ItemConverter(positionAt, report).convert(document.contents, 0);
@@ -75,7 +75,7 @@ function parseSingleDocument(text: string, lines: LineCounter, report: ReportPro
     const options = { schema: "failsafe", prettyErrors: false, uniqueKeys: false, lineCounter: lines } as const;
     const documents = parseAllDocuments(text, options);
     const [first, second] = Array.isArray(documents) ? documents : [];
-    if (!first) report(START, "the file is empty");
+    if (!first) report(START_OF_FILE, "the file is empty");
     else if (second) {
       const { line, col } = lines.linePos(second.range[0]);
       report({ line, column: col }, "a second document starts here, but the file must contain only one");
@@ -83,7 +83,7 @@ function parseSingleDocument(text: string, lines: LineCounter, report: ReportPro
   } catch (error) {
     // The yaml package is recursive and overflows the stack on deep nesting. It catches most such errors itself.
     if (!(error instanceof RangeError)) throw error;
-    report(START, TOO_DEEP);
+    report(START_OF_FILE, TOO_DEEP_MESSAGE);
   }
   return undefined;
 }
@@ -94,7 +94,7 @@ function firstLine(message: string): string {
 
 /** Converts nodes of the yaml package to items and expands aliases, within the size and depth limits. */
 class ItemConverter {
-  private remaining = MAX_ITEMS;
+  private remainingItems = MAX_ITEMS;
   /** An alias refers to the most recent node with its anchor. */
   private readonly anchors = new Map<string, unknown>();
 
@@ -103,17 +103,17 @@ class ItemConverter {
     private readonly report: ReportProblem,
   ) {}
 
-  convert(node: unknown, depth: number, alias?: Position): YamlItem | undefined {
-    const at = alias ?? this.positionAt((node as Node | null)?.range?.[0] ?? 0);
+  convert(node: unknown, depth: number, aliasPosition?: Position): YamlItem | undefined {
+    const at = aliasPosition ?? this.positionAt((node as Node | null)?.range?.[0] ?? 0);
     if (this.exceedsLimits(at, depth)) return undefined;
     if (isAlias(node)) return this.expandAlias(node.source, depth, at);
     this.recordAnchor(node);
-    if (isScalar(node)) return scalar(node, at);
+    if (isScalar(node)) return toScalar(node, at);
     if (isSeq(node)) {
-      const items = node.items.flatMap((item) => this.convert(item, depth + 1, alias) ?? []);
+      const items = node.items.flatMap((item) => this.convert(item, depth + 1, aliasPosition) ?? []);
       return { kind: "list", items, at };
     }
-    if (isMap(node)) return { kind: "mapping", entries: this.convertEntries(node.items, depth, alias), at };
+    if (isMap(node)) return { kind: "mapping", entries: this.convertEntries(node.items, depth, aliasPosition), at };
     return { kind: "scalar", text: "", absent: true, at };
   }
 
@@ -130,25 +130,25 @@ class ItemConverter {
   private convertEntries(
     pairs: readonly { key: unknown; value: unknown }[],
     depth: number,
-    alias?: Position,
+    aliasPosition?: Position,
   ): YamlEntry[] {
-    const seen = new Map<string, Position>();
+    const keyPositions = new Map<string, Position>();
     const entries: YamlEntry[] = [];
     for (const pair of pairs) {
-      const key = this.convert(pair.key, depth + 1, alias);
+      const key = this.convert(pair.key, depth + 1, aliasPosition);
       if (!key) continue;
       if (key.kind !== "scalar") {
         this.report(key.at, "a key must be a string, not a list or mapping");
         continue;
       }
-      const firstUse = seen.get(key.text);
+      const firstUse = keyPositions.get(key.text);
       if (firstUse) {
         this.report(key.at, `${quoted(key.text)} is already defined on line ${firstUse.line}`);
         continue;
       }
-      seen.set(key.text, key.at);
+      keyPositions.set(key.text, key.at);
       const value = pair.value
-        ? this.convert(pair.value, depth + 1, alias)
+        ? this.convert(pair.value, depth + 1, aliasPosition)
         : ({ kind: "scalar", text: "", absent: true, at: key.at } as const);
       if (value) entries.push({ key: key.text, at: key.at, value });
     }
@@ -158,23 +158,28 @@ class ItemConverter {
   private exceedsLimits(at: Position, depth: number): boolean {
     if (depth > MAX_DEPTH) this.report(at, `the YAML is nested more than ${MAX_DEPTH} levels deep`);
     // Reported only once; all further items are dropped.
-    else if (this.remaining-- === 0) this.report(at, `the YAML expands to more than ${MAX_ITEMS} items`);
-    return depth > MAX_DEPTH || this.remaining < 0;
+    else if (this.remainingItems-- === 0) this.report(at, `the YAML expands to more than ${MAX_ITEMS} items`);
+    return depth > MAX_DEPTH || this.remainingItems < 0;
   }
 }
 
-function scalar(node: { value: unknown; type?: string }, at: Position): YamlScalar {
+function toScalar(node: { value: unknown; type?: string }, at: Position): YamlScalar {
   const text = typeof node.value === "string" ? node.value : "";
   return { kind: "scalar", text, absent: text === "" && (node.type === undefined || node.type === "PLAIN"), at };
 }
 
 // ---- typed access ----
 
-const KINDS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
+const KIND_DESCRIPTIONS = { scalar: "a single value", list: "a list", mapping: "a mapping" } as const;
 
-export function reportWrongKind(item: YamlItem, label: string, kind: keyof typeof KINDS, report: ReportProblem): void {
-  const found = item.kind === "scalar" && item.absent ? "it is empty" : `it is ${KINDS[item.kind]}`;
-  report(item.at, `${label} must be ${KINDS[kind]}, but ${found}`);
+export function reportWrongKind(
+  item: YamlItem,
+  label: string,
+  kind: keyof typeof KIND_DESCRIPTIONS,
+  report: ReportProblem,
+): void {
+  const found = item.kind === "scalar" && item.absent ? "it is empty" : `it is ${KIND_DESCRIPTIONS[item.kind]}`;
+  report(item.at, `${label} must be ${KIND_DESCRIPTIONS[kind]}, but ${found}`);
 }
 
 /** Treats a missing value as an empty mapping. Reports any other non-mapping and returns no entries. */
@@ -191,13 +196,13 @@ export function readRecord<Key extends string>(
   keys: readonly Key[],
   report: ReportProblem,
 ): Partial<Record<Key, YamlItem>> {
-  const known: Partial<Record<Key, YamlItem>> = {};
+  const record: Partial<Record<Key, YamlItem>> = {};
   for (const entry of readMapping(item, label, report)) {
     const key = keys.find((name) => name === entry.key);
-    if (key) known[key] = entry.value;
+    if (key) record[key] = entry.value;
     else report(entry.at, `unknown key ${quoted(entry.key)} in ${label}`, nearestName(entry.key, keys));
   }
-  return known;
+  return record;
 }
 
 export function readList(item: YamlItem, label: string, report: ReportProblem): readonly YamlItem[] {

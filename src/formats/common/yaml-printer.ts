@@ -7,9 +7,9 @@
 export type YamlTree = string | readonly YamlTree[] | ReadonlyMap<string, YamlTree>;
 
 /** Builds a mapping, omitting undefined values and empty mappings. */
-export function mappingTree(parts: Readonly<Record<string, YamlTree | undefined>>): ReadonlyMap<string, YamlTree> {
+export function mappingTree(fields: Readonly<Record<string, YamlTree | undefined>>): ReadonlyMap<string, YamlTree> {
   return new Map(
-    Object.entries(parts).flatMap(([key, tree]): [string, YamlTree][] =>
+    Object.entries(fields).flatMap(([key, tree]): [string, YamlTree][] =>
       tree === undefined || (tree instanceof Map && tree.size === 0) ? [] : [[key, tree]],
     ),
   );
@@ -32,10 +32,10 @@ function printBlock(tree: YamlTree, indent: number): string[] {
 }
 
 /** Prints a value after its key or dash if it fits, and otherwise as an indented block. */
-function printEntry(head: string, tree: YamlTree, indent: number): string[] {
-  const line = `${head} ${printFlow(tree)}`;
-  const inOneLine = isEmpty(tree) || (isFlat(tree) && line.length <= MAX_LINE_LENGTH && indent > 0);
-  return typeof tree === "string" || inOneLine ? [line] : [head, ...printBlock(tree, indent + 2)];
+function printEntry(prefix: string, tree: YamlTree, indent: number): string[] {
+  const line = `${prefix} ${printFlow(tree)}`;
+  const fitsOnOneLine = isEmpty(tree) || (isFlat(tree) && line.length <= MAX_LINE_LENGTH && indent > 0);
+  return typeof tree === "string" || fitsOnOneLine ? [line] : [prefix, ...printBlock(tree, indent + 2)];
 }
 
 function printFlow(tree: YamlTree): string {
@@ -59,6 +59,7 @@ function isFlat(tree: YamlTree): boolean {
 
 /** A JSON string is a valid double-quoted YAML scalar. */
 function printScalar(text: string, part: "key" | "value" = "value"): string {
-  const plain = /^-?[A-Za-z0-9_./+][A-Za-z0-9_./+:@%=-]*$/.test(text) && !text.endsWith(":") && !/^null$/i.test(text);
-  return plain && (part === "value" || !text.includes(":")) ? text : JSON.stringify(text);
+  const isPlainScalar =
+    /^-?[A-Za-z0-9_./+][A-Za-z0-9_./+:@%=-]*$/.test(text) && !text.endsWith(":") && !/^null$/i.test(text);
+  return isPlainScalar && (part === "value" || !text.includes(":")) ? text : JSON.stringify(text);
 }

@@ -12,12 +12,12 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import {
+  createProblemList,
   type Position,
   type Problem,
-  problemList,
   quoted,
   type ReportProblem,
-  START,
+  START_OF_FILE,
   sortedProblems,
 } from "../common/problem.js";
 import { addSourceComments } from "../common/source-comments.js";
@@ -40,37 +40,39 @@ export function importCorosync(
   file: string,
   resolveHost: (name: string) => string | undefined,
 ): ImportedMembership {
-  const { problems, report } = problemList(file);
-  const translation = new Translation(file, report, resolveHost);
-  const printed = translation.print(readSections(text, report));
+  const { problems, report } = createProblemList(file);
+  const translator = new CorosyncTranslator(file, report, resolveHost);
+  const yamlText = translator.print(readSections(text, report));
   if (problems.length === 0) {
-    const names = new SourceMap();
-    const item = readYaml(printed, report);
-    if (item) recordKeys(item, [], names);
-    const result = parseQuorateYaml(printed, file);
+    const yamlPositions = new SourceMap();
+    const item = readYaml(yamlText, report);
+    if (item) recordKeys(item, [], yamlPositions);
+    const result = parseQuorateYaml(yamlText, file);
     const errors = result.kind === "problems" ? result.problems : [];
     // Some messages mention a second line of the generated YAML, which must be mapped as well.
     const mapLineNumbers = (message: string) =>
-      message.replace(/(?<=on line )\d+/, (line) => String(translation.sourcePosition(Number(line), names).line));
+      message.replace(/(?<=on line )\d+/, (line) =>
+        String(translator.sourcePosition(Number(line), yamlPositions).line),
+      );
     for (const { line, message, hint } of errors)
-      report(translation.sourcePosition(line, names), mapLineNumbers(message), hint);
+      report(translator.sourcePosition(line, yamlPositions), mapLineNumbers(message), hint);
     const findSource = (path: Path) => ({
-      at: `${file.replace(/^.*\//, "")}:${translation.sourceMap.find(path).line}`,
+      at: `${file.replace(/^.*\//, "")}:${translator.sourceMap.find(path).line}`,
     });
     if (problems.length === 0)
-      return { text: addSourceComments(printed, names.keys(), findSource), problems, notes: translation.notes };
+      return { text: addSourceComments(yamlText, yamlPositions.keys(), findSource), problems, notes: translator.notes };
   }
-  return { text: "", problems: sortedProblems(problems), notes: translation.notes };
+  return { text: "", problems: sortedProblems(problems), notes: translator.notes };
 }
 
-function recordKeys(item: YamlItem, path: Path, names: SourceMap): void {
+function recordKeys(item: YamlItem, path: Path, yamlPositions: SourceMap): void {
   const entries = item.kind === "mapping" ? item.entries : [];
   const items = item.kind === "list" ? item.items : [];
   for (const { key, at, value } of entries) {
-    names.record([...path, key], at);
-    recordKeys(value, [...path, key], names);
+    yamlPositions.record([...path, key], at);
+    recordKeys(value, [...path, key], yamlPositions);
   }
-  for (const [index, each] of items.entries()) recordKeys(each, [...path, String(index)], names);
+  for (const [index, listItem] of items.entries()) recordKeys(listItem, [...path, String(index)], yamlPositions);
 }
 
 // ---- parsing ----
@@ -89,25 +91,25 @@ interface Section {
 }
 
 function readSections(text: string, report: ReportProblem): Section {
-  const root: Section = { name: "", at: START, entries: [], sections: [] };
-  const open = [root];
+  const root: Section = { name: "", at: START_OF_FILE, entries: [], sections: [] };
+  const openSections = [root];
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     const at = { line: index + 1, column: line.search(/\S/) + 1 };
     const trimmed = line.trim();
     const [, section] = /^([^\s:{}]+)\s*\{$/.exec(trimmed) ?? [];
     const [, key, value = ""] = /^([^\s:{}]+)\s*:\s*(.*)$/.exec(trimmed) ?? [];
-    const current = open.at(-1) ?? root;
+    const current = openSections.at(-1) ?? root;
     if (trimmed === "" || trimmed.startsWith("#")) continue;
     if (section !== undefined) {
-      const inner = { name: section, at, entries: [], sections: [] };
-      current.sections.push(inner);
-      open.push(inner);
+      const subsection = { name: section, at, entries: [], sections: [] };
+      current.sections.push(subsection);
+      openSections.push(subsection);
     } else if (key !== undefined) current.entries.push({ key, value, at });
     else if (trimmed !== "}") report(at, `${quoted(trimmed)} must be \`key: value\`, \`section {\` or \`}\``);
-    else if (open.length > 1) open.pop();
+    else if (openSections.length > 1) openSections.pop();
     else report(at, "unmatched }: no section is open");
   }
-  for (const { name, at } of open.slice(1)) report(at, `the section ${name} is never closed: a } is missing`);
+  for (const { name, at } of openSections.slice(1)) report(at, `the section ${name} is never closed: a } is missing`);
   return root;
 }
 
@@ -159,7 +161,7 @@ const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
   ...{ host: "witness", port: "witness_port", algorithm: "witness_algorithm", tie_breaker: "witness_tie_breaker" },
 };
 
-class Translation {
+class CorosyncTranslator {
   readonly sourceMap = new SourceMap();
   readonly notes: ImportNote[] = [];
 
@@ -181,17 +183,17 @@ class Translation {
     const nodes = this.readNodes(findSections(root, "nodelist", "node"), root);
     const mode = totem.get("link_mode") ?? totem.get("rrp_mode");
     return printQuorateYaml({
-      cluster: this.useValue(["cluster"], totem.get("cluster_name")) ?? "cluster",
+      cluster: this.importValue(["cluster"], totem.get("cluster_name")) ?? "cluster",
       tokenMs: this.readNumber(["token"], totem.get("token")) ?? DEFAULT_TOKEN_MS,
       port: this.readNumber(["port"], port) ?? DEFAULT_PORT,
-      linkMode: this.useValue(["link_mode"], mode) === "active" ? "active" : "passive",
+      linkMode: this.importValue(["link_mode"], mode) === "active" ? "active" : "passive",
       membership: { nodes, quorum: this.readQuorum(root, nodes) },
     });
   }
 
   /** Maps a line of the generated YAML to its position in corosync.conf. */
-  sourcePosition(line: number, names: SourceMap): Position {
-    const [path] = [...names.keys()].flatMap(([each, at]) => (at.line === line ? [each] : []));
+  sourcePosition(line: number, yamlPositions: SourceMap): Position {
+    const [path] = [...yamlPositions.keys()].flatMap(([keyPath, at]) => (at.line === line ? [keyPath] : []));
     return this.sourceMap.find(path ?? []);
   }
 
@@ -208,15 +210,16 @@ class Translation {
   }
 
   private readNode(section: Section, index: number): readonly [string, MembershipConfig["nodes"][string]] {
-    const found = this.readEntries([section], "node", /^ring\d+_addr$/);
-    const links = [...found.keys()].filter((key) => key.startsWith("ring")).sort();
-    const addresses = links.flatMap((key) => this.resolveAddress(found.get(key)) ?? []);
+    const entries = this.readEntries([section], "node", /^ring\d+_addr$/);
+    const links = [...entries.keys()].filter((key) => key.startsWith("ring")).sort();
+    const addresses = links.flatMap((key) => this.resolveAddress(entries.get(key)) ?? []);
     if (links.length === 0) this.report(section.at, "the node has no address: ring0_addr is missing");
-    const first = found.get("ring0_addr")?.value ?? "";
-    const id = Number(found.get("nodeid")?.value ?? index + 1);
-    const name = found.get("name")?.value ?? (parseIpAddress(first) || first === "" ? `node${id}` : first);
+    const firstAddress = entries.get("ring0_addr")?.value ?? "";
+    const id = Number(entries.get("nodeid")?.value ?? index + 1);
+    const name =
+      entries.get("name")?.value ?? (parseIpAddress(firstAddress) || firstAddress === "" ? `node${id}` : firstAddress);
     this.sourceMap.record(["nodes", String(index)], section.at);
-    return [name, { id, addresses, votes: Number(found.get("quorum_votes")?.value ?? 1) }];
+    return [name, { id, addresses, votes: Number(entries.get("quorum_votes")?.value ?? 1) }];
   }
 
   private resolveAddress(entry: CorosyncEntry | undefined): string | undefined {
@@ -236,12 +239,12 @@ class Translation {
     ]);
     options.delete("provider");
     for (const { at } of findSections(root, "quorum")) this.sourceMap.record(["quorum"], at);
-    for (const [name, entry] of options) this.useValue(["quorum", name], entry);
+    for (const [name, entry] of options) this.importValue(["quorum", name], entry);
     const values: Values = Object.fromEntries([...options].map(([name, { value }]) => [name, value]));
-    const { options: read, problems: quorumProblems } = readQuorumOptions(values, nodes);
+    const { options: quorumOptions, problems: quorumProblems } = readQuorumOptions(values, nodes);
     for (const { option, message, hint } of quorumProblems)
-      this.report(options.get(option)?.at ?? START, message, hint);
-    return read;
+      this.report(options.get(option)?.at ?? START_OF_FILE, message, hint);
+    return quorumOptions;
   }
 
   private readWitness(root: Section): ReadonlyMap<string, CorosyncEntry> {
@@ -256,10 +259,10 @@ class Translation {
       "Quorate cannot use corosync-qnetd: run quorate-witness on this host instead",
     );
     const value = this.resolveAddress(host) ?? host.value;
-    const known = [...net].flatMap(([key, entry]) =>
+    const witnessOptions = [...net].flatMap(([key, entry]) =>
       WITNESS_OPTIONS[key] === undefined ? [] : [[WITNESS_OPTIONS[key], entry] as const],
     );
-    return new Map([...known, ["witness", { ...host, value }]]);
+    return new Map([...witnessOptions, ["witness", { ...host, value }]]);
   }
 
   // ---- entries ----
@@ -270,33 +273,33 @@ class Translation {
     name: string,
     pattern?: RegExp,
   ): ReadonlyMap<string, CorosyncEntry> {
-    const used = IMPORTED_KEYS[name] ?? [];
+    const importedKeys = IMPORTED_KEYS[name] ?? [];
     const unneeded = UNNEEDED_KEYS[name] ?? [];
     const entries = sections.flatMap((section) => section.entries);
     for (const { key, at } of entries) {
       const reason = unneeded.find(([keys]) => keys.split(" ").includes(key))?.[1];
       if (reason !== undefined) this.addNote("unneeded", at, key, reason);
-      else if (!used.includes(key) && !pattern?.test(key))
-        this.noteUnknown(at, key, [...used, ...unneeded.flatMap(([keys]) => keys.split(" "))]);
+      else if (!importedKeys.includes(key) && !pattern?.test(key))
+        this.noteUnknown(at, key, [...importedKeys, ...unneeded.flatMap(([keys]) => keys.split(" "))]);
     }
     return new Map(entries.map((entry) => [entry.key, entry]));
   }
 
-  private useValue(path: Path, entry: CorosyncEntry | undefined): string | undefined {
+  private importValue(path: Path, entry: CorosyncEntry | undefined): string | undefined {
     if (entry) this.sourceMap.record(path, entry.at);
     return entry?.value;
   }
 
   private readNumber(path: Path, entry: CorosyncEntry | undefined): number | undefined {
-    const text = this.useValue(path, entry);
+    const text = this.importValue(path, entry);
     if (entry === undefined || text === undefined) return undefined;
     if (/^\d{1,9}$/.test(text)) return Number(text);
     this.report(entry.at, `${entry.key} is ${quoted(text)}, but must be a whole number`);
     return undefined;
   }
 
-  private noteUnknown(at: Position, name: string, known: readonly string[]): void {
-    const hint = nearestName(name, known);
+  private noteUnknown(at: Position, name: string, validNames: readonly string[]): void {
+    const hint = nearestName(name, validNames);
     const note = { at: { file: this.file, ...at }, subject: name, message: "not a corosync.conf(5) setting; ignored" };
     this.notes.push({ kind: "unknown", ...note, ...defined({ hint }) });
   }
@@ -309,5 +312,5 @@ class Translation {
 function findSections(section: Section, ...names: readonly string[]): readonly Section[] {
   const [name, ...rest] = names;
   if (name === undefined) return [section];
-  return section.sections.flatMap((each) => (each.name === name ? findSections(each, ...rest) : []));
+  return section.sections.flatMap((child) => (child.name === name ? findSections(child, ...rest) : []));
 }

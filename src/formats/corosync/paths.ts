@@ -31,24 +31,24 @@ export function corosyncValues(cluster: string, membership: MembershipConfig): R
     values.set(`${nodePath}.quorum_votes`, String(nodeConfig?.votes ?? 0));
   }
   values.set("quorum.provider", "corosync_votequorum");
-  for (const [path, value] of quorumPaths(membership)) values.set(path, value);
+  for (const [path, value] of quorumEntries(membership)) values.set(path, value);
   return values;
 }
 
-function quorumPaths(membership: MembershipConfig): readonly (readonly [string, string])[] {
+function quorumEntries(membership: MembershipConfig): readonly (readonly [string, string])[] {
   const values = Object.entries(quorumValues(membership.quorum));
-  const device = Object.entries(WITNESS_OPTIONS).flatMap(([path, option]) => {
+  const deviceEntries = Object.entries(WITNESS_OPTIONS).flatMap(([path, option]) => {
     const value = values.find(([name]) => name === option)?.[1];
     return value === undefined ? [] : [[path, value] as const];
   });
-  const model = [
+  const modelEntries = [
     ["quorum.device.model", "net"],
     ["quorum.device.votes", String(maxWitnessVotes(membership))],
   ] as const;
-  const plain = values.flatMap(([name, value]) =>
+  const optionEntries = values.flatMap(([name, value]) =>
     name.startsWith("witness") ? [] : [[`quorum.${name}`, toCorosyncValue(name, value, membership)] as const],
   );
-  return [...plain, ...(device.length > 0 ? [...model, ...device] : [])];
+  return [...optionEntries, ...(deviceEntries.length > 0 ? [...modelEntries, ...deviceEntries] : [])];
 }
 
 /** Corosync writes booleans as 1 and 0, durations in milliseconds, and nodes as ids. */
@@ -57,7 +57,7 @@ function toCorosyncValue(name: string, value: string, membership: MembershipConf
   if (name === "auto_tie_breaker_node") {
     return value
       .split(" ")
-      .map((component) => String(membership.nodes[component]?.id ?? component))
+      .map((nodeName) => String(membership.nodes[nodeName]?.id ?? nodeName))
       .join(" ");
   }
   return value === "true" ? "1" : value === "false" ? "0" : value;
@@ -75,20 +75,20 @@ export function printCorosyncConf(cluster: string, membership: MembershipConfig)
     const commonDepth = firstDifference < 0 ? sections.length : firstDifference;
     // The two components `node.0` form one section, named `node`.
     for (let depth = openSections.length; depth > commonDepth; depth -= 1)
-      if (isSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
+      if (opensSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
     for (let depth = commonDepth; depth < sections.length; depth += 1) {
-      if (isSection(sections, depth)) lines.push(`${indent(sections, depth)}${sectionName(sections, depth)} {`);
+      if (opensSection(sections, depth)) lines.push(`${indent(sections, depth)}${sectionName(sections, depth)} {`);
     }
     lines.push(`${indent(sections, sections.length)}${key}: ${value}`);
     openSections = sections;
   }
   for (let depth = openSections.length; depth > 0; depth -= 1)
-    if (isSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
+    if (opensSection(openSections, depth - 1)) lines.push(closingBrace(openSections, depth));
   return lines;
 }
 
 /** False for a component that is followed by an index: in `node.0`, the index opens the section. */
-function isSection(sections: readonly string[], depth: number): boolean {
+function opensSection(sections: readonly string[], depth: number): boolean {
   return !/^\d+$/.test(sections[depth + 1] ?? "");
 }
 
@@ -102,7 +102,7 @@ function closingBrace(sections: readonly string[], depth: number): string {
 }
 
 function indent(sections: readonly string[], depth: number): string {
-  const levels = sections.slice(0, depth).filter((_, index) => isSection(sections, index)).length;
+  const levels = sections.slice(0, depth).filter((_, index) => opensSection(sections, index)).length;
   return "    ".repeat(levels);
 }
 
@@ -112,8 +112,9 @@ export type CorosyncChange =
 
 /** Translates `crm corosync set PATH VALUE` to a membership edit, or returns the reason why it cannot be set. */
 export function parseCorosyncChange(membership: MembershipConfig, path: string, value: string): CorosyncChange {
-  const node = /^nodelist\.node\.(\d+)\.(.+)$/.exec(path);
-  if (node) return parseNodeChange(membership, path, nodesById(membership)[Number(node[1])], node[2] ?? "", value);
+  const nodeMatch = /^nodelist\.node\.(\d+)\.(.+)$/.exec(path);
+  if (nodeMatch)
+    return parseNodeChange(membership, path, nodesById(membership)[Number(nodeMatch[1])], nodeMatch[2] ?? "", value);
   const option = WITNESS_OPTIONS[path] ?? /^quorum\.([a-z_]+)$/.exec(path)?.[1];
   if (option === undefined || !Object.hasOwn(QUORUM_OPTIONS, option)) {
     return { kind: "refused", reason: `${path} cannot be set: only quorum.* and nodelist.node.N.* are supported` };

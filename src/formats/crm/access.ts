@@ -10,14 +10,14 @@ import type { Position, ReportProblem } from "../common/problem.js";
 import { quoteValue, type Word } from "./lexer.js";
 import { expectWord, isWord } from "./pairs.js";
 
-/** Also returns the source position of each permission. */
+/** Parses `ID PERMISSION...` after the keyword. Also returns the source position of each permission. */
 export function readRole(
-  first: Word,
+  keyword: Word,
   words: readonly Word[],
   report: ReportProblem,
 ): { readonly role: AclRole; readonly positions: readonly Position[] } | undefined {
   const [id, ...rest] = words;
-  if (!expectWord(id, first, "an id", report) || !expectWord(rest[0], id, "read, write or deny", report))
+  if (!expectWord(id, keyword, "an id", report) || !expectWord(rest[0], id, "read, write or deny", report))
     return undefined;
   const permissions: { at: Position; words: string[] }[] = [];
   for (const word of rest) {
@@ -25,13 +25,17 @@ export function readRole(
     if (startsPermission || permissions.length === 0) permissions.push({ at: word.at, words: [] });
     permissions.at(-1)?.words.push(word.text);
   }
-  const role = { id: id.text, permissions: permissions.map((each) => each.words.join(" ")) };
+  const role = { id: id.text, permissions: permissions.map((permission) => permission.words.join(" ")) };
   return { role, positions: permissions.map(({ at }) => at) };
 }
 
-/** Parses `USER ROLE...` after the keyword `first`. Reports a problem and returns undefined if USER is missing. */
-export function readTarget(first: Word, [id, ...roles]: readonly Word[], report: ReportProblem): AclTarget | undefined {
-  if (!expectWord(id, first, "the name of a user", report)) return undefined;
+/** Parses `USER ROLE...` after the keyword. Reports a problem and returns undefined if USER is missing. */
+export function readTarget(
+  keyword: Word,
+  [id, ...roles]: readonly Word[],
+  report: ReportProblem,
+): AclTarget | undefined {
+  if (!expectWord(id, keyword, "the name of a user", report)) return undefined;
   return { id: id.text, roles: roles.map(({ text }) => text) };
 }
 
@@ -45,6 +49,6 @@ export function targetLines({ id, roles }: AclTarget): readonly string[] {
 
 /** Quotes an XPath that contains special characters. */
 function formatPermission(text: string): string {
-  const [, before = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
-  return xpath === undefined ? text : `${before}${quoteValue(xpath)}`;
+  const [, prefix = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
+  return xpath === undefined ? text : `${prefix}${quoteValue(xpath)}`;
 }

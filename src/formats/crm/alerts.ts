@@ -24,44 +24,46 @@ export interface ParsedAlert {
   readonly positions: readonly RelativePosition[];
 }
 
-/** Parses the words after the keyword `first`. Reports a problem and returns undefined if the id or path is missing. */
-export function readAlert(first: Word, words: readonly Word[], report: ReportProblem): ParsedAlert | undefined {
+/** Parses the words after the keyword. Reports a problem and returns undefined if the id or path is missing. */
+export function readAlert(alertKeyword: Word, words: readonly Word[], report: ReportProblem): ParsedAlert | undefined {
   const [id, program, ...rest] = words;
-  if (!expectWord(id, first, "an id", report) || !expectWord(program, id, "the path of a program", report))
+  if (!expectWord(id, alertKeyword, "an id", report) || !expectWord(program, id, "the path of a program", report))
     return undefined;
-  const [alertWords = [], ...others] = splitAt(rest, "to");
+  const [alertWords = [], ...recipientClauses] = splitAt(rest, "to");
   const selection = readSelection(alertWords, report);
   const options = readAlertOptions(selection.others, [], report);
-  const recipients = others.map((each, index) => readRecipient(first, each, ["recipients", String(index)], report));
+  const recipients = recipientClauses.map((clause, index) =>
+    readRecipient(alertKeyword, clause, ["recipients", String(index)], report),
+  );
   const alert = {
     id: id.text,
     path: program.text,
     ...options.parts,
     ...selection.parts,
-    recipients: recipients.flatMap((each) => each?.recipient ?? []),
+    recipients: recipients.flatMap((clause) => clause?.recipient ?? []),
   };
   const positions = [{ path: ["path"], key: program.at, value: program.at }, ...options.positions];
-  return { alert, positions: [...positions, ...recipients.flatMap((each) => each?.positions ?? [])] };
+  return { alert, positions: [...positions, ...recipients.flatMap((clause) => clause?.positions ?? [])] };
 }
 
 /** Splits the words at each occurrence of the keyword. */
 function splitAt(words: readonly Word[], keyword: string): readonly Word[][] {
-  const parts: Word[][] = [[]];
+  const clauses: Word[][] = [[]];
   for (const word of words) {
-    if (isWord(word, keyword)) parts.push([]);
-    else parts.at(-1)?.push(word);
+    if (isWord(word, keyword)) clauses.push([]);
+    else clauses.at(-1)?.push(word);
   }
-  return parts;
+  return clauses;
 }
 
-function readRecipient(first: Word, words: readonly Word[], path: Path, report: ReportProblem) {
-  const braced = isWord(words[0], "{");
-  const closed = braced && isWord(words.at(-1), "}");
-  const [value, ...rest] = braced ? words.slice(1, closed ? -1 : undefined) : words;
-  if (!expectWord(value, first, "a recipient after to", report)) return undefined;
-  if (braced && !closed) report(value.at, `missing } after recipient ${quoted(value.text)}`);
-  const { parts, positions } = readAlertOptions(rest, path, report);
-  const recipient: AlertRecipient = { value: value.text, ...parts };
+function readRecipient(alertKeyword: Word, words: readonly Word[], path: Path, report: ReportProblem) {
+  const hasOpeningBrace = isWord(words[0], "{");
+  const hasClosingBrace = hasOpeningBrace && isWord(words.at(-1), "}");
+  const [value, ...rest] = hasOpeningBrace ? words.slice(1, hasClosingBrace ? -1 : undefined) : words;
+  if (!expectWord(value, alertKeyword, "a recipient after to", report)) return undefined;
+  if (hasOpeningBrace && !hasClosingBrace) report(value.at, `missing } after recipient ${quoted(value.text)}`);
+  const { parts: fields, positions } = readAlertOptions(rest, path, report);
+  const recipient: AlertRecipient = { value: value.text, ...fields };
   return { recipient, positions: [{ path, key: value.at, value: value.at }, ...positions] };
 }
 
@@ -69,36 +71,41 @@ function readSelection(words: readonly Word[], report: ReportProblem) {
   const start = words.findIndex((word) => isWord(word, "select"));
   if (start < 0) return { parts: {}, others: words };
   const select: AlertSubject[] = [];
-  let names: readonly string[] | undefined;
-  let at = start + 1;
-  for (; at < words.length; at++) {
-    const subject = ALERT_SUBJECTS.find((name) => isWord(words[at], name));
+  let attributeNames: readonly string[] | undefined;
+  let index = start + 1;
+  for (; index < words.length; index++) {
+    const subject = ALERT_SUBJECTS.find((name) => isWord(words[index], name));
     if (!subject) break;
     select.push(subject);
-    if (subject !== "attributes" || !isWord(words[at + 1], "{")) continue;
-    const length = words.slice(at + 2).findIndex((word) => isWord(word, "}"));
-    if (length < 0) report((words[at + 1] as Word).at, "this { is not closed");
-    const end = length < 0 ? words.length : at + 2 + length;
-    names = words.slice(at + 2, end).map(({ text }) => text);
-    at = end;
+    if (subject !== "attributes" || !isWord(words[index + 1], "{")) continue;
+    const length = words.slice(index + 2).findIndex((word) => isWord(word, "}"));
+    if (length < 0) report((words[index + 1] as Word).at, "this { is not closed");
+    const end = length < 0 ? words.length : index + 2 + length;
+    attributeNames = words.slice(index + 2, end).map(({ text }) => text);
+    index = end;
   }
-  const next = words[at];
-  const before = words.slice(0, start);
-  const parts = { select, ...defined({ selectAttributes: names }) };
-  if (select.length > 0 && (!next || isWord(next, "meta"))) return { parts, others: [...before, ...words.slice(at)] };
+  const next = words[index];
+  const wordsBeforeSelect = words.slice(0, start);
+  const fields = { select, ...defined({ selectAttributes: attributeNames }) };
+  if (select.length > 0 && (!next || isWord(next, "meta")))
+    return { parts: fields, others: [...wordsBeforeSelect, ...words.slice(index)] };
   const { text, at: position } = next ?? (words[start] as Word);
   const message = `unexpected ${quoted(text)}: select must be followed by one or more of ${ALERT_SUBJECTS.join(", ")}`;
   report(position, message, nearestName(text, ALERT_SUBJECTS));
-  return { parts, others: before };
+  return { parts: fields, others: wordsBeforeSelect };
 }
 
 function readAlertOptions(words: readonly Word[], path: Path, report: ReportProblem) {
   const sections = readSections(words, "description", ["attributes", "meta"]);
-  const pairs = (keyword: string): readonly Pair[] =>
+  const pairsUnder = (keyword: string): readonly Pair[] =>
     findSections(sections, keyword).flatMap((section) => readPairs(section.words, report));
-  const [attributes, meta, descriptionPairs] = [pairs("attributes"), pairs("meta"), pairs("description")];
-  const other = descriptionPairs.find(({ name }) => name !== "description");
-  if (other) report(other.at, `unexpected option ${other.name}: put it after attributes or meta`);
+  const [attributes, meta, descriptionPairs] = [
+    pairsUnder("attributes"),
+    pairsUnder("meta"),
+    pairsUnder("description"),
+  ];
+  const strayPair = descriptionPairs.find(({ name }) => name !== "description");
+  if (strayPair) report(strayPair.at, `unexpected option ${strayPair.name}: put it after attributes or meta`);
   return {
     parts: {
       attributes: readValues(attributes, report),
@@ -123,8 +130,8 @@ export function alertLines(alert: Alert): readonly string[] {
 
 function selectionLines({ select, selectAttributes }: Alert): string[] {
   if (!select) return [];
-  const names = selectAttributes ? ["{", ...selectAttributes.map(quoteValue), "}"] : [];
-  const words = select.flatMap((subject) => (subject === "attributes" ? [subject, ...names] : [subject]));
+  const attributeNames = selectAttributes ? ["{", ...selectAttributes.map(quoteValue), "}"] : [];
+  const words = select.flatMap((subject) => (subject === "attributes" ? [subject, ...attributeNames] : [subject]));
   return [["select", ...words].join(" ")];
 }
 

@@ -8,10 +8,10 @@
 import type { Clone, Configuration, Constraint, Group, Primitive, Resource } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
-import { type Position, quoted, type ReportProblem, START } from "../common/problem.js";
+import { type Position, quoted, type ReportProblem, START_OF_FILE } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 
-export interface Reference {
+export interface MemberReference {
   readonly id: string;
   readonly at: Position;
 }
@@ -25,8 +25,8 @@ export interface RelativePosition {
 
 export type UnresolvedResource =
   | Primitive
-  | (Omit<Group, "members"> & { readonly members: readonly Reference[] })
-  | (Omit<Clone, "child"> & { readonly child: Reference });
+  | (Omit<Group, "members"> & { readonly members: readonly MemberReference[] })
+  | (Omit<Clone, "child"> & { readonly child: MemberReference });
 
 interface ResourceDefinition {
   readonly resource: UnresolvedResource;
@@ -38,7 +38,7 @@ export class CrmBuilder {
   private readonly definitions = new Map<string, ResourceDefinition>();
   private readonly constraints = new Map<string, Constraint>();
   /** The ids that the text defines, for detecting duplicates. */
-  private readonly defined = new Map<string, Position>();
+  private readonly definedIds = new Map<string, Position>();
 
   constructor(
     base: Configuration,
@@ -51,17 +51,17 @@ export class CrmBuilder {
 
   private addExisting(resource: Resource): void {
     const define = (unresolved: UnresolvedResource) =>
-      this.definitions.set(unresolved.id, { resource: unresolved, at: START, positions: [] });
+      this.definitions.set(unresolved.id, { resource: unresolved, at: START_OF_FILE, positions: [] });
     switch (resource.kind) {
       case "primitive":
         define(resource);
         break;
       case "group":
-        define({ ...resource, members: resource.members.map(({ id }) => ({ id, at: START })) });
+        define({ ...resource, members: resource.members.map(({ id }) => ({ id, at: START_OF_FILE })) });
         for (const member of resource.members) this.addExisting(member);
         break;
       case "clone":
-        define({ ...resource, child: { id: resource.child.id, at: START } });
+        define({ ...resource, child: { id: resource.child.id, at: START_OF_FILE } });
         this.addExisting(resource.child);
         break;
     }
@@ -79,9 +79,9 @@ export class CrmBuilder {
 
   /** Reserves an id. Reports an error and returns false if the text has already defined it. */
   reserveId(id: string, at: Position): boolean {
-    const previous = this.defined.get(id);
+    const previous = this.definedIds.get(id);
     if (previous) this.report(at, `${quoted(id)} is already defined on line ${previous.line}`);
-    else this.defined.set(id, at);
+    else this.definedIds.set(id, at);
     return !previous;
   }
 
@@ -91,7 +91,7 @@ export class CrmBuilder {
     const parents = this.resolveParents();
     const resources = [...this.definitions.values()]
       .filter(({ resource: unresolved }) => !parents.has(unresolved.id))
-      .map((top) => this.assemble(top, ["resources"], parents));
+      .map((definition) => this.assemble(definition, ["resources"], parents));
     return { resources, constraints: [...this.constraints.values()] };
   }
 
@@ -129,7 +129,7 @@ export class CrmBuilder {
     this.sourceMap.record(path, definition.at);
     for (const position of definition.positions)
       this.sourceMap.record([...path, ...position.path], position.key, position.value);
-    const assembleMembers = (references: readonly Reference[]) =>
+    const assembleMembers = (references: readonly MemberReference[]) =>
       references.flatMap(({ id }) => {
         const child = parents.get(id) === unresolved.id ? this.definitions.get(id) : undefined;
         return child ? [this.assemble(child, path, parents)] : [];
@@ -152,12 +152,12 @@ export class CrmBuilder {
   }
 
   /** Points `path` at the invalid reference, so that validation's "empty group" error is dropped as a duplicate. */
-  private recordInvalidReference(path: Path, missing: Reference | undefined): void {
-    if (missing) this.sourceMap.record(path, missing.at);
+  private recordInvalidReference(path: Path, reference: MemberReference | undefined): void {
+    if (reference) this.sourceMap.record(path, reference.at);
   }
 }
 
-function memberReferences(unresolved: UnresolvedResource): readonly Reference[] {
+function memberReferences(unresolved: UnresolvedResource): readonly MemberReference[] {
   switch (unresolved.kind) {
     case "primitive":
       return [];

@@ -15,7 +15,7 @@ import { parseBoolean } from "../../core/model/boolean.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
-import { DISCOVERIES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
+import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
@@ -34,29 +34,33 @@ export class ConstraintReader {
   ) {}
 
   /** `ID {RSC|/REGEX/|{ SET }} [role=ROLE] [resource-discovery=D] {SCORE: NODE | rule RULE...} [lifetime RULE]` */
-  readLocation(first: Word, words: readonly Word[]): void {
+  readLocation(keyword: Word, words: readonly Word[]): void {
     const [id, resource] = words;
-    if (!expectWord(id, first, "an id", this.report) || !expectWord(resource, first, "a resource", this.report)) return;
+    if (!expectWord(id, keyword, "an id", this.report) || !expectWord(resource, keyword, "a resource", this.report))
+      return;
     const path = ["constraints", id.text];
-    const { of, rest } = this.readSubject(words.slice(1), path);
-    const end = rest.findIndex((word) => !isPair(word));
-    const options = this.readLocationOptions(end < 0 ? rest : rest.slice(0, end), path);
-    const target = this.readLocationTarget(resource, end < 0 ? [] : rest.slice(end), path);
+    const { of: subject, rest } = this.readSubject(words.slice(1), path);
+    const optionsEnd = rest.findIndex((word) => !isPair(word));
+    const options = this.readLocationOptions(optionsEnd < 0 ? rest : rest.slice(0, optionsEnd), path);
+    const target = this.readLocationTarget(resource, optionsEnd < 0 ? [] : rest.slice(optionsEnd), path);
     if (!target) return;
-    this.recordPositions(path, id.at, of.kind === "resource" ? { location: resource.at } : {});
+    this.recordPositions(path, id.at, subject.kind === "resource" ? { location: resource.at } : {});
     const { node, score, rules, lifetime } = target;
     const constraint: LocationRuleConstraint = {
       kind: "location-rule",
       id: id.text,
-      of,
+      of: subject,
       rules,
       ...defined({ node, score, lifetime }),
       ...options,
     };
-    const plain =
-      of.kind === "resource" && node !== undefined && score !== undefined && rules.length === 0 && !lifetime;
-    if (plain)
-      this.builder.addConstraint({ kind: "location", id: id.text, resource: of.id, node, score, ...options }, id.at);
+    const isPlainLocation =
+      subject.kind === "resource" && node !== undefined && score !== undefined && rules.length === 0 && !lifetime;
+    if (isPlainLocation)
+      this.builder.addConstraint(
+        { kind: "location", id: id.text, resource: subject.id, node, score, ...options },
+        id.at,
+      );
     else this.builder.addConstraint(toExpiringLocation(constraint) ?? constraint, id.at);
   }
 
@@ -78,7 +82,7 @@ export class ConstraintReader {
     for (const pair of this.readOptions(words, ["role", "resource-discovery"])) {
       this.sourceMap.record([...path, pair.name === "role" ? "role" : "discovery"], pair.at);
       const role = pair.name === "role" ? this.readRole(pair.value, pair.at) : undefined;
-      const discovery = pair.name === "role" ? undefined : this.readChoice(pair, DISCOVERIES);
+      const discovery = pair.name === "role" ? undefined : this.readChoice(pair, DISCOVERY_MODES);
       if (role) options.role = role;
       if (discovery) options.discovery = discovery;
     }
@@ -118,14 +122,15 @@ export class ConstraintReader {
   }
 
   /** `ID SCORE: RSC[:ROLE] WITH[:ROLE]` or `ID SCORE: SET...`, with `node-attribute=`, `influence=` and a lifetime. */
-  readColocation(first: Word, words: readonly Word[]): void {
+  readColocation(keyword: Word, words: readonly Word[]): void {
     const [id, scoreWord, ...rest] = words;
-    if (!expectWord(id, first, "an id", this.report) || !expectWord(scoreWord, first, "a score", this.report)) return;
+    if (!expectWord(id, keyword, "an id", this.report) || !expectWord(scoreWord, keyword, "a score", this.report))
+      return;
     const score = this.readScore(scoreWord);
     const { members, options: optionWords, lifetime } = this.splitClauses(rest, { lifetimeOfPair: true });
-    const [from, to] = members;
-    if (!expectWord(from, first, "a resource", this.report)) return;
-    if (!expectWord(to, first, "the second resource", this.report)) return;
+    const [dependentWord, primaryWord] = members;
+    if (!expectWord(dependentWord, keyword, "a resource", this.report)) return;
+    if (!expectWord(primaryWord, keyword, "the second resource", this.report)) return;
     const options = this.readColocationOptions(optionWords);
     const path = ["constraints", id.text];
     if (score === undefined) return;
@@ -135,12 +140,18 @@ export class ConstraintReader {
       this.builder.addConstraint({ kind: "colocation-set", id: id.text, score, sets, ...options }, id.at);
       return;
     }
-    const [resource, primary] = [this.readResourceAndRole(from), this.readResourceAndRole(to)];
-    const positions = { colocation: from.at, with: to.at, score: scoreWord.at, role: from.at, "with-role": to.at };
+    const [resource, primary] = [this.readResourceAndRole(dependentWord), this.readResourceAndRole(primaryWord)];
+    const positions = {
+      colocation: dependentWord.at,
+      with: primaryWord.at,
+      score: scoreWord.at,
+      role: dependentWord.at,
+      "with-role": primaryWord.at,
+    };
     this.recordPositions(path, id.at, positions);
-    const ends = { resource: resource.id, with: primary.id };
+    const resourceIds = { resource: resource.id, with: primary.id };
     const optionalFields = { ...defined({ role: resource.role, withRole: primary.role, lifetime }), ...options };
-    this.builder.addConstraint({ kind: "colocation", id: id.text, score, ...ends, ...optionalFields }, id.at);
+    this.builder.addConstraint({ kind: "colocation", id: id.text, score, ...resourceIds, ...optionalFields }, id.at);
   }
 
   private readColocationOptions(words: readonly Word[]): Pick<ColocationSetConstraint, "nodeAttribute" | "influence"> {
@@ -151,62 +162,70 @@ export class ConstraintReader {
   }
 
   /** `ID [KIND:] FIRST[:ACTION] THEN[:ACTION]` or `ID [KIND:] SET...`, with `symmetrical=` and `require-all=`. */
-  readOrder(first: Word, words: readonly Word[]): void {
+  readOrder(keyword: Word, words: readonly Word[]): void {
     const [id, ...afterId] = words;
-    if (!expectWord(id, first, "an id", this.report)) return;
+    if (!expectWord(id, keyword, "an id", this.report)) return;
     const kindWord = afterId[0]?.text.endsWith(":") ? afterId[0] : undefined;
     const orderKind = kindWord ? this.readOrderKind(kindWord) : "Mandatory";
     const { members, options: optionWords } = this.splitClauses(afterId.slice(kindWord ? 1 : 0));
-    const [before, after] = members;
-    if (!expectWord(before, first, "a resource", this.report)) return;
-    if (!expectWord(after, first, "the second resource", this.report)) return;
+    const [firstWord, thenWord] = members;
+    if (!expectWord(firstWord, keyword, "a resource", this.report)) return;
+    if (!expectWord(thenWord, keyword, "the second resource", this.report)) return;
     const pairs = this.readOptions(
       optionWords,
       hasResourceSets(members) ? ["symmetrical"] : ["symmetrical", "require-all"],
     );
-    const [symmetry, all] = ["symmetrical", "require-all"].map((name) => pairs.find((pair) => pair.name === name));
-    const symmetrical = (symmetry && this.readFlag(symmetry)) ?? orderKind !== "Serialize";
+    const [symmetricalPair, requireAllPair] = ["symmetrical", "require-all"].map((name) =>
+      pairs.find((pair) => pair.name === name),
+    );
+    const symmetrical = (symmetricalPair && this.readFlag(symmetricalPair)) ?? orderKind !== "Serialize";
     const path = ["constraints", id.text];
-    this.recordPositions(path, id.at, { kind: kindWord?.at ?? id.at, symmetrical: symmetry?.at ?? id.at });
+    this.recordPositions(path, id.at, { kind: kindWord?.at ?? id.at, symmetrical: symmetricalPair?.at ?? id.at });
     if (orderKind === undefined) return;
     if (hasResourceSets(members)) {
       const sets = this.readResourceSets(members, "action", [...path, "order"]);
       this.builder.addConstraint({ kind: "order-set", id: id.text, orderKind, symmetrical, sets }, id.at);
       return;
     }
-    const ends = this.readOrderEnds(before, after, path);
-    const requireAll = defined({ requireAll: all && this.readFlag(all) });
-    if (ends)
-      this.builder.addConstraint({ kind: "order", id: id.text, orderKind, ...ends, symmetrical, ...requireAll }, id.at);
+    const firstAndThen = this.readFirstAndThen(firstWord, thenWord, path);
+    const requireAll = defined({ requireAll: requireAllPair && this.readFlag(requireAllPair) });
+    if (firstAndThen)
+      this.builder.addConstraint(
+        { kind: "order", id: id.text, orderKind, ...firstAndThen, symmetrical, ...requireAll },
+        id.at,
+      );
   }
 
-  private readOrderEnds(before: Word, after: Word, path: Path) {
-    const from = this.readOrderEnd(before, "start");
+  private readFirstAndThen(firstWord: Word, thenWord: Word, path: Path) {
+    const first = this.readResourceAction(firstWord, "start");
     // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
-    const to = this.readOrderEnd(after, from?.action ?? "start");
-    this.sourceMap.record([...path, "order", "0"], before.at);
-    this.sourceMap.record([...path, "order", "1"], after.at);
-    return from && to && { first: from.id, firstAction: from.action, then: to.id, thenAction: to.action };
+    const then = this.readResourceAction(thenWord, first?.action ?? "start");
+    this.sourceMap.record([...path, "order", "0"], firstWord.at);
+    this.sourceMap.record([...path, "order", "1"], thenWord.at);
+    return first && then && { first: first.id, firstAction: first.action, then: then.id, thenAction: then.action };
   }
 
   /** `ID TICKET: RSC[:ROLE]... [loss-policy=stop|demote|fence|freeze]` */
-  readTicket(first: Word, words: readonly Word[]): void {
+  readTicket(keyword: Word, words: readonly Word[]): void {
     const [id, ticketWord, ...rest] = words;
-    if (!expectWord(id, first, "an id", this.report) || !expectWord(ticketWord, first, "a ticket", this.report)) return;
+    if (!expectWord(id, keyword, "an id", this.report) || !expectWord(ticketWord, keyword, "a ticket", this.report))
+      return;
     if (ticketWord.quoted || !ticketWord.text.endsWith(":")) {
       this.report(ticketWord.at, `${quoted(ticketWord.text)} must be a ticket name followed by a colon`);
       return;
     }
     const { members, options } = this.splitClauses(rest);
     const [member] = members;
-    if (!expectWord(member, first, "a resource", this.report)) return;
+    if (!expectWord(member, keyword, "a resource", this.report)) return;
     const policy = this.readOptions(options, ["loss-policy"])[0];
     const lossPolicy = policy && this.readChoice(policy, LOSS_POLICIES);
     const path = ["constraints", id.text];
     this.recordPositions(path, id.at, { resource: member.at, role: member.at });
     const { id: resource, role } = this.readResourceAndRole(member);
-    const one = members.length === 1;
-    const subject = one ? defined({ resource, role }) : { sets: this.readResourceSets(members, "role", path) };
+    const isSingleResource = members.length === 1;
+    const subject = isSingleResource
+      ? defined({ resource, role })
+      : { sets: this.readResourceSets(members, "role", path) };
     const ticket = ticketWord.text.slice(0, -1);
     this.builder.addConstraint({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id.at);
   }
@@ -216,36 +235,36 @@ export class ConstraintReader {
   /** Splits the rest of a constraint into its resources, its options and its lifetime rule. */
   private splitClauses(words: readonly Word[], { lifetimeOfPair = false } = {}) {
     const lifetimeIndex = words.findIndex((word) => isWord(word, "lifetime"));
-    const before = (lifetimeIndex < 0 ? words : words.slice(0, lifetimeIndex)).flatMap(detachBrackets);
+    const leadingWords = (lifetimeIndex < 0 ? words : words.slice(0, lifetimeIndex)).flatMap(detachBrackets);
     const keyword = words[lifetimeIndex];
     const parsed = keyword && readRule(words, lifetimeIndex + 1, keyword, this.report);
-    const extra = parsed && words[parsed.next];
-    if (extra) this.report(extra.at, `unexpected ${quoted(extra.text)} after the end of the rule`);
-    const firstOption = firstOptionIndex(before);
-    const members = before.slice(0, firstOption);
+    const extraWord = parsed && words[parsed.next];
+    if (extraWord) this.report(extraWord.at, `unexpected ${quoted(extraWord.text)} after the end of the rule`);
+    const firstOption = firstOptionIndex(leadingWords);
+    const members = leadingWords.slice(0, firstOption);
     if (keyword && (!lifetimeOfPair || hasResourceSets(members)))
       this.report(
         keyword.at,
         "lifetime is supported only on a location, or on a colocation of two resources; remove it",
       );
-    return { members, options: before.slice(firstOption), lifetime: parsed?.rule };
+    return { members, options: leadingWords.slice(firstOption), lifetime: parsed?.rule };
   }
 
-  private readOptions(words: readonly Word[], known: readonly string[]): readonly Pair[] {
+  private readOptions(words: readonly Word[], validNames: readonly string[]): readonly Pair[] {
     return words.flatMap((word) => {
       const pair = readPair(word, this.report);
-      if (pair && !known.includes(pair.name))
-        this.report(pair.at, `unknown option ${quoted(pair.name)} of a constraint`, nearestName(pair.name, known));
-      return pair && known.includes(pair.name) ? [pair] : [];
+      if (pair && !validNames.includes(pair.name))
+        this.report(pair.at, `unknown option ${quoted(pair.name)} of a constraint`, nearestName(pair.name, validNames));
+      return pair && validNames.includes(pair.name) ? [pair] : [];
     });
   }
 
   private readResourceSets(words: readonly Word[], suffix: "role" | "action", path: Path): readonly ResourceSet[] {
     const { sets, positions } = readSets(words, suffix, this.report);
     for (const [index, members] of positions.entries()) {
-      const location = [...path, "sets", String(index)];
-      if (members[0]) this.sourceMap.record(location, members[0]);
-      for (const [position, at] of members.entries()) this.sourceMap.record([...location, String(position)], at);
+      const setPath = [...path, "sets", String(index)];
+      if (members[0]) this.sourceMap.record(setPath, members[0]);
+      for (const [memberIndex, at] of members.entries()) this.sourceMap.record([...setPath, String(memberIndex)], at);
     }
     return sets;
   }
@@ -256,10 +275,14 @@ export class ConstraintReader {
     return flag;
   }
 
-  private readChoice<T extends string>({ name, value, at }: Pair, words: readonly T[]): T | undefined {
-    const choice = words.find((word) => word === value);
+  private readChoice<T extends string>({ name, value, at }: Pair, choices: readonly T[]): T | undefined {
+    const choice = choices.find((candidate) => candidate === value);
     if (!choice)
-      this.report(at, `${name} is ${quoted(value)}, but must be one of ${words.join(", ")}`, nearestName(value, words));
+      this.report(
+        at,
+        `${name} is ${quoted(value)}, but must be one of ${choices.join(", ")}`,
+        nearestName(value, choices),
+      );
     return choice;
   }
 
@@ -275,10 +298,11 @@ export class ConstraintReader {
     return undefined;
   }
 
-  private readOrderEnd(word: Word, defaultAction: OrderAction) {
-    const [id = "", name, ...optionalFields] = word.text.split(":");
-    const action = name === undefined ? defaultAction : ORDER_ACTIONS.find((each) => each === name.toLowerCase());
-    if (action && optionalFields.length === 0) return { id, action };
+  private readResourceAction(word: Word, defaultAction: OrderAction) {
+    const [id = "", name, ...extraSuffixes] = word.text.split(":");
+    const action =
+      name === undefined ? defaultAction : ORDER_ACTIONS.find((candidate) => candidate === name.toLowerCase());
+    if (action && extraSuffixes.length === 0) return { id, action };
     const message = `${quoted(word.text)} must be RESOURCE or RESOURCE:ACTION, where ACTION is one of ${ORDER_ACTIONS.join(", ")}`;
     this.report(word.at, message, nearestName(name ?? "", ORDER_ACTIONS));
     return undefined;
@@ -306,9 +330,13 @@ export class ConstraintReader {
     return score;
   }
 
-  private recordPositions(path: Path, at: Position | undefined, parts: Readonly<Record<string, Position>>): void {
+  private recordPositions(
+    path: Path,
+    at: Position | undefined,
+    positionsByKey: Readonly<Record<string, Position>>,
+  ): void {
     if (at) this.sourceMap.record(path, at);
-    for (const [part, location] of Object.entries(parts)) this.sourceMap.record([...path, part], location);
+    for (const [key, position] of Object.entries(positionsByKey)) this.sourceMap.record([...path, key], position);
   }
 }
 

@@ -7,7 +7,7 @@
  * the file.
  */
 import type { Position, ReportProblem } from "../common/problem.js";
-import { START } from "../common/problem.js";
+import { START_OF_FILE } from "../common/problem.js";
 
 export interface Word {
   readonly text: string;
@@ -24,7 +24,7 @@ const MAX_FILE_LENGTH = 4 * 1024 * 1024;
 
 export function splitStatements(text: string, report: ReportProblem): readonly Statement[] {
   if (text.length > MAX_FILE_LENGTH) {
-    report(START, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
+    report(START_OF_FILE, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return [];
   }
   const statements: Statement[] = [];
@@ -35,17 +35,20 @@ export function splitStatements(text: string, report: ReportProblem): readonly S
     const scanned = scanLine(line, index + 1, report);
     words = continued ? [...words, ...scanned.words] : scanned.words;
     continued = scanned.continued;
-    const [first, ...more] = words;
-    if (!continued && first) statements.push([first, ...more]);
+    const [first, ...rest] = words;
+    if (!continued && first) statements.push([first, ...rest]);
   }
-  const [first, ...more] = words;
-  if (continued && first) statements.push([first, ...more]);
+  const [first, ...rest] = words;
+  if (continued && first) statements.push([first, ...rest]);
   return statements;
 }
 
-/** For line-by-line input: whether the statement continues after `line`. `open` is the result for the previous line. */
-export function continuesStatement(line: string, open: boolean): boolean {
-  return /^\s*#/.test(line) ? open : isContinued(line);
+/**
+ * For line-by-line input: whether the statement continues after `line`. `wasContinued` is the result for the previous
+ * line.
+ */
+export function continuesStatement(line: string, wasContinued: boolean): boolean {
+  return /^\s*#/.test(line) ? wasContinued : isContinued(line);
 }
 
 /** An odd number of trailing backslashes continues the line. A pair is one literal backslash. */
@@ -56,51 +59,57 @@ function isContinued(line: string): boolean {
   return backslashes % 2 === 1;
 }
 
-function scanLine(line: string, number: number, report: ReportProblem): { words: Word[]; continued: boolean } {
+function scanLine(line: string, lineNumber: number, report: ReportProblem): { words: Word[]; continued: boolean } {
   const continued = isContinued(line);
   const content = continued ? line.trimEnd().slice(0, -1) : line;
   const words: Word[] = [];
-  let at = 0;
-  while (at < content.length) {
-    if (/\s/.test(content[at] ?? "")) at++;
+  let offset = 0;
+  while (offset < content.length) {
+    if (/\s/.test(content[offset] ?? "")) offset++;
     else {
-      const { word, next } = scanWord(content, at, number, report);
+      const { word, next } = scanWord(content, offset, lineNumber, report);
       words.push(word);
-      at = next;
+      offset = next;
     }
   }
   return { words, continued };
 }
 
-function scanWord(line: string, start: number, number: number, report: ReportProblem): { word: Word; next: number } {
+function scanWord(
+  line: string,
+  start: number,
+  lineNumber: number,
+  report: ReportProblem,
+): { word: Word; next: number } {
   let text = "";
   let equals = -1;
   let quoted = false;
-  let at = start;
-  while (at < line.length && !/\s/.test(line[at] ?? "")) {
-    const character = line[at] ?? "";
+  let offset = start;
+  while (offset < line.length && !/\s/.test(line[offset] ?? "")) {
+    const character = line[offset] ?? "";
     if (character === '"' || character === "'") {
-      const inside = scanQuoted(line, at, character);
-      if (!inside.closed) report({ line: number, column: at + 1 }, `this ${character} is not closed on its line`);
-      text += inside.text;
-      at = inside.next;
+      const quotedText = scanQuoted(line, offset, character);
+      if (!quotedText.closed)
+        report({ line: lineNumber, column: offset + 1 }, `this ${character} is not closed on its line`);
+      text += quotedText.text;
+      offset = quotedText.next;
       quoted = true;
       continue;
     }
     if (character === "=" && equals < 0 && text !== "") equals = text.length;
-    if (character === "\\" && at + 1 < line.length) at++;
-    text += line[at];
-    at++;
+    if (character === "\\" && offset + 1 < line.length) offset++;
+    text += line[offset];
+    offset++;
   }
-  return { word: { text, at: { line: number, column: start + 1 }, equals, quoted }, next: at };
+  return { word: { text, at: { line: lineNumber, column: start + 1 }, equals, quoted }, next: offset };
 }
 
 function scanQuoted(line: string, start: number, quote: string): { text: string; next: number; closed: boolean } {
   let text = "";
-  for (let at = start + 1; at < line.length; at++) {
-    if (line[at] === quote) return { text, next: at + 1, closed: true };
-    if (quote === '"' && line[at] === "\\" && /["\\]/.test(line[at + 1] ?? "")) at++;
-    text += line[at];
+  for (let offset = start + 1; offset < line.length; offset++) {
+    if (line[offset] === quote) return { text, next: offset + 1, closed: true };
+    if (quote === '"' && line[offset] === "\\" && /["\\]/.test(line[offset + 1] ?? "")) offset++;
+    text += line[offset];
   }
   return { text, next: line.length, closed: false };
 }

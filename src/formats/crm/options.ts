@@ -31,7 +31,7 @@ interface ParsedSet {
 export function readOptions(sections: readonly Section[], path: Path, report: ReportProblem): ParsedAttributes {
   const parsedSets = sections.map(({ words }) => readSet(words, report));
   if (!parsedSets.some(needsOwnSet)) {
-    const pairs = parsedSets.flatMap((each) => each.pairs);
+    const pairs = parsedSets.flatMap((parsedSet) => parsedSet.pairs);
     return { plain: readValues(pairs, report), positions: pairPositions(path, pairs) };
   }
   const positions = parsedSets.flatMap(({ pairs }, index): readonly RelativePosition[] => {
@@ -39,7 +39,7 @@ export function readOptions(sections: readonly Section[], path: Path, report: Re
     const at = sections[index]?.at;
     return [...(at ? [{ path: setPath, key: at, value: at }] : []), ...pairPositions(setPath, pairs)];
   });
-  return { plain: {}, sets: parsedSets.map((each) => toAttributeSet(each, report)), positions };
+  return { plain: {}, sets: parsedSets.map((parsedSet) => toAttributeSet(parsedSet, report)), positions };
 }
 
 /** Parses the words of one section: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE...`. */
@@ -89,30 +89,32 @@ export class OptionStatements {
     this.sets = sets ? [...sets] : Object.keys(plain).length > 0 ? [{ id: defaultId, score: 0, values: plain }] : [];
   }
 
-  /** Merges the values into the set with the same id. With `isNew` (the set has a score or rule), replaces that set. */
-  add(set: AttributeSet, isNew: boolean): void {
-    const id = set.id || (isNew ? "" : this.defaultId);
-    const existing = this.sets.find((each) => each.id === id && id !== "");
+  /**
+   * Merges the values into the set with the same id. With `replace` (the set has a score or rule), replaces that set.
+   */
+  add(set: AttributeSet, replace: boolean): void {
+    const id = set.id || (replace ? "" : this.defaultId);
+    const existing = this.sets.find((other) => other.id === id && id !== "");
     const updated =
-      existing && !isNew ? { ...existing, values: { ...existing.values, ...set.values } } : { ...set, id };
-    if (existing) this.sets = this.sets.map((each) => (each === existing ? updated : each));
+      existing && !replace ? { ...existing, values: { ...existing.values, ...set.values } } : { ...set, id };
+    if (existing) this.sets = this.sets.map((other) => (other === existing ? updated : other));
     else this.sets.push(updated);
   }
 
   finish(): { readonly plain: Values; readonly sets?: readonly AttributeSet[] } {
-    const [only] = this.sets;
-    if (!only) return { plain: {} };
-    const plain = this.sets.length === 1 && !only.rule && only.score === 0;
-    return plain ? { plain: only.values } : { plain: {}, sets: this.sets };
+    const [firstSet] = this.sets;
+    if (!firstSet) return { plain: {} };
+    const isPlain = this.sets.length === 1 && !firstSet.rule && firstSet.score === 0;
+    return isPlain ? { plain: firstSet.values } : { plain: {}, sets: this.sets };
   }
 }
 
 /** Parses the capacity of a node or the requirements of a resource. */
 export function readUtilization(sections: readonly Section[], report: ReportProblem) {
-  const matching = findSections(sections, "utilization");
-  const { plain, sets, positions } = readOptions(matching, ["utilization"], report);
+  const utilizationSections = findSections(sections, "utilization");
+  const { plain, sets, positions } = readOptions(utilizationSections, ["utilization"], report);
   return {
     positions,
-    parts: { utilization: matching.length > 0 && !sets ? plain : undefined, utilizationSets: sets },
+    parts: { utilization: utilizationSections.length > 0 && !sets ? plain : undefined, utilizationSets: sets },
   };
 }

@@ -16,10 +16,12 @@ export interface Pair {
   readonly at: Position;
 }
 
+/** True if the word can be a keyword: it is neither quoted nor a pair. */
 export function isKeyword(word: Word): boolean {
   return !word.quoted && word.equals < 0;
 }
 
+/** True if the word is the keyword `text`. */
 export function isWord(word: Word | undefined, text: string): boolean {
   return word !== undefined && isKeyword(word) && word.text === text;
 }
@@ -49,25 +51,25 @@ export function readValues(pairs: readonly Pair[], report: ReportProblem): Value
   return Object.fromEntries(pairs.map(({ name, value }) => [name, value]));
 }
 
-/** Reports that `description` is missing, at the word `before`, if `word` is undefined. */
+/** If `word` is undefined, reports at `previousWord` that `description` (such as "an id") is missing. */
 export function expectWord(
   word: Word | undefined,
-  before: Word,
+  previousWord: Word,
   description: string,
   report: ReportProblem,
 ): word is Word {
   if (word) return true;
-  report(before.at, `${before.text}: ${description} is missing`);
+  report(previousWord.at, `${previousWord.text}: ${description} is missing`);
   return false;
 }
 
-/** Starts a section at each keyword. Words before the first keyword belong to the section `initial`. */
-export function readSections(words: readonly Word[], initial: string, keywords: readonly string[]): Section[] {
+/** Starts a section at each keyword. Words before the first keyword belong to the section `defaultKeyword`. */
+export function readSections(words: readonly Word[], defaultKeyword: string, keywords: readonly string[]): Section[] {
   const sections: Section[] = [];
   for (const word of words) {
     if (isKeyword(word) && keywords.includes(word.text)) sections.push({ keyword: word.text, at: word.at, words: [] });
     else {
-      if (sections.length === 0) sections.push({ keyword: initial, at: word.at, words: [] });
+      if (sections.length === 0) sections.push({ keyword: defaultKeyword, at: word.at, words: [] });
       sections.at(-1)?.words.push(word);
     }
   }

@@ -31,7 +31,14 @@ import { parseScore } from "../../core/model/score.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
 import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import { type Position, type Problem, problemList, quoted, type ReportProblem, START } from "../common/problem.js";
+import {
+  createProblemList,
+  type Position,
+  type Problem,
+  quoted,
+  type ReportProblem,
+  START_OF_FILE,
+} from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { readRole, readTarget } from "./access.js";
 import { readAlert } from "./alerts.js";
@@ -41,19 +48,19 @@ import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, readUtilization, toAttributeSet } from "./options.js";
 import { expectWord, findSections, isKeyword, readSections } from "./pairs.js";
 import { expandReferences } from "./references.js";
-import { CrmResources } from "./resources.js";
+import { CrmResourceReader } from "./resources.js";
 
 export { printCrmText } from "./printer.js";
 
 export function parseCrmText(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
-  const { problems, report } = problemList(file);
+  const { problems, report } = createProblemList(file);
   const mergeBase = context.merge && context.base ? context.base : EMPTY_CONFIGURATION;
   const reader = new CrmReader(mergeBase, context, report);
   const configuration = keepBaseOrder(
     context.base ?? EMPTY_CONFIGURATION,
     readStatements(text, reader, mergeBase, problems, report),
   );
-  const { merge: _done, ...validationContext } = context;
+  const { merge: _alreadyMerged, ...validationContext } = context;
   return validateParsed(configuration, validationContext, { file, sourceMap: reader.sourceMap, problems, report });
 }
 
@@ -63,7 +70,7 @@ export function readCrmText(
   file: string,
   nodeIds: ConfigurationContext["nodeIds"] = {},
 ): { readonly configuration: Configuration; readonly problems: readonly Problem[] } {
-  const { problems, report } = problemList(file);
+  const { problems, report } = createProblemList(file);
   const configuration = readStatements(
     text,
     new CrmReader(EMPTY_CONFIGURATION, { nodeIds }, report),
@@ -77,8 +84,8 @@ export function readCrmText(
 /** The ids of the objects that the text defines. Syntax errors are ignored. */
 export function definedIds(text: string): readonly string[] {
   const statements = splitStatements(text, () => undefined);
-  return statements.flatMap(([first, ...words]) => {
-    const id = words.find((word) => !(first.text === "node" && /^\d+:$/.test(word.text)));
+  return statements.flatMap(([keyword, ...words]) => {
+    const id = words.find((word) => !(keyword.text === "node" && /^\d+:$/.test(word.text)));
     return id ? [id.text.replace(/:.*$/, "")] : [];
   });
 }
@@ -92,7 +99,7 @@ function readStatements(
 ): Configuration {
   const statements = splitStatements(text, report);
   // A truncated file must not be taken for an empty configuration, which would stop every resource.
-  if (statements.length === 0 && problems.length === 0) report(START, "the file is empty");
+  if (statements.length === 0 && problems.length === 0) report(START_OF_FILE, "the file is empty");
   for (const statement of expandReferences(statements, mergeBase, report)) reader.readStatement(statement);
   return reader.finish();
 }
@@ -134,7 +141,7 @@ const STATEMENTS = [
 ] as const;
 type StatementKind = (typeof STATEMENTS)[number];
 
-const ALIASES: ReadonlyMap<string, StatementKind> = new Map([
+const STATEMENT_ALIASES: ReadonlyMap<string, StatementKind> = new Map([
   ["resource", "primitive"],
   ["master", "ms"],
   ["collocation", "colocation"],
@@ -154,7 +161,7 @@ class CrmReader {
   private readonly constraints: ConstraintReader;
   private readonly optionStatements: Readonly<Record<keyof typeof OPTION_STATEMENTS, OptionStatements>>;
   private readonly nodes: Map<string, NodeConfig>;
-  private readonly resources: CrmResources;
+  private readonly resources: CrmResourceReader;
   private readonly tags: Map<string, Tag>;
   private readonly alerts: Map<string, Alert>;
   private readonly aclRoles: Map<string, AclRole>;
@@ -176,7 +183,7 @@ class CrmReader {
       op_defaults: new OptionStatements(opDefaults, base.opDefaultSets, OPTION_STATEMENTS.op_defaults[1]),
     };
     this.nodes = new Map(Object.entries(base.nodes));
-    this.resources = new CrmResources(this.builder, this.sourceMap, report, templates);
+    this.resources = new CrmResourceReader(this.builder, this.sourceMap, report, templates);
     this.tags = new Map(tags.map((tag) => [tag.id, tag]));
     this.alerts = new Map(alerts.map((alert) => [alert.id, alert]));
     this.aclRoles = new Map(aclRoles.map((role) => [role.id, role]));
@@ -195,7 +202,7 @@ class CrmReader {
       opDefaults: opDefaults.plain,
       nodes: Object.fromEntries(this.nodes),
       fencingTopology: this.fencingTopology,
-      resources: resources.map((resource) => this.resources.withAgents(resource)),
+      resources: resources.map((resource) => this.resources.withTemplateAgents(resource)),
       constraints,
       ...defined({
         propertySets: properties.sets,
@@ -210,48 +217,49 @@ class CrmReader {
     };
   }
 
-  readStatement([first, ...words]: Statement): void {
-    const kind = ALIASES.get(first.text) ?? STATEMENTS.find((name) => name === first.text);
-    if (kind) this.dispatch(kind, first, words);
-    else if (UNSUPPORTED_STATEMENTS.includes(first.text)) this.report(first.at, `${first.text} is not supported yet`);
-    else this.report(first.at, `unknown command ${quoted(first.text)}`, nearestName(first.text, STATEMENTS));
+  readStatement([keyword, ...words]: Statement): void {
+    const kind = STATEMENT_ALIASES.get(keyword.text) ?? STATEMENTS.find((name) => name === keyword.text);
+    if (kind) this.dispatch(kind, keyword, words);
+    else if (UNSUPPORTED_STATEMENTS.includes(keyword.text))
+      this.report(keyword.at, `${keyword.text} is not supported yet`);
+    else this.report(keyword.at, `unknown command ${quoted(keyword.text)}`, nearestName(keyword.text, STATEMENTS));
   }
 
-  private dispatch(kind: StatementKind, first: Word, words: readonly Word[]): void {
+  private dispatch(kind: StatementKind, keyword: Word, words: readonly Word[]): void {
     switch (kind) {
       case "node":
-        this.readNode(first, words);
+        this.readNode(keyword, words);
         break;
       case "rsc_template":
-        this.resources.readTemplate(first, words);
+        this.resources.readTemplate(keyword, words);
         break;
       case "primitive":
-        this.resources.readPrimitive(first, words);
+        this.resources.readPrimitive(keyword, words);
         break;
       case "bundle":
-        this.report(first.at, bundleRefusal(words[0]?.text ?? ""));
+        this.report(keyword.at, bundleRefusal(words[0]?.text ?? ""));
         break;
       case "tag":
-        this.readTag(first, words);
+        this.readTag(keyword, words);
         break;
       case "group":
-        this.resources.readGroup(first, words);
+        this.resources.readGroup(keyword, words);
         break;
       case "clone":
       case "ms":
-        this.resources.readClone(first, words, kind === "ms" ? { promotable: "true" } : {});
+        this.resources.readClone(keyword, words, kind === "ms" ? { promotable: "true" } : {});
         break;
       case "location":
-        this.constraints.readLocation(first, words);
+        this.constraints.readLocation(keyword, words);
         break;
       case "colocation":
-        this.constraints.readColocation(first, words);
+        this.constraints.readColocation(keyword, words);
         break;
       case "order":
-        this.constraints.readOrder(first, words);
+        this.constraints.readOrder(keyword, words);
         break;
       case "rsc_ticket":
-        this.constraints.readTicket(first, words);
+        this.constraints.readTicket(keyword, words);
         break;
       case "property":
       case "rsc_defaults":
@@ -259,16 +267,16 @@ class CrmReader {
         this.readOptions(kind, words);
         break;
       case "fencing_topology":
-        this.readTopology(first, words);
+        this.readTopology(keyword, words);
         break;
       case "role":
-        this.readAclRole(first, words);
+        this.readAclRole(keyword, words);
         break;
       case "acl_target":
-        this.readAclTarget(first, words);
+        this.readAclTarget(keyword, words);
         break;
       case "alert":
-        this.readAlert(first, words);
+        this.readAlert(keyword, words);
         break;
     }
   }
@@ -280,23 +288,23 @@ class CrmReader {
   // ---- nodes and options ----
 
   /** `[ID:] NAME[:normal|member|remote] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
-  private readNode(first: Word, words: readonly Word[]): void {
-    const withId = words[0] !== undefined && /^\d+:$/.test(words[0].text);
-    const [word, ...rest] = withId ? words.slice(1) : words;
-    if (!expectWord(word, first, "the name of a node", this.report)) return;
-    const [name = "", type] = word.text.split(":");
+  private readNode(keyword: Word, words: readonly Word[]): void {
+    const hasNodeId = words[0] !== undefined && /^\d+:$/.test(words[0].text);
+    const [nameWord, ...rest] = hasNodeId ? words.slice(1) : words;
+    if (!expectWord(nameWord, keyword, "the name of a node", this.report)) return;
+    const [name = "", type] = nameWord.text.split(":");
     if (type !== undefined && !["normal", "member", "remote"].includes(type))
       this.report(
-        word.at,
+        nameWord.at,
         `node type is ${quoted(type)}, but must be normal, member or remote`,
         nearestName(type, ["normal", "member", "remote"]),
       );
-    this.checkNodeId(name, withId ? words[0] : undefined);
+    this.checkNodeId(name, hasNodeId ? words[0] : undefined);
     const sections = readSections(rest, "attributes", ["attributes", "utilization"]);
     const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);
     const utilization = readUtilization(sections, this.report);
     const path = ["nodes", name];
-    this.sourceMap.record(path, word.at);
+    this.sourceMap.record(path, nameWord.at);
     this.recordPositions(path, [...attributes.positions, ...utilization.positions]);
     const optionalFields = defined({
       attributeSets: attributes.sets,
@@ -320,47 +328,47 @@ class CrmReader {
     const [section] = OPTION_STATEMENTS[kind];
     const [first] = words;
     const name = first && isKeyword(first) && first.text.endsWith(":") ? first.text.slice(0, -1) : undefined;
-    const named = name !== undefined && parseScore(name) === undefined;
-    const parsedSet = readSet(named ? words.slice(1) : words, this.report);
+    const hasSetId = name !== undefined && parseScore(name) === undefined;
+    const parsedSet = readSet(hasSetId ? words.slice(1) : words, this.report);
     for (const { name: option, at } of parsedSet.pairs) this.sourceMap.record([section, option], at);
-    const set = toAttributeSet({ ...parsedSet, ...(named ? { id: name } : {}) }, this.report);
+    const set = toAttributeSet({ ...parsedSet, ...(hasSetId ? { id: name } : {}) }, this.report);
     this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);
   }
 
   /** `ID: OBJECT...`, also without the colon. */
-  private readTag(first: Word, words: readonly Word[]): void {
-    const [word, ...members] = words;
-    if (!expectWord(word, first, "an id", this.report)) return;
-    const id = word.text.replace(/:$/, "");
-    if (!this.builder.reserveId(id, word.at)) return;
-    this.sourceMap.record(["tags", id], word.at);
+  private readTag(keyword: Word, words: readonly Word[]): void {
+    const [idWord, ...members] = words;
+    if (!expectWord(idWord, keyword, "an id", this.report)) return;
+    const id = idWord.text.replace(/:$/, "");
+    if (!this.builder.reserveId(id, idWord.at)) return;
+    this.sourceMap.record(["tags", id], idWord.at);
     for (const [index, { at }] of members.entries()) this.sourceMap.record(["tags", id, String(index)], at);
     this.tags.set(id, { id, members: members.map(({ text }) => text) });
   }
 
-  private readAlert(first: Word, words: readonly Word[]): void {
-    const parsed = readAlert(first, words, this.report);
-    if (!parsed || !this.builder.reserveId(parsed.alert.id, first.at)) return;
-    this.sourceMap.record(["alerts", parsed.alert.id], first.at);
+  private readAlert(keyword: Word, words: readonly Word[]): void {
+    const parsed = readAlert(keyword, words, this.report);
+    if (!parsed || !this.builder.reserveId(parsed.alert.id, keyword.at)) return;
+    this.sourceMap.record(["alerts", parsed.alert.id], keyword.at);
     this.recordPositions(["alerts", parsed.alert.id], parsed.positions);
     this.alerts.set(parsed.alert.id, parsed.alert);
   }
 
-  private readAclRole(first: Word, words: readonly Word[]): void {
-    const parsed = readRole(first, words, this.report);
-    if (!parsed || !this.builder.reserveId(parsed.role.id, first.at)) return;
+  private readAclRole(keyword: Word, words: readonly Word[]): void {
+    const parsed = readRole(keyword, words, this.report);
+    if (!parsed || !this.builder.reserveId(parsed.role.id, keyword.at)) return;
     const path = ["acl_roles", parsed.role.id];
-    this.sourceMap.record(path, first.at);
+    this.sourceMap.record(path, keyword.at);
     for (const [index, at] of parsed.positions.entries()) this.sourceMap.record([...path, String(index)], at);
     this.aclRoles.set(parsed.role.id, parsed.role);
   }
 
   /** The id is a user name, so it may equal the id of another object. */
-  private readAclTarget(first: Word, words: readonly Word[]): void {
-    const target = readTarget(first, words, this.report);
+  private readAclTarget(keyword: Word, words: readonly Word[]): void {
+    const target = readTarget(keyword, words, this.report);
     if (!target) return;
     const path = ["acl_targets", target.id];
-    this.sourceMap.record(path, first.at);
+    this.sourceMap.record(path, keyword.at);
     for (const [index, { at }] of words.slice(1).entries()) this.sourceMap.record([...path, String(index)], at);
     this.aclTargets.set(target.id, target);
   }
@@ -368,25 +376,25 @@ class CrmReader {
   // ---- fencing topology ----
 
   /** `DEV[,DEV] ...` for every node, or `NODE: DEV[,DEV] ...` for each; also `pattern:REGEX` and `attr:NAME=VALUE`. */
-  private readTopology(first: Word, words: readonly Word[]): void {
+  private readTopology(keyword: Word, words: readonly Word[]): void {
     const targets: { names: readonly string[]; at: Position; levels: Word[] }[] = [];
     for (const word of words) {
       const isTarget = word.text.endsWith(":") || /^(attr:[^=]+=|pattern:)/.test(word.text);
       if (isTarget) targets.push({ names: [word.text.replace(/:$/, "")], at: word.at, levels: [] });
       else {
-        const all = Object.keys(this.context.nodeIds);
-        if (targets.length === 0) targets.push({ names: all, at: word.at, levels: [] });
+        const allNodes = Object.keys(this.context.nodeIds);
+        if (targets.length === 0) targets.push({ names: allNodes, at: word.at, levels: [] });
         targets.at(-1)?.levels.push(word);
       }
     }
-    if (words.length === 0) this.report(first.at, "fencing_topology: NODE: DEVICE... is missing");
+    if (words.length === 0) this.report(keyword.at, "fencing_topology: NODE: DEVICE... is missing");
     for (const { names, at, levels } of targets) {
       if (levels.length === 0) this.report(at, `${names.join(" ")} has no device`);
-      for (const name of names) this.readLevels(name, at, levels);
+      for (const name of names) this.readFencingLevels(name, at, levels);
     }
   }
 
-  private readLevels(target: string, at: Position, words: readonly Word[]): void {
+  private readFencingLevels(target: string, at: Position, words: readonly Word[]): void {
     const path = ["fencing_topology", target];
     this.sourceMap.record(path, at);
     const levels = words.map((word, index) => {

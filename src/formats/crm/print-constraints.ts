@@ -21,9 +21,9 @@ export function constraintLine(constraint: Constraint): string {
       return printRuleLocation(constraint).join(" ");
     case "colocation": {
       const { id, score, resource, role, withRole, lifetime } = constraint;
-      const ends = [withSuffix(resource, role), withSuffix(constraint.with, withRole)];
+      const resources = [withSuffix(resource, role), withSuffix(constraint.with, withRole)];
       const options = [...colocationOptions(constraint), ...printLifetime(lifetime)];
-      return ["colocation", id, `${printScore(score)}:`, ...ends, ...options].join(" ");
+      return ["colocation", id, `${printScore(score)}:`, ...resources, ...options].join(" ");
     }
     case "colocation-set": {
       const { id, score, sets } = constraint;
@@ -54,14 +54,25 @@ export function constraintLine(constraint: Constraint): string {
 
 /** A constraint with an expiry time is printed as a date rule, as Pacemaker's tools do. */
 function printLocation({ id, resource, node, score, role, until, discovery }: LocationConstraint): string[] {
-  const head = ["location", id, resource, ...locationOptions(role, discovery)];
-  if (until === undefined) return [...head, `${printScore(score)}:`, node];
-  return [...head, "rule", `${printScore(score)}:`, "#uname", "eq", node, "and", "date", "lt", quoteValue(until)];
+  const leadingWords = ["location", id, resource, ...locationOptions(role, discovery)];
+  if (until === undefined) return [...leadingWords, `${printScore(score)}:`, node];
+  return [
+    ...leadingWords,
+    "rule",
+    `${printScore(score)}:`,
+    "#uname",
+    "eq",
+    node,
+    "and",
+    "date",
+    "lt",
+    quoteValue(until),
+  ];
 }
 
 function printRuleLocation({
   id,
-  of,
+  of: subject,
   role,
   discovery,
   node,
@@ -70,21 +81,21 @@ function printRuleLocation({
   lifetime,
 }: LocationRuleConstraint): string[] {
   return [
-    ...["location", id, ...printSubject(of), ...locationOptions(role, discovery)],
+    ...["location", id, ...printSubject(subject), ...locationOptions(role, discovery)],
     ...(node === undefined ? [] : [`${printScore(score ?? 0)}:`, node]),
     ...rules.flatMap((rule) => ["rule", ...printRule(rule)]),
     ...printLifetime(lifetime),
   ];
 }
 
-function printSubject(of: LocationSubject): string[] {
-  switch (of.kind) {
+function printSubject(subject: LocationSubject): string[] {
+  switch (subject.kind) {
     case "resource":
-      return [of.id];
+      return [subject.id];
     case "pattern":
-      return [/^[^\s"'\\=]*$/.test(of.pattern) ? `/${of.pattern}/` : quoteValue(`/${of.pattern}/`)];
+      return [/^[^\s"'\\=]*$/.test(subject.pattern) ? `/${subject.pattern}/` : quoteValue(`/${subject.pattern}/`)];
     case "sets":
-      return of.sets.flatMap((set) => printResourceSet(set, "{", "}"));
+      return subject.sets.flatMap((set) => printResourceSet(set, "{", "}"));
   }
 }
 
@@ -110,23 +121,24 @@ function colocationOptions({ nodeAttribute, influence }: ColocationOptions): str
 
 function printOrder(order: OrderConstraint): string[] {
   const { id, orderKind, first, firstAction, then, thenAction, requireAll } = order;
-  const plain = firstAction === "start" && thenAction === "start";
-  const end = (resource: string, action: OrderAction) => (plain ? resource : `${resource}:${action}`);
-  const all = requireAll === undefined ? [] : [`require-all=${requireAll}`];
+  const areDefaultActions = firstAction === "start" && thenAction === "start";
+  const formatResourceAction = (resource: string, action: OrderAction) =>
+    areDefaultActions ? resource : `${resource}:${action}`;
+  const requireAllOption = requireAll === undefined ? [] : [`require-all=${requireAll}`];
   return [
     "order",
     id,
     `${orderKind}:`,
-    end(first, firstAction),
-    end(then, thenAction),
+    formatResourceAction(first, firstAction),
+    formatResourceAction(then, thenAction),
     ...printSymmetrical(order),
-    ...all,
+    ...requireAllOption,
   ];
 }
 
 function printSymmetrical({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">): string[] {
-  const byDefault = orderKind !== "Serialize";
-  return symmetrical === byDefault ? [] : [`symmetrical=${symmetrical}`];
+  const defaultSymmetrical = orderKind !== "Serialize";
+  return symmetrical === defaultSymmetrical ? [] : [`symmetrical=${symmetrical}`];
 }
 
 function withSuffix(id: string, suffix: string | undefined): string {
@@ -137,9 +149,9 @@ function withSuffix(id: string, suffix: string | undefined): string {
 
 /** Omits the brackets only for a single set without options that is too long to be mistaken for a pair. */
 function printResourceSets(sets: readonly ResourceSet[]): string[] {
-  const [only] = sets;
-  if (only && sets.length === 1 && only.members.length > 2 && printSetOptions(only, []).length === 0)
-    return [...only.members];
+  const [firstSet] = sets;
+  if (firstSet && sets.length === 1 && firstSet.members.length > 2 && printSetOptions(firstSet, []).length === 0)
+    return [...firstSet.members];
   return sets.flatMap((set) => {
     const unordered = set.sequential === false;
     if (unordered && set.requireAll === false) return printResourceSet(set, "[", "]", ["sequential", "require-all"]);

@@ -27,25 +27,25 @@ export function optionSections(
 
 /** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
 export function printAttributeSet({ id, score, rule, values }: AttributeSet): string[] {
-  const named = id ? [`$id=${quoteValue(id)}`] : [];
-  return [...named, ...setWordsWithoutId({ id, score, rule, values })];
+  const idWords = id ? [`$id=${quoteValue(id)}`] : [];
+  return [...idWords, ...printAttributeSetWithoutId({ id, score, rule, values })];
 }
 
 /** Like `printAttributeSet`, but without the id. Pairs that could be parsed as part of the rule precede it. */
-export function setWordsWithoutId({ id, score, rule, values }: AttributeSet): string[] {
-  const weight = score !== 0 || (!id && !rule) ? [`${printScore(score)}:`] : [];
-  const rules = rule ? ["rule", ...printRule(rule)] : [];
+export function printAttributeSetWithoutId({ id, score, rule, values }: AttributeSet): string[] {
+  const scoreWords = score !== 0 || (!id && !rule) ? [`${printScore(score)}:`] : [];
+  const ruleWords = rule ? ["rule", ...printRule(rule)] : [];
   const isAmbiguous = Object.keys(values).some((name) => [...DATE_PARTS, "interval", "value-source"].includes(name));
   const pairs = printPairs(values);
-  return isAmbiguous ? [...weight, ...pairs, ...rules] : [...weight, ...rules, ...pairs];
+  return isAmbiguous ? [...scoreWords, ...pairs, ...ruleWords] : [...scoreWords, ...ruleWords, ...pairs];
 }
 
 /** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
 export function printRule({ role, score, scoreAttribute, boolean, conditions }: Rule): string[] {
-  const weight = scoreAttribute ?? (score === undefined ? undefined : printScore(score));
+  const scoreText = scoreAttribute ?? (score === undefined ? undefined : printScore(score));
   return [
     ...(role ? [`$role=${role}`] : []),
-    ...(weight === undefined ? [] : [`${weight}:`]),
+    ...(scoreText === undefined ? [] : [`${scoreText}:`]),
     ...conditions.flatMap((condition, index) => [...(index > 0 ? [boolean] : []), ...printCondition(condition)]),
   ];
 }
@@ -64,8 +64,8 @@ function printCondition(condition: Condition): string[] {
     case "date":
       return printDateCondition(condition);
     case "resource": {
-      const { class: standard, provider, type } = condition;
-      return ["resource", quoteValue([standard, provider, type].map((part) => part ?? "*").join(":"))];
+      const { class: agentClass, provider, type } = condition;
+      return ["resource", quoteValue([agentClass, provider, type].map((part) => part ?? "*").join(":"))];
     }
     case "operation": {
       const { name, interval } = condition;
@@ -79,18 +79,18 @@ function printCondition(condition: Condition): string[] {
 }
 
 function printDateCondition({ operation, start, end, duration, spec }: DateCondition): string[] {
-  const pair = (name: string, value: string | undefined) =>
+  const optionalPair = (name: string, value: string | undefined) =>
     value === undefined ? [] : [`${name}=${quoteValue(value)}`];
-  const parts = printPairs(spec ?? duration ?? {});
+  const datePairs = printPairs(spec ?? duration ?? {});
   switch (operation) {
     case "lt":
-      return ["date", "lt", quoteValue(end ?? ""), ...pair("start", start), ...parts];
+      return ["date", "lt", quoteValue(end ?? ""), ...optionalPair("start", start), ...datePairs];
     case "gt":
-      return ["date", "gt", quoteValue(start ?? ""), ...pair("end", end), ...parts];
+      return ["date", "gt", quoteValue(start ?? ""), ...optionalPair("end", end), ...datePairs];
     case "in_range":
-      return ["date", "in", ...pair("start", start), ...pair("end", end), ...parts];
+      return ["date", "in", ...optionalPair("start", start), ...optionalPair("end", end), ...datePairs];
     case "date_spec":
-      return ["date", "spec", ...pair("start", start), ...pair("end", end), ...parts];
+      return ["date", "spec", ...optionalPair("start", start), ...optionalPair("end", end), ...datePairs];
   }
 }
 

@@ -25,7 +25,7 @@ import { roleLines, targetLines } from "./access.js";
 import { alertLines } from "./alerts.js";
 import { quoteValue } from "./lexer.js";
 import { constraintLine } from "./print-constraints.js";
-import { optionSections, printPairs, setWordsWithoutId } from "./print-options.js";
+import { optionSections, printAttributeSetWithoutId, printPairs } from "./print-options.js";
 
 export interface CrmPrintOptions {
   /** Print only the objects with these ids, such as a node name, a resource id or `cib-bootstrap-options`. */
@@ -57,19 +57,27 @@ export function crmStatements(
 ): PrintedStatement[] {
   const { properties, propertySets, rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
   const nodes = sortedNames(new Set([...Object.keys(nodeIds), ...Object.keys(configuration.nodes)]));
-  const resources = byId(allResources(configuration));
-  const constraints = byId(configuration.constraints);
+  const resources = sortedById(allResources(configuration));
+  const constraints = sortedById(configuration.constraints);
   const resourceStatements = (kind: Resource["kind"]) =>
-    resources.flatMap((each) => (each.kind === kind ? [{ id: each.id, lines: resourceLines(each) }] : []));
+    resources.flatMap((object) => (object.kind === kind ? [{ id: object.id, lines: resourceLines(object) }] : []));
   const constraintStatements = (...kinds: readonly Constraint["kind"][]) =>
-    constraints.flatMap((each) => (kinds.includes(each.kind) ? [{ id: each.id, lines: [constraintLine(each)] }] : []));
+    constraints.flatMap((object) =>
+      kinds.includes(object.kind) ? [{ id: object.id, lines: [constraintLine(object)] }] : [],
+    );
   return [
     ...nodes.map((name) => ({ id: name, lines: nodeLines(name, nodeIds, configuration) })),
-    ...byId(configuration.templates ?? []).map((each) => ({ id: each.id, lines: bodyLines("rsc_template", each) })),
+    ...sortedById(configuration.templates ?? []).map((object) => ({
+      id: object.id,
+      lines: primitiveLines("rsc_template", object),
+    })),
     ...resourceStatements("primitive"),
     ...resourceStatements("group"),
     ...resourceStatements("clone"),
-    ...byId(configuration.tags ?? []).map(({ id, members }) => ({ id, lines: [["tag", id, ...members].join(" ")] })),
+    ...sortedById(configuration.tags ?? []).map(({ id, members }) => ({
+      id,
+      lines: [["tag", id, ...members].join(" ")],
+    })),
     ...constraintStatements("colocation", "colocation-set"),
     ...constraintStatements("location", "location-rule"),
     ...constraintStatements("order", "order-set"),
@@ -78,13 +86,13 @@ export function crmStatements(
     ...optionStatements("property", "cib-bootstrap-options", properties, propertySets),
     ...optionStatements("rsc_defaults", "rsc-options", rscDefaults, rscDefaultSets),
     ...optionStatements("op_defaults", "op-options", opDefaults, opDefaultSets),
-    ...byId(configuration.aclRoles ?? []).map((role) => ({ id: role.id, lines: roleLines(role) })),
-    ...byId(configuration.aclTargets ?? []).map((target) => ({ id: target.id, lines: targetLines(target) })),
-    ...byId(configuration.alerts ?? []).map((alert) => ({ id: alert.id, lines: alertLines(alert) })),
+    ...sortedById(configuration.aclRoles ?? []).map((role) => ({ id: role.id, lines: roleLines(role) })),
+    ...sortedById(configuration.aclTargets ?? []).map((target) => ({ id: target.id, lines: targetLines(target) })),
+    ...sortedById(configuration.alerts ?? []).map((alert) => ({ id: alert.id, lines: alertLines(alert) })),
   ];
 }
 
-function byId<T extends { readonly id: string }>(list: readonly T[]): T[] {
+function sortedById<T extends { readonly id: string }>(list: readonly T[]): T[] {
   return [...list].sort((a, b) => compareNames(a.id, b.id));
 }
 
@@ -107,16 +115,16 @@ function nodeLines(
 function resourceLines(resource: Resource): readonly string[] {
   switch (resource.kind) {
     case "primitive":
-      return bodyLines("primitive", resource);
+      return primitiveLines("primitive", resource);
     case "group":
       return [
         `group ${resource.id} ${memberList(resource)}${descriptionSuffix(resource)}`,
-        ...collectiveOptionLines(resource),
+        ...groupOrCloneOptionLines(resource),
       ];
     case "clone":
       return [
         `clone ${resource.id} ${quoteId(resource.child.id)}${descriptionSuffix(resource)}`,
-        ...collectiveOptionLines(resource),
+        ...groupOrCloneOptionLines(resource),
       ];
     default:
       return assertNever(resource);
@@ -127,34 +135,34 @@ function descriptionSuffix({ description: text }: { readonly description?: strin
   return text === undefined ? "" : ` description=${quoteValue(text)}`;
 }
 
-function collectiveOptionLines({ params, paramSets, meta, metaSets }: Group | Clone): string[] {
+function groupOrCloneOptionLines({ params, paramSets, meta, metaSets }: Group | Clone): string[] {
   return [...optionSections("params", params, paramSets), ...optionSections("meta", meta, metaSets)];
 }
 
-function bodyLines(keyword: string, body: Primitive | Template): readonly string[] {
+function primitiveLines(keyword: string, primitive: Primitive | Template): readonly string[] {
   return [
-    `${keyword} ${body.id} ${printedAgent(body)}${descriptionSuffix(body)}`,
-    ...optionSections("params", body.params, body.paramSets),
-    ...body.operations.map(operationLine),
-    ...optionSections("meta", body.meta, body.metaSets),
-    ...optionSections("utilization", body.utilization, body.utilizationSets),
+    `${keyword} ${primitive.id} ${formatAgentOrTemplate(primitive)}${descriptionSuffix(primitive)}`,
+    ...optionSections("params", primitive.params, primitive.paramSets),
+    ...primitive.operations.map(operationLine),
+    ...optionSections("meta", primitive.meta, primitive.metaSets),
+    ...optionSections("utilization", primitive.utilization, primitive.utilizationSets),
   ];
 }
 
-function printedAgent(body: Primitive | Template): string {
-  if (body.kind === "primitive" && body.template !== undefined) return `@${body.template}`;
-  const { agent } = body;
+function formatAgentOrTemplate(primitive: Primitive | Template): string {
+  if (primitive.kind === "primitive" && primitive.template !== undefined) return `@${primitive.template}`;
+  const { agent } = primitive;
   return agent.class === "ocf" && agent.provider === "heartbeat" ? agent.type : formatAgent(agent);
 }
 
 function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): string {
   const words = printPairs(options);
-  const all = interval > 0 ? [`interval=${formatDuration(interval)}`, ...words] : [...words, "interval=0"];
+  const withInterval = interval > 0 ? [`interval=${formatDuration(interval)}`, ...words] : [...words, "interval=0"];
   const sets = [
     ...optionSections("op_params", undefined, paramSets),
     ...optionSections("op_meta", undefined, metaSets),
   ];
-  return ["op", name, ...all, ...sets].join(" ");
+  return ["op", name, ...withInterval, ...sets].join(" ");
 }
 
 function memberList(group: Group): string {
@@ -192,8 +200,8 @@ function optionStatements(
 ): PrintedStatement[] {
   if (sets) {
     return sets.map((set) => {
-      const head = set.id ? `${kind} ${set.id}:` : kind;
-      return { id: set.id || defaultId, lines: [head, setWordsWithoutId(set).join(" ")] };
+      const firstLine = set.id ? `${kind} ${set.id}:` : kind;
+      return { id: set.id || defaultId, lines: [firstLine, printAttributeSetWithoutId(set).join(" ")] };
     });
   }
   const words = printPairs(values);

@@ -28,9 +28,10 @@ export function expandReferences(
   base: Configuration,
   report: ReportProblem,
 ): readonly Statement[] {
-  const known = new Map(namedSets(base).map((set) => [set.id, toWords(set)]));
-  for (const statement of statements) for (const [name, words] of findDefinitions(statement)) known.set(name, words);
-  return statements.map((statement) => new Resolver(known, report).resolve(statement));
+  const definitions = new Map(namedSets(base).map((set) => [set.id, toWords(set)]));
+  for (const statement of statements)
+    for (const [name, words] of findDefinitions(statement)) definitions.set(name, words);
+  return statements.map((statement) => new ReferenceResolver(definitions, report).resolve(statement));
 }
 
 function namedSets(base: Configuration): readonly AttributeSet[] {
@@ -56,10 +57,10 @@ function findDefinitions(statement: Statement): readonly (readonly [string, read
     const [, name, key = ""] = isPair(word) ? (NAMED_VALUE.exec(word.text) ?? []) : [];
     if (name !== undefined) return [[name, [renamePair(word, key)]]];
     if (!word.text.startsWith("$id=")) return [];
-    const namesOperations = statement[index - 1]?.text === "operations";
+    const isOperationList = statement[index - 1]?.text === "operations";
     const rest = statement.slice(index + 1);
     const end = rest.findIndex(
-      (next) => isKeyword(next) && (namesOperations ? SET_KEYWORDS : SECTION_KEYWORDS).includes(next.text),
+      (next) => isKeyword(next) && (isOperationList ? SET_KEYWORDS : SECTION_KEYWORDS).includes(next.text),
     );
     return [[word.text.slice("$id=".length), end < 0 ? rest : rest.slice(0, end)]];
   });
@@ -71,50 +72,54 @@ function renamePair(word: Word, key: string): Word {
   return { ...word, text, equals: key.length };
 }
 
-class Resolver {
+class ReferenceResolver {
   constructor(
-    private readonly known: ReadonlyMap<string, readonly Word[]>,
+    private readonly definitions: ReadonlyMap<string, readonly Word[]>,
     private readonly report: ReportProblem,
   ) {}
 
   resolve(statement: Statement): Statement {
     const [first, ...rest] = statement;
     let section = INITIAL_SECTIONS[first.text] ?? "params";
-    const sets: Word[] = [];
+    const setWords: Word[] = [];
     const words = rest.flatMap((word, index): readonly Word[] => {
       if (isKeyword(word) && SECTION_KEYWORDS.includes(word.text)) section = word.text;
-      if (isPair(word)) return this.resolvePair(word, section, sets);
+      if (isPair(word)) return this.resolvePair(word, section, setWords);
       // In `primitive ID @NAME`, the word names a template and is not a reference.
       return index < 2 || word.quoted || !word.text.startsWith("@") ? [word] : this.resolveValue(word);
     });
-    return [first, ...words, ...sets];
+    return [first, ...words, ...setWords];
   }
 
-  /** Moves a named value into a new attribute set in `sets`, if its section supports sets. */
-  private resolvePair(word: Word, section: string, sets: Word[]): readonly Word[] {
-    if (word.text.startsWith("$id-ref=")) return this.find(word, word.text.slice("$id-ref=".length));
+  /** Moves a named value into a new attribute set in `setWords`, if its section supports sets. */
+  private resolvePair(word: Word, section: string, setWords: Word[]): readonly Word[] {
+    if (word.text.startsWith("$id-ref=")) return this.findDefinition(word, word.text.slice("$id-ref=".length));
     const [, name, key = ""] = NAMED_VALUE.exec(word.text) ?? [];
     if (name === undefined) return [word];
-    const plain = renamePair(word, key);
-    if (!SET_KEYWORDS.includes(section)) return [plain];
+    const plainPair = renamePair(word, key);
+    if (!SET_KEYWORDS.includes(section)) return [plainPair];
     const keyword = { text: section, at: word.at, equals: -1, quoted: false };
-    sets.push(keyword, { ...keyword, text: `$id=${name}`, equals: "$id".length }, plain);
+    setWords.push(keyword, { ...keyword, text: `$id=${name}`, equals: "$id".length }, plainPair);
     return [];
   }
 
   private resolveValue(word: Word): readonly Word[] {
     const [, name = "", key] = REFERENCE.exec(word.text) ?? [];
-    const pairs = this.find(word, name).filter(isPair);
-    const [only, ...more] = pairs;
-    if (only && more.length > 0)
+    const pairs = this.findDefinition(word, name).filter(isPair);
+    const [firstPair, ...otherPairs] = pairs;
+    if (firstPair && otherPairs.length > 0)
       this.report(word.at, `${name} has several values: use $id-ref=${name} to refer to all of them`);
-    return only ? [key === undefined ? only : renamePair(only, key)] : [];
+    return firstPair ? [key === undefined ? firstPair : renamePair(firstPair, key)] : [];
   }
 
-  private find(word: Word, name: string): readonly Word[] {
-    const found = this.known.get(name);
-    if (!found)
-      this.report(word.at, `${quoted(word.text)} refers to an undefined name`, nearestName(name, this.known.keys()));
-    return found ?? [];
+  private findDefinition(word: Word, name: string): readonly Word[] {
+    const definition = this.definitions.get(name);
+    if (!definition)
+      this.report(
+        word.at,
+        `${quoted(word.text)} refers to an undefined name`,
+        nearestName(name, this.definitions.keys()),
+      );
+    return definition ?? [];
   }
 }

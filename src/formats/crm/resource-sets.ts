@@ -19,8 +19,8 @@ import { type Position, quoted, type ReportProblem } from "../common/problem.js"
 import type { Word } from "./lexer.js";
 import { isPair, type Pair, readPair } from "./pairs.js";
 
-const CLOSING: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
-const OPTIONS = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
+const CLOSING_BRACKETS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
+const SET_OPTION_NAMES = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
 
 export interface ParsedSets {
   readonly sets: readonly ResourceSet[];
@@ -50,7 +50,7 @@ type SuffixKind = "role" | "action";
 
 /** Reads all sets of one constraint. `suffixKind` says what may follow the colon of a member. */
 export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: ReportProblem): ParsedSets {
-  const partialSets = splitGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
+  const partialSets = splitBracketGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
   return {
     sets: partialSets.map(({ members, options, suffix }) => ({ id: "", members, ...options, ...suffix })),
     positions: partialSets.map(({ positions }) => positions),
@@ -58,7 +58,7 @@ export function readSets(words: readonly Word[], suffixKind: SuffixKind, report:
 }
 
 /** The members and options within one pair of brackets, or between two such pairs. */
-interface Group {
+interface BracketGroup {
   readonly bracket: string;
   readonly words: Word[];
 }
@@ -70,7 +70,11 @@ interface PartialSet {
   suffix: Pick<SetOptions, SuffixKind>;
 }
 
-function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: ReportProblem): readonly PartialSet[] {
+function splitBySuffix(
+  { bracket, words }: BracketGroup,
+  kind: SuffixKind,
+  report: ReportProblem,
+): readonly PartialSet[] {
   let set: PartialSet = { members: [], positions: [], options: impliedOptions(bracket), suffix: {} };
   const sets = [set];
   for (const word of words) {
@@ -94,29 +98,29 @@ function splitBySuffix({ bracket, words }: Group, kind: SuffixKind, report: Repo
   return sets;
 }
 
-function splitGroups(words: readonly Word[], report: ReportProblem): readonly Group[] {
-  const groups: Group[] = [];
-  let open: { readonly group: Group; readonly closing: string; readonly at: Position } | undefined;
+function splitBracketGroups(words: readonly Word[], report: ReportProblem): readonly BracketGroup[] {
+  const groups: BracketGroup[] = [];
+  let openBracket: { readonly group: BracketGroup; readonly closing: string; readonly at: Position } | undefined;
   for (const word of words) {
-    const closing = word.quoted ? undefined : CLOSING[word.text];
-    if (open && !word.quoted && word.text === open.closing) open = undefined;
-    else if (closing && !open) {
+    const closing = word.quoted ? undefined : CLOSING_BRACKETS[word.text];
+    if (openBracket && !word.quoted && word.text === openBracket.closing) openBracket = undefined;
+    else if (closing && !openBracket) {
       const group = { bracket: word.text, words: [] };
       groups.push(group);
-      open = { group, closing, at: word.at };
+      openBracket = { group, closing, at: word.at };
     } else if (!word.quoted && /^[()[\]{}]$/.test(word.text)) {
-      report(word.at, open ? "resource sets cannot be nested" : `unmatched ${word.text}`);
-    } else addWord(groups, open?.group, word);
+      report(word.at, openBracket ? "resource sets cannot be nested" : `unmatched ${word.text}`);
+    } else addWord(groups, openBracket?.group, word);
   }
-  if (open) report(open.at, `${open.closing} is missing`);
+  if (openBracket) report(openBracket.at, `${openBracket.closing} is missing`);
   return groups;
 }
 
-function addWord(groups: Group[], open: Group | undefined, word: Word): void {
+function addWord(groups: BracketGroup[], openBracket: BracketGroup | undefined, word: Word): void {
   const last = groups.at(-1);
-  const into = open ?? (last?.bracket === "" ? last : undefined) ?? { bracket: "", words: [] };
-  if (into !== open && into !== last) groups.push(into);
-  into.words.push(word);
+  const group = openBracket ?? (last?.bracket === "" ? last : undefined) ?? { bracket: "", words: [] };
+  if (group !== openBracket && group !== last) groups.push(group);
+  group.words.push(word);
 }
 
 function impliedOptions(bracket: string): SetOptions {
@@ -124,40 +128,44 @@ function impliedOptions(bracket: string): SetOptions {
   return bracket === "[" ? { sequential: false, requireAll: false } : {};
 }
 
-function readOption({ name, value, at }: Pair, into: SetOptions, report: ReportProblem): void {
-  const read = <T>(parsed: T | undefined, expected: string): T | undefined => {
+function readOption({ name, value, at }: Pair, options: SetOptions, report: ReportProblem): void {
+  const checkParsed = <T>(parsed: T | undefined, expected: string): T | undefined => {
     if (parsed === undefined) report(at, `${name} is ${quoted(value)}, but must be ${expected}`);
     return parsed;
   };
-  const word = <T extends string>(words: readonly T[]): T | undefined =>
-    read(
-      words.find((each) => each === value),
-      `one of ${words.join(", ")}`,
+  const readChoice = <T extends string>(choices: readonly T[]): T | undefined =>
+    checkParsed(
+      choices.find((candidate) => candidate === value),
+      `one of ${choices.join(", ")}`,
     );
-  const flag = () => read(parseBoolean(value), "true or false");
+  const readBoolean = () => checkParsed(parseBoolean(value), "true or false");
   const option: SetOptions = {};
   if (name === "$id") option.id = value;
-  else if (name === "sequential") assignIfDefined(option, "sequential", flag());
-  else if (name === "require-all") assignIfDefined(option, "requireAll", flag());
-  else if (name === "ordering") assignIfDefined(option, "ordering", word(["group", "listed"]));
-  else if (name === "action") assignIfDefined(option, "action", word(ORDER_ACTIONS));
-  else if (name === "role") assignIfDefined(option, "role", read(parseRole(value), "a role"));
-  else if (name === "score") assignIfDefined(option, "score", read(parseScore(value), "a score"));
-  else if (name === "kind") assignIfDefined(option, "kind", word(ORDER_KINDS));
-  else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, OPTIONS));
-  Object.assign(into, option);
+  else if (name === "sequential") assignIfDefined(option, "sequential", readBoolean());
+  else if (name === "require-all") assignIfDefined(option, "requireAll", readBoolean());
+  else if (name === "ordering") assignIfDefined(option, "ordering", readChoice(["group", "listed"]));
+  else if (name === "action") assignIfDefined(option, "action", readChoice(ORDER_ACTIONS));
+  else if (name === "role") assignIfDefined(option, "role", checkParsed(parseRole(value), "a role"));
+  else if (name === "score") assignIfDefined(option, "score", checkParsed(parseScore(value), "a score"));
+  else if (name === "kind") assignIfDefined(option, "kind", readChoice(ORDER_KINDS));
+  else report(at, `unknown option ${quoted(name)} of a set`, nearestName(name, SET_OPTION_NAMES));
+  Object.assign(options, option);
 }
 
-function assignIfDefined<K extends keyof SetOptions>(into: SetOptions, key: K, value: SetOptions[K] | undefined): void {
-  if (value !== undefined) into[key] = value;
+function assignIfDefined<K extends keyof SetOptions>(
+  options: SetOptions,
+  key: K,
+  value: SetOptions[K] | undefined,
+): void {
+  if (value !== undefined) options[key] = value;
 }
 
 function readMember(member: Word, kind: SuffixKind, report: ReportProblem): { id: string } & PartialSet["suffix"] {
-  const [id = "", word, ...more] = member.text.split(":");
-  if (word === undefined) return { id };
-  const role = kind === "role" ? parseRole(word) : undefined;
-  const action = kind === "action" ? ORDER_ACTIONS.find((each) => each === word.toLowerCase()) : undefined;
-  if (more.length > 0 || (role === undefined && action === undefined))
+  const [id = "", suffix, ...extraSuffixes] = member.text.split(":");
+  if (suffix === undefined) return { id };
+  const role = kind === "role" ? parseRole(suffix) : undefined;
+  const action = kind === "action" ? ORDER_ACTIONS.find((candidate) => candidate === suffix.toLowerCase()) : undefined;
+  if (extraSuffixes.length > 0 || (role === undefined && action === undefined))
     report(member.at, `${quoted(member.text)} must be RESOURCE or RESOURCE:${kind.toUpperCase()}`);
   return { id, ...defined({ role, action }) };
 }

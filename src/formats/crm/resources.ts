@@ -14,15 +14,15 @@ import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { quoted, type ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
-import type { CrmBuilder, Reference, RelativePosition } from "./builder.js";
+import type { CrmBuilder, MemberReference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { pairPositions, readOptions, readUtilization } from "./options.js";
 import { expectWord, findSections, isKeyword, readPairs, readSections, readValues } from "./pairs.js";
 
-const BODY_KEYWORDS = ["params", "meta", "utilization"];
+const SECTION_KEYWORDS = ["params", "meta", "utilization"];
 
-export class CrmResources {
-  private readonly byId: Map<string, Template>;
+export class CrmResourceReader {
+  private readonly templatesById: Map<string, Template>;
 
   constructor(
     private readonly builder: CrmBuilder,
@@ -30,51 +30,51 @@ export class CrmResources {
     private readonly report: ReportProblem,
     templates: readonly Template[],
   ) {
-    this.byId = new Map(templates.map((template) => [template.id, template]));
+    this.templatesById = new Map(templates.map((template) => [template.id, template]));
   }
 
   /** Undefined if there are no templates. */
   get templates(): readonly Template[] | undefined {
-    return this.byId.size > 0 ? [...this.byId.values()] : undefined;
+    return this.templatesById.size > 0 ? [...this.templatesById.values()] : undefined;
   }
 
-  withAgents(resource: Resource): Resource {
-    return withAgents(resource, this.byId);
+  withTemplateAgents(resource: Resource): Resource {
+    return withTemplateAgents(resource, this.templatesById);
   }
 
   private recordPositions(parentPath: Path, positions: readonly RelativePosition[]): void {
     for (const { path, key, value } of positions) this.sourceMap.record([...parentPath, ...path], key, value);
   }
 
-  readPrimitive(first: Word, words: readonly Word[]): void {
-    const body = this.readBody(first, words);
-    if (!body) return;
-    const { id, positions, parts, template } = body;
-    this.builder.addResource({ kind: "primitive", ...parts, ...defined({ template }) }, id.at, positions);
+  readPrimitive(keyword: Word, words: readonly Word[]): void {
+    const parsed = this.readPrimitiveFields(keyword, words);
+    if (!parsed) return;
+    const { id, positions, parts: fields, template } = parsed;
+    this.builder.addResource({ kind: "primitive", ...fields, ...defined({ template }) }, id.at, positions);
   }
 
-  readTemplate(first: Word, words: readonly Word[]): void {
-    const body = this.readBody(first, words);
-    if (!body) return;
-    const { id, positions, parts, template } = body;
+  readTemplate(keyword: Word, words: readonly Word[]): void {
+    const parsed = this.readPrimitiveFields(keyword, words);
+    if (!parsed) return;
+    const { id, positions, parts: fields, template } = parsed;
     if (template !== undefined) this.report(id.at, "a template cannot be based on another template");
     if (!this.builder.reserveId(id.text, id.at)) return;
     this.sourceMap.record(["templates", id.text], id.at);
     this.recordPositions(["templates", id.text], positions);
-    this.byId.set(id.text, { kind: "template", ...parts });
+    this.templatesById.set(id.text, { kind: "template", ...fields });
   }
 
   /** `ID AGENT|@TEMPLATE [description=T] [params ...] [meta ...] [utilization ...] [op ...]` */
-  private readBody(first: Word, words: readonly Word[]) {
+  private readPrimitiveFields(keyword: Word, words: readonly Word[]) {
     const [id, agentWord, ...rest] = words;
-    if (!expectWord(id, first, "an id", this.report) || !expectWord(agentWord, first, "an agent", this.report))
+    if (!expectWord(id, keyword, "an id", this.report) || !expectWord(agentWord, keyword, "an agent", this.report))
       return undefined;
     const template = !agentWord.quoted && agentWord.text.startsWith("@") ? agentWord.text.slice(1) : undefined;
     const agent = template === undefined ? parseAgent(agentWord.text) : undefined;
     if (!agent && template === undefined) this.report(agentWord.at, invalidAgentMessage(agentWord.text));
-    const { description, others } = this.readDescription(rest);
-    const { plain, operations } = this.splitOperations(others);
-    const sections = readSections(plain, "params", BODY_KEYWORDS);
+    const { description, others: remainingWords } = this.readDescription(rest);
+    const { plain: primitiveWords, operations } = this.splitOperations(remainingWords);
+    const sections = readSections(primitiveWords, "params", SECTION_KEYWORDS);
     const params = readOptions(findSections(sections, "params"), ["params"], this.report);
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
     const utilization = readUtilization(sections, this.report);
@@ -83,7 +83,7 @@ export class CrmResources {
       ...[params, meta, utilization].flatMap((options) => options.positions),
       ...operations.flatMap((operation) => operation.positions),
     ];
-    const parts = {
+    const fields = {
       id: id.text,
       agent: agent ?? INVALID_AGENT,
       params: params.plain,
@@ -92,7 +92,7 @@ export class CrmResources {
       ...defined({ paramSets: params.sets, metaSets: meta.sets, ...utilization.parts }),
       ...description,
     };
-    return { id, positions, parts, template };
+    return { id, positions, parts: fields, template };
   }
 
   /** Extracts `description=`. After the first keyword, `description` is an ordinary parameter name. */
@@ -101,11 +101,11 @@ export class CrmResources {
     const index = words.findIndex(
       (word, at) => (end < 0 || at < end) && word.equals > 0 && word.text.slice(0, word.equals) === "description",
     );
-    const found = words[index];
-    if (!found) return { description: {}, others: words };
+    const descriptionWord = words[index];
+    if (!descriptionWord) return { description: {}, others: words };
     return {
-      description: { description: found.text.slice(found.equals + 1) },
-      others: words.filter((word) => word !== found),
+      description: { description: descriptionWord.text.slice(descriptionWord.equals + 1) },
+      others: words.filter((word) => word !== descriptionWord),
     };
   }
 
@@ -113,9 +113,9 @@ export class CrmResources {
    * Separates the `op NAME NAME=VALUE... [op_params ...] [op_meta ...]` clauses from the other words of a primitive.
    */
   private splitOperations(words: readonly Word[]) {
-    const plain: Word[] = [];
+    const primitiveWords: Word[] = [];
     const operations: { name: Word; words: Word[] }[] = [];
-    let into = plain;
+    let currentClause = primitiveWords;
     for (let index = 0; index < words.length; index++) {
       const word = words[index];
       if (!word) continue;
@@ -125,36 +125,36 @@ export class CrmResources {
         const operation = { name: name ?? word, words: [] };
         if (!name || name.equals > 0) this.report(word.at, "op: the name of an operation is missing");
         else operations.push(operation);
-        into = operation.words;
-      } else if (keyword === "operations") into = [];
+        currentClause = operation.words;
+      } else if (keyword === "operations") currentClause = [];
       else {
         if ((keyword === "op_params" || keyword === "op_meta") && operations.length === 0)
           this.report(word.at, `${keyword} must follow an op`);
-        if (BODY_KEYWORDS.includes(keyword)) into = plain;
-        into.push(word);
+        if (SECTION_KEYWORDS.includes(keyword)) currentClause = primitiveWords;
+        currentClause.push(word);
       }
     }
-    return { plain, operations: this.readOperations(operations) };
+    return { plain: primitiveWords, operations: this.readOperations(operations) };
   }
 
-  private readOperations(found: readonly { name: Word; words: readonly Word[] }[]) {
-    return found.map(({ name, words }, index): { config: OperationConfig; positions: RelativePosition[] } => {
-      const same = found.filter((other) => other.name.text === name.text);
-      const number = found.slice(0, index).filter((other) => other.name.text === name.text).length;
-      const path = ["op", name.text, ...(same.length > 1 ? [String(number)] : [])];
+  private readOperations(clauses: readonly { name: Word; words: readonly Word[] }[]) {
+    return clauses.map(({ name, words }, index): { config: OperationConfig; positions: RelativePosition[] } => {
+      const sameName = clauses.filter((other) => other.name.text === name.text);
+      const occurrence = clauses.slice(0, index).filter((other) => other.name.text === name.text).length;
+      const path = ["op", name.text, ...(sameName.length > 1 ? [String(occurrence)] : [])];
       const sections = readSections(words, "op", ["op_params", "op_meta"]);
       const params = readOptions(findSections(sections, "op_params"), [...path, "params"], this.report);
       const meta = readOptions(findSections(sections, "op_meta"), [...path, "meta"], this.report);
       const pairs = findSections(sections, "op").flatMap((section) => readPairs(section.words, this.report));
       const { interval, ...options } = readValues(pairs, this.report);
-      const ms = parseDuration(interval ?? "0");
-      if (ms === undefined) {
+      const intervalMs = parseDuration(interval ?? "0");
+      if (intervalMs === undefined) {
         const at = pairs.find((pair) => pair.name === "interval")?.at ?? name.at;
         this.report(at, `interval is ${quoted(interval ?? "")}, but must be a duration such as 10s or 500ms`);
       }
       const config = {
         name: name.text,
-        interval: ms ?? 0,
+        interval: intervalMs ?? 0,
         options: { ...options, ...params.plain, ...meta.plain },
         ...defined({ paramSets: params.sets, metaSets: meta.sets }),
       };
@@ -168,37 +168,44 @@ export class CrmResources {
     });
   }
 
-  readGroup(first: Word, words: readonly Word[]): void {
+  readGroup(keyword: Word, words: readonly Word[]): void {
     const [id, ...rest] = words;
-    if (!expectWord(id, first, "an id", this.report)) return;
+    if (!expectWord(id, keyword, "an id", this.report)) return;
     const end = rest.findIndex((word) => word.equals > 0 || (isKeyword(word) && /^(meta|params)$/.test(word.text)));
     const members = end < 0 ? rest : rest.slice(0, end);
     if (members.length === 0) this.report(id.at, `group ${id.text} has no members`);
-    const { parts, positions } = this.readCollectiveOptions(end < 0 ? [] : rest.slice(end));
+    const { parts: fields, positions } = this.readGroupOrCloneOptions(end < 0 ? [] : rest.slice(end));
     this.builder.addResource(
-      { kind: "group", id: id.text, members: members.map(reference), ...parts },
+      { kind: "group", id: id.text, members: members.map(toMemberReference), ...fields },
       id.at,
       positions,
     );
   }
 
-  readClone(first: Word, words: readonly Word[], extra: Values): void {
+  readClone(keyword: Word, words: readonly Word[], defaultMeta: Values): void {
     const [id, child, ...rest] = words;
-    if (!expectWord(id, first, "an id", this.report) || !expectWord(child, first, "the resource to clone", this.report))
+    if (
+      !expectWord(id, keyword, "an id", this.report) ||
+      !expectWord(child, keyword, "the resource to clone", this.report)
+    )
       return;
-    const { parts, positions } = this.readCollectiveOptions(rest);
-    const meta = parts.metaSets ? {} : { ...extra, ...parts.meta };
-    this.builder.addResource({ kind: "clone", id: id.text, child: reference(child), ...parts, meta }, id.at, positions);
+    const { parts: fields, positions } = this.readGroupOrCloneOptions(rest);
+    const meta = fields.metaSets ? {} : { ...defaultMeta, ...fields.meta };
+    this.builder.addResource(
+      { kind: "clone", id: id.text, child: toMemberReference(child), ...fields, meta },
+      id.at,
+      positions,
+    );
   }
 
   /** Parses the options of a group or clone. */
-  private readCollectiveOptions(words: readonly Word[]) {
-    const { description, others } = this.readDescription(words);
-    const sections = readSections(others, "params", ["params", "meta"]);
+  private readGroupOrCloneOptions(words: readonly Word[]) {
+    const { description, others: remainingWords } = this.readDescription(words);
+    const sections = readSections(remainingWords, "params", ["params", "meta"]);
     const paramSections = findSections(sections, "params");
     const params = readOptions(paramSections, ["params"], this.report);
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
-    const parts = {
+    const fields = {
       meta: meta.plain,
       ...defined({
         params: paramSections.length > 0 && !params.sets ? params.plain : undefined,
@@ -207,30 +214,32 @@ export class CrmResources {
       }),
       ...description,
     };
-    return { parts, positions: [...params.positions, ...meta.positions] };
+    return { parts: fields, positions: [...params.positions, ...meta.positions] };
   }
 }
 
-function reference(word: Word): Reference {
+function toMemberReference(word: Word): MemberReference {
   return { id: word.text, at: word.at };
 }
 
 /** Gives each primitive the agent of its template. An unknown template is reported later, by validation. */
-function withAgents(resource: Resource, templates: ReadonlyMap<string, Template>): Resource {
-  const primitive = (from: Primitive): Primitive => {
-    if (from.template === undefined) return from;
+function withTemplateAgents(resource: Resource, templates: ReadonlyMap<string, Template>): Resource {
+  const resolvePrimitive = (original: Primitive): Primitive => {
+    if (original.template === undefined) return original;
     return {
-      ...from,
-      agent: templates.get(from.template)?.agent ?? { class: "ocf", provider: "heartbeat", type: "unknown" },
+      ...original,
+      agent: templates.get(original.template)?.agent ?? { class: "ocf", provider: "heartbeat", type: "unknown" },
     };
   };
-  const child = (from: Clone["child"]): Clone["child"] =>
-    from.kind === "primitive" ? primitive(from) : { ...from, members: from.members.map(primitive) };
+  const resolvePrimitiveOrGroup = (original: Clone["child"]): Clone["child"] =>
+    original.kind === "primitive"
+      ? resolvePrimitive(original)
+      : { ...original, members: original.members.map(resolvePrimitive) };
   switch (resource.kind) {
     case "primitive":
     case "group":
-      return child(resource);
+      return resolvePrimitiveOrGroup(resource);
     case "clone":
-      return { ...resource, child: child(resource.child) };
+      return { ...resource, child: resolvePrimitiveOrGroup(resource.child) };
   }
 }

@@ -27,7 +27,7 @@ import type { Word } from "./lexer.js";
 import { isKeyword, isPair, isWord } from "./pairs.js";
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
-const DEFINITIONS = ["defined", "not_defined"] as const;
+const UNARY_OPERATIONS = ["defined", "not_defined"] as const;
 const DATE_OPERATIONS: Readonly<Record<string, DateCondition["operation"]>> = {
   lt: "lt",
   gt: "gt",
@@ -49,14 +49,14 @@ export interface ParsedRule {
   readonly next: number;
 }
 
-/** Parses from index `start`, which follows the keyword `before`. Returns undefined after reporting a syntax error. */
+/** Parses from index `start`, the word after `keyword`. Returns undefined after reporting a syntax error. */
 export function readRule(
   words: readonly Word[],
   start: number,
-  before: Word,
+  keyword: Word,
   report: ReportProblem,
 ): ParsedRule | undefined {
-  return new RuleReader(words, start, before, report).read();
+  return new RuleReader(words, start, keyword, report).read();
 }
 
 class RuleSyntaxError extends Error {}
@@ -64,14 +64,14 @@ class RuleSyntaxError extends Error {}
 class RuleReader {
   constructor(
     private readonly words: readonly Word[],
-    private next: number,
-    private last: Word,
+    private nextIndex: number,
+    private lastWord: Word,
     private readonly report: ReportProblem,
   ) {}
 
   read(): ParsedRule | undefined {
     try {
-      return { rule: this.readRule(), next: this.next };
+      return { rule: this.readRule(), next: this.nextIndex };
     } catch (error) {
       if (error instanceof RuleSyntaxError) return undefined;
       throw error;
@@ -79,13 +79,13 @@ class RuleReader {
   }
 
   private peek(): Word | undefined {
-    return this.words[this.next];
+    return this.words[this.nextIndex];
   }
 
   private take(description: string): Word {
-    const word = this.words[this.next++];
-    if (!word) this.fail(this.last.at, `${description} is missing after ${this.last.text}`);
-    this.last = word;
+    const word = this.words[this.nextIndex++];
+    if (!word) this.fail(this.lastWord.at, `${description} is missing after ${this.lastWord.text}`);
+    this.lastWord = word;
     return word;
   }
 
@@ -96,7 +96,7 @@ class RuleReader {
 
   private readRule(): Rule {
     const { id, role } = this.readHeader();
-    const weight = this.readScore();
+    const scoreFields = this.readScore();
     const conditions = [this.readCondition()];
     let boolean: Rule["boolean"] | undefined;
     for (let word = this.peek(); isWord(word, "and") || isWord(word, "or"); word = this.peek()) {
@@ -106,7 +106,7 @@ class RuleReader {
       boolean = text as Rule["boolean"];
       conditions.push(this.readCondition());
     }
-    return { kind: "rule", id: id ?? "", boolean: boolean ?? "and", ...weight, ...defined({ role }), conditions };
+    return { kind: "rule", id: id ?? "", boolean: boolean ?? "and", ...scoreFields, ...defined({ role }), conditions };
   }
 
   private readHeader(): { id?: string; role?: Role } {
@@ -147,10 +147,10 @@ class RuleReader {
 
   private readAttribute(): AttributeCondition {
     const first = this.take("an expression");
-    const definition = isKeyword(first) ? DEFINITIONS.find((word) => word === first.text) : undefined;
-    if (definition) {
+    const unaryOperation = isKeyword(first) ? UNARY_OPERATIONS.find((word) => word === first.text) : undefined;
+    if (unaryOperation) {
       const attribute = this.take("an attribute").text;
-      return { kind: "attribute", id: "", attribute, operation: definition };
+      return { kind: "attribute", id: "", attribute, operation: unaryOperation };
     }
     const comparison = this.readComparison(this.take("a comparison"));
     const value = this.take("a value").text;
@@ -164,9 +164,9 @@ class RuleReader {
     const type = VALUE_TYPES.find((name) => name === typeText);
     const operation = COMPARISONS.find((name) => name === operationText);
     if (operation && (type || typeText === undefined)) return { operation, ...defined({ type }) };
-    const known = [...COMPARISONS, ...DEFINITIONS];
+    const validOperations = [...COMPARISONS, ...UNARY_OPERATIONS];
     const message = `${quoted(word.text)} must be a comparison (${COMPARISONS.join(", ")}) with an optional type prefix (${VALUE_TYPES.join(":, ")}:)`;
-    return this.fail(word.at, message, nearestName(operationText, known));
+    return this.fail(word.at, message, nearestName(operationText, validOperations));
   }
 
   private readValueSource(): AttributeCondition["valueSource"] | undefined {
@@ -186,15 +186,15 @@ class RuleReader {
       const words = ["lt", "gt", "in", "spec"];
       this.fail(word.at, `${quoted(word.text)} must be one of ${words.join(", ")}`, nearestName(word.text, words));
     }
-    const limit: Values =
+    const bound: Values =
       operation === "lt"
         ? { end: this.take("a time").text }
         : operation === "gt"
           ? { start: this.take("a time").text }
           : {};
-    const { start, end, ...parts } = { ...this.readDateParts(), ...limit };
+    const { start, end, ...dateFields } = { ...this.readDateParts(), ...bound };
     const optionalFields =
-      Object.keys(parts).length > 0 ? { [operation === "date_spec" ? "spec" : "duration"]: parts } : {};
+      Object.keys(dateFields).length > 0 ? { [operation === "date_spec" ? "spec" : "duration"]: dateFields } : {};
     return { kind: "date", id: "", operation, ...defined({ start, end }), ...optionalFields };
   }
 
@@ -211,10 +211,10 @@ class RuleReader {
   private readResource(): ResourceCondition {
     this.take("resource");
     const { text, at } = this.take("CLASS:PROVIDER:TYPE");
-    const parts = text.split(":");
-    if (parts.length !== 3) this.fail(at, `${quoted(text)} must be CLASS:PROVIDER:TYPE, where * matches anything`);
-    const [standard, provider, type] = parts.map((part) => (part === "*" ? undefined : part));
-    return { kind: "resource", id: "", ...defined({ class: standard, provider, type }) };
+    const components = text.split(":");
+    if (components.length !== 3) this.fail(at, `${quoted(text)} must be CLASS:PROVIDER:TYPE, where * matches anything`);
+    const [agentClass, provider, type] = components.map((part) => (part === "*" ? undefined : part));
+    return { kind: "resource", id: "", ...defined({ class: agentClass, provider, type }) };
   }
 
   private readOperation(): Condition {

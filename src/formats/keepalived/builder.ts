@@ -14,7 +14,7 @@ import { ImportSources } from "../common/source-comments.js";
 import type { Statement } from "./statements.js";
 
 /** A member of the group that holds an address. */
-export interface Member {
+export interface GroupMember {
   readonly name: string;
   readonly primitive: Omit<Primitive, "id">;
   readonly from: Statement;
@@ -33,60 +33,65 @@ export class ImportBuilder {
   private readonly alerts: Alert[] = [];
 
   /** `labels` maps each file to its name in source comments. */
-  constructor(private readonly labels: ReadonlyMap<string, string>) {}
+  constructor(private readonly fileLabels: ReadonlyMap<string, string>) {}
 
   /** Turns a name into a valid, unused id, with a numeric suffix if necessary. */
   uniqueId(name: string): string {
-    const plain = name.replace(/[^A-Za-z0-9_.-]/g, "_").slice(0, 60);
-    const base = /^[A-Za-z_]/.test(plain) ? plain : `r-${plain}`;
+    const sanitized = name.replace(/[^A-Za-z0-9_.-]/g, "_").slice(0, 60);
+    const base = /^[A-Za-z_]/.test(sanitized) ? sanitized : `r-${sanitized}`;
     let id = base;
-    for (let number = 2; this.ids.has(id); number++) id = `${base}-${number}`;
+    for (let suffix = 2; this.ids.has(id); suffix++) id = `${base}-${suffix}`;
     this.ids.add(id);
     return id;
   }
 
-  addResource(resource: Resource, from: Statement): void {
+  addResource(resource: Resource, statement: Statement): void {
     this.resources.push(resource);
-    this.recordSource(["resources", resource.id], from);
+    this.recordSource(["resources", resource.id], statement);
   }
 
   /** Adds a group, or a plain primitive if there is only one member. Returns its id and the id of its first member. */
-  addGroup(name: string, members: readonly Member[], meta: Values, from: Statement): readonly [string, string] {
+  addGroup(
+    name: string,
+    members: readonly GroupMember[],
+    meta: Values,
+    statement: Statement,
+  ): readonly [string, string] {
     const id = this.uniqueId(name);
-    const [only] = members;
-    if (only && members.length === 1) {
-      this.addResource({ ...only.primitive, id, meta: { ...only.primitive.meta, ...meta } }, from);
-      this.recordSources(["resources", id], [[["params"], only.from], ...(only.sources ?? [])]);
+    const [firstMember] = members;
+    if (firstMember && members.length === 1) {
+      this.addResource({ ...firstMember.primitive, id, meta: { ...firstMember.primitive.meta, ...meta } }, statement);
+      this.recordSources(["resources", id], [[["params"], firstMember.from], ...(firstMember.sources ?? [])]);
       return [id, id];
     }
-    const named = members.map((member) => ({
+    const membersWithIds = members.map((member) => ({
       ...member,
       primitive: { ...member.primitive, id: this.uniqueId(member.name) },
     }));
-    this.addResource({ kind: "group", id, members: named.map(({ primitive }) => primitive), meta }, from);
-    for (const { primitive, from: source, sources = [] } of named)
+    this.addResource({ kind: "group", id, members: membersWithIds.map(({ primitive }) => primitive), meta }, statement);
+    for (const { primitive, from: source, sources = [] } of membersWithIds)
       this.recordSources(["resources", id, primitive.id], [[[], source], ...sources]);
-    return [id, named[0]?.primitive.id ?? id];
+    return [id, membersWithIds[0]?.primitive.id ?? id];
   }
 
-  addConstraint(constraint: Constraint, from: Statement): void {
+  addConstraint(constraint: Constraint, statement: Statement): void {
     this.constraints.push(constraint);
-    this.recordSource(["constraints", constraint.id], from);
+    this.recordSource(["constraints", constraint.id], statement);
   }
 
-  addAlert(alert: Alert, from: Statement): void {
+  addAlert(alert: Alert, statement: Statement): void {
     this.alerts.push(alert);
-    this.recordSource(["alerts", alert.id], from);
+    this.recordSource(["alerts", alert.id], statement);
   }
 
   /** Records the statement that the setting at `path` comes from. */
   recordSource(path: Path, { at, keyword, values }: Statement): void {
-    const label = this.labels.get(at.file) ?? at.file.replace(/^.*\//, "");
+    const label = this.fileLabels.get(at.file) ?? at.file.replace(/^.*\//, "");
     this.sources.record(path, { at: `${label}:${at.line}`, text: truncate([keyword, ...values].join(" ")) });
   }
 
   recordSources(parentPath: Path, sources: readonly PathSource[]): void {
-    for (const [path, from] of sources) if (from) this.recordSource([...parentPath, ...path], from);
+    for (const [path, statement] of sources) if (statement) this.recordSource([...parentPath, ...path], statement);
   }
 
   addNote(kind: ImportNote["kind"], { at, keyword, values }: Statement, message: string): void {
@@ -96,10 +101,13 @@ export class ImportBuilder {
   /** `isLeased` is true if the addresses use leases, which keep them on one node at a time without fencing. */
   build(isLeased: boolean): Configuration {
     const { resources, constraints, alerts } = this;
-    const safety = isLeased
+    const consequence = isLeased
       ? "leases keep each address on one node"
       : "in a network partition, both nodes hold the address";
-    this.sources.record(["properties", "stonith-enabled"], { at: "", text: `keepalived has no fencing: ${safety}` });
+    this.sources.record(["properties", "stonith-enabled"], {
+      at: "",
+      text: `keepalived has no fencing: ${consequence}`,
+    });
     this.sources.record(["rsc_defaults", "failure-timeout"], {
       at: "",
       text: "retry on a node this long after a failure",

@@ -14,12 +14,12 @@ import { stopsProgram } from "./script-analysis.js";
 import type { Check, TrackedCheck } from "./settings.js";
 import type { Statement } from "./statements.js";
 
-const CHECK = { class: "ocf", provider: "quorate", type: "check" } as const;
+const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
 /** The monitor interval of the check that implements `preempt_delay`. */
 const UPTIME_CHECK_SECONDS = 10;
 
 export class CheckResources {
-  private readonly created = new Map<string, string>();
+  private readonly idsByKey = new Map<string, string>();
 
   constructor(
     private readonly builder: ImportBuilder,
@@ -27,7 +27,12 @@ export class CheckResources {
   ) {}
 
   /** Colocates the address with the program. */
-  colocateWithProgram(address: ResourceId, program: Program, { check, from }: TrackedCheck, score: Score): void {
+  colocateWithProgram(
+    address: ResourceId,
+    program: Program,
+    { check, from: statement }: TrackedCheck,
+    score: Score,
+  ): void {
     const { builder } = this;
     const clone = this.getOrCreate(`program ${program.name}`, () =>
       this.addClone(
@@ -37,11 +42,11 @@ export class CheckResources {
       ),
     );
     const id = builder.uniqueId(`${address}-with-${program.name}`);
-    builder.addConstraint({ kind: "colocation", id, resource: address, with: clone, score }, from);
+    builder.addConstraint({ kind: "colocation", id, resource: address, with: clone, score }, statement);
   }
 
   /** Makes the address prefer nodes where the check passes. A score of INFINITY bans all other nodes. */
-  addCheckRule(address: ResourceId, { check, reverse, from }: TrackedCheck, score: Score): void {
+  addCheckRule(address: ResourceId, { check, reverse, from: statement }: TrackedCheck, score: Score): void {
     const attribute = this.getOrCreate(`check ${check.name}`, () => this.addCheck(check));
     const [passing, failing] = reverse ? ["0", "1"] : ["1", "0"];
     const rule =
@@ -51,11 +56,14 @@ export class CheckResources {
             { ...attributeCondition(attribute), operation: "not_defined" },
           ])
         : allOf(score, [equalsCondition(attribute, passing)]);
-    this.builder.addConstraint(ruleConstraint(this.builder.uniqueId(`${address}-${check.name}`), address, rule), from);
+    this.builder.addConstraint(
+      ruleConstraint(this.builder.uniqueId(`${address}-${check.name}`), address, rule),
+      statement,
+    );
   }
 
   /** Makes the address prefer `node` once that node has been up for `seconds`. */
-  addPreemptDelay(address: ResourceId, node: NodeName, seconds: number, score: Score, from: Statement): void {
+  addPreemptDelay(address: ResourceId, node: NodeName, seconds: number, score: Score, statement: Statement): void {
     const { builder } = this;
     const attribute = this.getOrCreate(`back ${seconds}`, () => {
       const id = builder.uniqueId(`back-for-${seconds}s`);
@@ -68,29 +76,29 @@ export class CheckResources {
         {
           kind: "primitive",
           id,
-          agent: CHECK,
+          agent: CHECK_AGENT,
           params,
           meta: {},
           operations: [monitorOperation(String(UPTIME_CHECK_SECONDS))],
         },
-        from,
+        statement,
       );
       return id;
     });
     const rule = allOf(score, [equalsCondition(attribute, "1"), equalsCondition("#uname", node)]);
-    builder.addConstraint(ruleConstraint(builder.uniqueId(`${address}-back-to-${node}`), address, rule), from);
+    builder.addConstraint(ruleConstraint(builder.uniqueId(`${address}-back-to-${node}`), address, rule), statement);
   }
 
   private getOrCreate(key: string, create: () => string): string {
-    const name = this.created.get(key) ?? create();
-    this.created.set(key, name);
-    return name;
+    const id = this.idsByKey.get(key) ?? create();
+    this.idsByKey.set(key, id);
+    return id;
   }
 
   /** Clones the primitive and returns the clone's id. */
-  private addClone(child: Primitive, from: Statement, sources: readonly PathSource[] = []): ResourceId {
+  private addClone(child: Primitive, statement: Statement, sources: readonly PathSource[] = []): ResourceId {
     const id = this.builder.uniqueId(`${child.id}-clone`);
-    this.builder.addResource({ kind: "clone", id, child, meta: {} }, from);
+    this.builder.addResource({ kind: "clone", id, child, meta: {} }, statement);
     this.builder.recordSources(["resources", id, child.id], sources);
     return id;
   }
@@ -125,7 +133,7 @@ export class CheckResources {
     const child: Primitive = {
       kind: "primitive",
       id,
-      agent: CHECK,
+      agent: CHECK_AGENT,
       params,
       meta: {},
       operations: [monitorOperation(interval)],

@@ -24,7 +24,7 @@ export interface Candidate {
   readonly weights: ReadonlyMap<string, number>;
 }
 
-export interface Election {
+export interface ElectionScores {
   readonly locations: ReadonlyMap<NodeName, Score>;
   /** The resource-stickiness of the address. */
   readonly stickiness: Score;
@@ -41,37 +41,39 @@ const STICKINESS_SCORE = 1000;
 const PREEMPTION_SCORE = 2000;
 const CHECK_SCORE = 10_000;
 
-export function computeScores(candidates: readonly Candidate[]): Election {
-  const names = new Set(candidates.flatMap(({ weights }) => [...weights.keys()]));
+export function computeScores(candidates: readonly Candidate[]): ElectionScores {
+  const checkNames = new Set(candidates.flatMap(({ weights }) => [...weights.keys()]));
   const preferred = candidates.reduce((best, candidate) =>
     healthyPriority(candidate) > healthyPriority(best) ? candidate : best,
   );
-  const others = candidates.filter((candidate) => candidate !== preferred);
+  const otherCandidates = candidates.filter((candidate) => candidate !== preferred);
   const outranksAnother = (candidate: Candidate) => candidates.some(({ priority }) => priority < candidate.priority);
   const isSticky = candidates.some(
     (candidate) => (candidate.nopreempt || candidate.hasPreemptDelay) && outranksAnother(candidate),
   );
-  const outweighs = (name: string) =>
-    others.some(
+  const failureMovesAddress = (name: string) =>
+    otherCandidates.some(
       (candidate) =>
         !candidate.nopreempt &&
         healthyPriority(candidate) > healthyPriority(preferred) - absoluteWeight(preferred, name),
     );
   const score = (name: string): Score => {
     if (candidates.some(({ weights }) => weights.get(name) === 0)) return INFINITY;
-    return isSticky && outweighs(name)
+    return isSticky && failureMovesAddress(name)
       ? CHECK_SCORE
       : Math.max(...candidates.map((candidate) => absoluteWeight(candidate, name)));
   };
-  const checks = new Map([...names].map((name) => [name, score(name)]));
-  const areEqual = others.some(({ priority }) => priority === preferred.priority);
+  const checks = new Map([...checkNames].map((name) => [name, score(name)]));
+  const hasEqualPriority = otherCandidates.some(({ priority }) => priority === preferred.priority);
   return {
     locations: locationScores(candidates),
-    stickiness: isSticky ? STICKINESS_SCORE : areEqual ? 1 : 0,
+    stickiness: isSticky ? STICKINESS_SCORE : hasEqualPriority ? 1 : 0,
     ...(preferred.hasPreemptDelay && isSticky ? { preemption: { node: preferred.node, score: PREEMPTION_SCORE } } : {}),
     checks,
     ineffectiveChecks: new Set(
-      [...names].filter((name) => others.length > 0 && checks.get(name) !== INFINITY && !outweighs(name)),
+      [...checkNames].filter(
+        (name) => otherCandidates.length > 0 && checks.get(name) !== INFINITY && !failureMovesAddress(name),
+      ),
     ),
   };
 }
@@ -86,8 +88,8 @@ function absoluteWeight({ weights }: Candidate, name: string): number {
 }
 
 /**
- * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. The part that all
- * nodes have in common is not subtracted.
+ * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. The smallest such
+ * penalty applies to all nodes alike and is not subtracted.
  */
 function locationScores(candidates: readonly Candidate[]): ReadonlyMap<NodeName, Score> {
   const penalties = candidates.map(({ weights }) =>

@@ -36,16 +36,17 @@ export function findFailoverUnits(nodes: readonly NodeSettings[]): readonly Fail
 function buildUnit(settings: NodeSettings, instance: Instance, nodes: readonly NodeSettings[]): FailoverUnit {
   const group = findSyncGroup(settings, instance);
   const members = group ? settings.instances.filter(({ name }) => group.members.includes(name)) : [instance];
-  const definitions = nodes.flatMap((other) =>
-    members.flatMap((one) => {
-      const same = other === settings ? one : sameInstance(one, other.instances);
-      return same ? [{ settings: other, instance: same }] : [];
+  const definitions = nodes.flatMap((nodeSettings) =>
+    members.flatMap((candidate) => {
+      const counterpart =
+        nodeSettings === settings ? candidate : findMatchingInstance(candidate, nodeSettings.instances);
+      return counterpart ? [{ settings: nodeSettings, instance: counterpart }] : [];
     }),
   );
-  const groups = nodes.flatMap((other) => {
-    const [definition] = definitions.filter((one) => one.settings === other);
-    const same = definition && findSyncGroup(other, definition.instance);
-    return same ? [[other, same] as const] : [];
+  const groups = nodes.flatMap((nodeSettings) => {
+    const [definition] = definitions.filter((candidate) => candidate.settings === nodeSettings);
+    const counterpart = definition && findSyncGroup(nodeSettings, definition.instance);
+    return counterpart ? [[nodeSettings, counterpart] as const] : [];
   });
   return { name: group?.name ?? instance.name, from: group?.from ?? instance.from, definitions, groups };
 }
@@ -54,7 +55,7 @@ function findSyncGroup({ groups }: NodeSettings, { name }: Instance): SyncGroup 
   return groups.find(({ members }) => members.includes(name));
 }
 
-function sameInstance({ name, routerId }: Instance, others: readonly Instance[]): Instance | undefined {
+function findMatchingInstance({ name, routerId }: Instance, others: readonly Instance[]): Instance | undefined {
   return (
     others.find((other) => other.name === name) ??
     others.find((other) => routerId !== undefined && other.routerId === routerId)
@@ -66,10 +67,15 @@ function sameInstance({ name, routerId }: Instance, others: readonly Instance[])
  * synchronization group").
  */
 export function trackedChecks({ definitions, groups }: FailoverUnit, settings: NodeSettings): readonly TrackedCheck[] {
-  const group = groups.find(([other]) => other === settings)?.[1];
-  const own = definitions.flatMap((definition) =>
+  const group = groups.find(([nodeSettings]) => nodeSettings === settings)?.[1];
+  const instanceChecks = definitions.flatMap((definition) =>
     definition.settings === settings ? definition.instance.tracked : [],
   );
-  const all = [...(group?.tracked ?? []), ...own.map((each) => (group ? { ...each, weight: 0 } : each))];
-  return all.filter((each, index) => all.findIndex(({ check }) => check.name === each.check.name) === index);
+  const checks = [
+    ...(group?.tracked ?? []),
+    ...instanceChecks.map((tracked) => (group ? { ...tracked, weight: 0 } : tracked)),
+  ];
+  return checks.filter(
+    (tracked, index) => checks.findIndex(({ check }) => check.name === tracked.check.name) === index,
+  );
 }

@@ -11,11 +11,11 @@ type KeywordHandling =
   | { readonly kind: "used" }
   | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
 /** `block` names the table for the keyword's own block. It is absent if that block is a list of values. */
-type KeywordSpec = { readonly handling: KeywordHandling; readonly block?: Block };
-type Block = "top" | "global" | "script" | "process" | "instance" | "group" | "lvs";
+type KeywordSpec = { readonly handling: KeywordHandling; readonly block?: BlockKind };
+type BlockKind = "top" | "global" | "script" | "process" | "instance" | "group" | "lvs";
 type KeywordTable = Readonly<Record<string, KeywordSpec>>;
 
-const USED: KeywordHandling = { kind: "used" };
+const IMPORTED: KeywordHandling = { kind: "used" };
 const unneeded = (message: string): KeywordHandling => ({ kind: "unneeded", message });
 const unsupported = (message: string): KeywordHandling => ({ kind: "unsupported", message });
 
@@ -26,7 +26,7 @@ const TIMEOUTS = unneeded("not needed: set the failure detection timeout with `t
 const GRATUITOUS_ARP = unneeded(
   "not needed: a moved address is announced immediately, after 1, 5 and 30 s, and when the network recovers",
 );
-const INTERNAL = unneeded("not needed: applies only to the keepalived daemon");
+const DAEMON_INTERNAL = unneeded("not needed: applies only to the keepalived daemon");
 const ROUTER_ID = unneeded("not needed: nodes are identified by their names");
 const SCRIPT_USER = unneeded(
   "ignored: agents run as root and alerts as hacluster; use setpriv in the script to run as another user",
@@ -35,77 +35,79 @@ const MONITORING = unsupported("not supported: use crm_mon --output-as=json, quo
 const STATIC_NETWORK = unsupported(
   "not supported: put static addresses, routes and rules in each node's network configuration",
 );
-const MAC = unsupported("virtual MAC addresses are not supported: the new node announces its own MAC address instead");
+const VIRTUAL_MAC = unsupported(
+  "virtual MAC addresses are not supported: the new node announces its own MAC address instead",
+);
 const LVS = unsupported("LVS is not supported: use ocf:quorate:haproxy with `mode tcp`, or ocf:heartbeat:ldirectord");
 const OTHER_TRACKING = unsupported(
   "not supported: test it with ocf:quorate:check and add a location rule on its attribute",
 );
 
-function keywords(names: string, handling: KeywordHandling, block?: Block): KeywordTable {
+function keywordTable(names: string, handling: KeywordHandling, block?: BlockKind): KeywordTable {
   return Object.fromEntries(names.split(" ").map((word) => [word, { handling, ...(block && { block }) }]));
 }
 
-const TRACKING: KeywordTable = {
-  ...keywords("track_interface track_script track_process", USED),
-  ...keywords("track_file track_bfd", OTHER_TRACKING),
+const TRACKING_KEYWORDS: KeywordTable = {
+  ...keywordTable("track_interface track_script track_process", IMPORTED),
+  ...keywordTable("track_file track_bfd", OTHER_TRACKING),
 };
-const NOTIFYING: KeywordTable = {
-  ...keywords("notify notify_master notify_backup notify_fault notify_stop smtp_alert", USED),
-  ...keywords("notify_deleted notify_master_rx_lower_pri notify_priority_changes", MONITORING),
+const NOTIFY_KEYWORDS: KeywordTable = {
+  ...keywordTable("notify notify_master notify_backup notify_fault notify_stop smtp_alert", IMPORTED),
+  ...keywordTable("notify_deleted notify_master_rx_lower_pri notify_priority_changes", MONITORING),
 };
 
-const BLOCKS: Readonly<Record<Block, KeywordTable>> = {
+const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
   top: {
-    ...keywords("global_defs", USED, "global"),
-    ...keywords("vrrp_script", USED, "script"),
-    ...keywords("vrrp_track_process", USED, "process"),
-    ...keywords("vrrp_instance", USED, "instance"),
-    ...keywords("vrrp_sync_group", USED, "group"),
-    ...keywords("static_ipaddress static_routes static_rules track_group", STATIC_NETWORK),
-    ...keywords("track_file vrrp_track_file bfd_instance", OTHER_TRACKING),
-    ...keywords("virtual_server SSL", LVS, "lvs"),
-    ...keywords("virtual_server_group", LVS),
-    ...keywords("garp_group", GRATUITOUS_ARP),
-    ...keywords("interface_up_down_delays linkbeat_interfaces linkbeat_use_polling", TIMEOUTS),
-    ...keywords(
+    ...keywordTable("global_defs", IMPORTED, "global"),
+    ...keywordTable("vrrp_script", IMPORTED, "script"),
+    ...keywordTable("vrrp_track_process", IMPORTED, "process"),
+    ...keywordTable("vrrp_instance", IMPORTED, "instance"),
+    ...keywordTable("vrrp_sync_group", IMPORTED, "group"),
+    ...keywordTable("static_ipaddress static_routes static_rules track_group", STATIC_NETWORK),
+    ...keywordTable("track_file vrrp_track_file bfd_instance", OTHER_TRACKING),
+    ...keywordTable("virtual_server SSL", LVS, "lvs"),
+    ...keywordTable("virtual_server_group", LVS),
+    ...keywordTable("garp_group", GRATUITOUS_ARP),
+    ...keywordTable("interface_up_down_delays linkbeat_interfaces linkbeat_use_polling", TIMEOUTS),
+    ...keywordTable(
       "net_namespace net_namespace_ipvs namespace_with_ipsets instance use_pid_dir child_wait_time",
-      INTERNAL,
+      DAEMON_INTERNAL,
     ),
   },
   global: {
-    ...keywords("notification_email notification_email_from smtp_server smtp_alert smtp_alert_vrrp", USED),
-    ...keywords("smtp_helo_name smtp_connect_timeout no_email_faults", INTERNAL),
-    ...keywords("router_id", ROUTER_ID),
-    ...keywords(
+    ...keywordTable("notification_email notification_email_from smtp_server smtp_alert smtp_alert_vrrp", IMPORTED),
+    ...keywordTable("smtp_helo_name smtp_connect_timeout no_email_faults", DAEMON_INTERNAL),
+    ...keywordTable("router_id", ROUTER_ID),
+    ...keywordTable(
       "vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_strict vrrp_check_unicast_src vrrp_skip_check_adv_addr " +
         "vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert log_unknown_vrids",
       VRRP,
     ),
-    ...keywords("vrrp_down_timer_adverts vrrp_startup_delay", TIMEOUTS),
-    ...keywords(
+    ...keywordTable("vrrp_down_timer_adverts vrrp_startup_delay", TIMEOUTS),
+    ...keywordTable(
       "vrrp_garp_master_delay vrrp_garp_master_repeat vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat " +
         "vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat vrrp_garp_interval vrrp_gna_interval vrrp_min_garp vrrp_garp_extra_if",
       GRATUITOUS_ARP,
     ),
-    ...keywords(
+    ...keywordTable(
       "lvs_sync_daemon lvs_timeouts lvs_flush lvs_flush_on_stop smtp_alert_checker checker_log_all_failures no_checker_emails " +
         "rs_init_notifies lvs_notify_fifo lvs_notify_fifo_script nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark",
       LVS,
     ),
-    ...keywords("script_user enable_script_security", SCRIPT_USER),
-    ...keywords(
+    ...keywordTable("script_user enable_script_security", SCRIPT_USER),
+    ...keywordTable(
       "snmp_socket enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps enable_dbus " +
         "dbus_service_name notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script fifo_write_vrrp_states_on_reload " +
         "vrrp_notify_priority_changes",
       MONITORING,
     ),
-    ...keywords(
+    ...keywordTable(
       "startup_script shutdown_script",
       unsupported("not supported: run the script as a resource, such as ocf:quorate:process"),
     ),
-    ...keywords("vmac_prefix vmac_addr_prefix", MAC),
-    ...keywords("default_interface", unneeded("not needed: an address uses the interface that is in its subnet")),
-    ...keywords(
+    ...keywordTable("vmac_prefix vmac_addr_prefix", VIRTUAL_MAC),
+    ...keywordTable("default_interface", unneeded("not needed: an address uses the interface that is in its subnet")),
+    ...keywordTable(
       "tmp_config_directory config_save_dir process_names process_name vrrp_process_name checker_process_name bfd_process_name " +
         "startup_script_timeout shutdown_script_timeout nftables nftables_priority nftables_counters nftables_ifindex vrrp_iptables " +
         "vrrp_ipsets disable_local_igmp max_auto_priority min_auto_priority_delay vrrp_priority checker_priority bfd_priority vrrp_no_swap " +
@@ -115,68 +117,68 @@ const BLOCKS: Readonly<Record<Block, KeywordTable>> = {
         "lvs_netlink_cmd_rcv_bufs_force lvs_netlink_monitor_rcv_bufs lvs_netlink_monitor_rcv_bufs_force process_monitor_rcv_bufs " +
         "process_monitor_rcv_bufs_force vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier umask random_seed reload_check_config include_check " +
         "reload_time_file reload_repeat reload_file data_use_instance",
-      INTERNAL,
+      DAEMON_INTERNAL,
     ),
   },
   script: {
-    ...keywords("script interval timeout weight rise fall init_fail", USED),
-    ...keywords("user", SCRIPT_USER),
+    ...keywordTable("script interval timeout weight rise fall init_fail", IMPORTED),
+    ...keywordTable("user", SCRIPT_USER),
   },
   process: {
-    ...keywords("process weight", USED),
-    ...keywords(
+    ...keywordTable("process weight", IMPORTED),
+    ...keywordTable(
       "param_match full_command quorum quorum_max fork_delay terminate_delay delay",
       unneeded("ignored: the check only tests whether the process is running"),
     ),
   },
   instance: {
-    ...keywords(
+    ...keywordTable(
       "state interface priority nopreempt preempt_delay virtual_ipaddress virtual_ipaddress_excluded virtual_routes",
-      USED,
+      IMPORTED,
     ),
-    ...keywords("unicast_src_ip unicast_peer mcast_src_ip", USED),
-    ...TRACKING,
-    ...NOTIFYING,
-    ...keywords("preempt", unneeded("not needed: this is the default")),
-    ...keywords(
+    ...keywordTable("unicast_src_ip unicast_peer mcast_src_ip", IMPORTED),
+    ...TRACKING_KEYWORDS,
+    ...NOTIFY_KEYWORDS,
+    ...keywordTable("preempt", unneeded("not needed: this is the default")),
+    ...keywordTable(
       "virtual_router_id authentication version mcast_dst_ip vrf track_src_ip check_unicast_src unicast_fault_no_peer unicast_ttl " +
         "old_unicast_checksum lower_prio_no_advert higher_prio_send_advert skip_check_adv_addr strict_mode native_ipv6 accept",
       VRRP,
     ),
-    ...keywords("advert_int down_timer_adverts linkbeat_use_polling", TIMEOUTS),
-    ...keywords(
+    ...keywordTable("advert_int down_timer_adverts linkbeat_use_polling", TIMEOUTS),
+    ...keywordTable(
       "garp_master_delay garp_master_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh garp_master_refresh_repeat " +
         "garp_extra_if",
       GRATUITOUS_ARP,
     ),
-    ...keywords("use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", MAC),
-    ...keywords(
+    ...keywordTable("use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", VIRTUAL_MAC),
+    ...keywordTable(
       "dont_track_primary",
       unsupported("not supported: an address always moves when its interface loses carrier"),
     ),
-    ...keywords("no_accept", unsupported("not supported: use a firewall to block packets to the address")),
-    ...keywords(
+    ...keywordTable("no_accept", unsupported("not supported: use a firewall to block packets to the address")),
+    ...keywordTable(
       "promote_secondaries",
       unsupported("not supported: on each node, run sysctl net.ipv4.conf.all.promote_secondaries=1"),
     ),
-    ...keywords(
+    ...keywordTable(
       "virtual_rules",
       unsupported("not supported: add the rules on every node; they have no effect without the address"),
     ),
-    ...keywords("lvs_sync_daemon_interface", LVS),
-    ...keywords("debug kernel_rx_buf_size", INTERNAL),
+    ...keywordTable("lvs_sync_daemon_interface", LVS),
+    ...keywordTable("debug kernel_rx_buf_size", DAEMON_INTERNAL),
   },
   group: {
-    ...keywords("group", USED),
-    ...TRACKING,
-    ...NOTIFYING,
-    ...keywords(
+    ...keywordTable("group", IMPORTED),
+    ...TRACKING_KEYWORDS,
+    ...NOTIFY_KEYWORDS,
+    ...keywordTable(
       "global_tracking sync_group_tracking_weight",
       unneeded("not needed: a member's checks always apply to the whole group"),
     ),
   },
   /** One table covers all nesting levels, because no LVS setting is imported. */
-  lvs: keywords(
+  lvs: keywordTable(
     "lvs_sched lb_algo lvs_method lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops persistence_engine " +
       "persistence_timeout persistence_granularity protocol ha_suspend smtp_alert virtualhost snmp_name alpha omega quorum hysteresis " +
       "quorum_up quorum_down ip_family sorry_server sorry_server_inhibit sorry_server_lvs_method connect_timeout retry nb_get_retry " +
@@ -191,19 +193,19 @@ const BLOCKS: Readonly<Record<Block, KeywordTable>> = {
 };
 
 /** Returns notes for statements that are unknown or not imported. A block that is not imported gets a single note. */
-export function checkKeywords(statements: readonly Statement[], block: Block = "top"): readonly ImportNote[] {
-  const known = BLOCKS[block];
+export function checkKeywords(statements: readonly Statement[], block: BlockKind = "top"): readonly ImportNote[] {
+  const table = KEYWORDS_BY_BLOCK[block];
   return statements.flatMap((statement): readonly ImportNote[] => {
     const { keyword, at } = statement;
-    const entry = Object.hasOwn(known, keyword) ? known[keyword] : undefined;
+    const entry = Object.hasOwn(table, keyword) ? table[keyword] : undefined;
     if (!entry) {
-      const hint = nearestName(keyword, Object.keys(known));
+      const hint = nearestName(keyword, Object.keys(table));
       const message = "unknown keyword in this block; keepalived ignores it too";
       return [{ kind: "unknown", at, subject: keyword, message, ...defined({ hint }) }];
     }
-    const inner = entry.block ? checkKeywords(statement.block ?? [], entry.block) : [];
-    if (entry.handling.kind === "used") return inner;
+    const nestedNotes = entry.block ? checkKeywords(statement.block ?? [], entry.block) : [];
+    if (entry.handling.kind === "used") return nestedNotes;
     const subject = [keyword, ...statement.values].join(" ");
-    return [{ ...entry.handling, at, subject }, ...inner.filter(({ kind }) => kind === "unknown")];
+    return [{ ...entry.handling, at, subject }, ...nestedNotes.filter(({ kind }) => kind === "unknown")];
   });
 }

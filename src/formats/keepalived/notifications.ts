@@ -10,11 +10,11 @@ import type { ImportBuilder } from "./builder.js";
 import type { FailoverUnit } from "./failover-units.js";
 import type { Program, ReadScript } from "./programs.js";
 import { startsProgram, stopsProgram } from "./script-analysis.js";
-import { isOn } from "./settings.js";
+import { isEnabled } from "./settings.js";
 import type { Statement } from "./statements.js";
 
-/** Maps each keyword to the corresponding attribute of alert-agents/notify. */
-const STATES: ReadonlyMap<string, string> = new Map([
+/** Maps each keepalived keyword to the corresponding attribute of alert-agents/notify. */
+const NOTIFY_ATTRIBUTES: ReadonlyMap<string, string> = new Map([
   ["notify_master", "master"],
   ["notify_backup", "backup"],
   ["notify_fault", "fault"],
@@ -36,39 +36,39 @@ export function addAlerts(
   { readScript, alertAgents }: AlertContext,
 ): void {
   const commands = new Map<string, Statement>();
-  for (const each of groupsAndInstances(unit).flatMap(({ notify }) => notify)) {
-    const script = readScript(each.values.join(" "), each.at.file);
-    if (each.keyword === "notify_stop")
-      builder.addNote("unneeded", each, "not needed: a node that stops sends a BACKUP notification");
+  for (const statement of groupsAndInstances(unit).flatMap(({ notify }) => notify)) {
+    const script = readScript(statement.values.join(" "), statement.at.file);
+    if (statement.keyword === "notify_stop")
+      builder.addNote("unneeded", statement, "not needed: a node that stops sends a BACKUP notification");
     else if (script !== undefined && isDoneByCluster(script, programs)) {
       builder.addNote(
         "unneeded",
-        each,
+        statement,
         "not needed: the script starts or stops a service that the cluster now manages",
       );
-    } else keepFirstCommand(commands, each, builder);
+    } else keepFirstCommand(commands, statement, builder);
   }
-  const [first] = commands.values();
-  if (first) {
+  const [firstCommand] = commands.values();
+  if (firstCommand) {
     const stateCommands = [...commands].map(([keyword, { values }]) => [
-      STATES.get(keyword) ?? keyword,
+      NOTIFY_ATTRIBUTES.get(keyword) ?? keyword,
       values.join(" "),
     ]);
     const attributes = { service: address, ...Object.fromEntries(stateCommands) };
     const id = builder.uniqueId(`${unit.name}-notify`);
     builder.addAlert(
       { id, path: `${alertAgents}/notify`, select: ["resources"], attributes, meta: {}, recipients: [] },
-      first,
+      firstCommand,
     );
-    for (const [keyword, from] of commands)
-      builder.recordSource(["alerts", id, "attributes", STATES.get(keyword) ?? keyword], from);
+    for (const [keyword, source] of commands)
+      builder.recordSource(["alerts", id, "attributes", NOTIFY_ATTRIBUTES.get(keyword) ?? keyword], source);
     builder.addNote(
       "unneeded",
-      first,
+      firstCommand,
       "the script now runs as user hacluster; grant that user any privileges that it needs",
     );
   }
-  addMail(unit, address, builder, alertAgents);
+  addMailAlert(unit, address, builder, alertAgents);
 }
 
 /** The sync groups and instances of a unit. Both can have notify scripts. */
@@ -82,29 +82,33 @@ function isDoneByCluster(script: string, programs: readonly Program[]): boolean 
 }
 
 /** Alerts are cluster-wide, so the first node's command is used for all nodes. */
-function keepFirstCommand(commands: Map<string, Statement>, each: Statement, builder: ImportBuilder): void {
-  const before = commands.get(each.keyword);
-  if (!before) commands.set(each.keyword, each);
-  else if (before.values.join(" ") !== each.values.join(" "))
+function keepFirstCommand(commands: Map<string, Statement>, statement: Statement, builder: ImportBuilder): void {
+  const existing = commands.get(statement.keyword);
+  if (!existing) commands.set(statement.keyword, statement);
+  else if (existing.values.join(" ") !== statement.values.join(" "))
     builder.addNote(
       "unsupported",
-      each,
-      `ignored: alerts are cluster-wide, so all nodes run \`${before.values.join(" ")}\``,
+      statement,
+      `ignored: alerts are cluster-wide, so all nodes run \`${existing.values.join(" ")}\``,
     );
 }
 
-function addMail(unit: FailoverUnit, address: ResourceId, builder: ImportBuilder, alertAgents: string): void {
+function addMailAlert(unit: FailoverUnit, address: ResourceId, builder: ImportBuilder, alertAgents: string): void {
   const definition = unit.definitions.find(({ settings }) => settings.mail.to.length > 0);
   const smtpAlerts = groupsAndInstances(unit).flatMap(({ smtpAlert }) => smtpAlert ?? []);
-  const from = smtpAlerts.find(isOn) ?? (smtpAlerts.length === 0 ? definition?.settings.mail.alert : undefined);
-  if (!from) return;
+  const smtpAlert =
+    smtpAlerts.find(isEnabled) ?? (smtpAlerts.length === 0 ? definition?.settings.mail.alert : undefined);
+  if (!smtpAlert) return;
   if (!definition) {
-    builder.addNote("ineffective", from, "has no effect: notification_email is not set");
+    builder.addNote("ineffective", smtpAlert, "has no effect: notification_email is not set");
     return;
   }
   const { to, sender, server } = definition.settings.mail;
   const attributes: Values = defined({ service: address, email_sender: sender, smtp_server: server });
   const recipients = to.map(({ keyword: value }) => ({ value, attributes: {}, meta: {} }));
   const id = builder.uniqueId(`${unit.name}-mail`);
-  builder.addAlert({ id, path: `${alertAgents}/mail`, select: ["resources"], attributes, meta: {}, recipients }, from);
+  builder.addAlert(
+    { id, path: `${alertAgents}/mail`, select: ["resources"], attributes, meta: {}, recipients },
+    smtpAlert,
+  );
 }

@@ -11,7 +11,7 @@ import { findTestedProgram, isPlainProcessTest, startsProgram } from "./script-a
 import type { Check } from "./settings.js";
 
 /** Maps process names to ocf:quorate agents. */
-const AGENTS: ReadonlyMap<string, string> = new Map([
+const AGENTS_BY_PROCESS: ReadonlyMap<string, string> = new Map([
   ["haproxy", "haproxy"],
   ["nginx", "nginx"],
   ["httpd", "httpd"],
@@ -19,10 +19,10 @@ const AGENTS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns the text of the script that `command` runs, or undefined if it is not a readable script. `from` is the
- * configuration file that contains the command.
+ * Returns the text of the script that `command` runs, or undefined if it is not a readable script. `configFile` is the
+ * file that contains the command.
  */
-export type ReadScript = (command: string, from: string) => string | undefined;
+export type ReadScript = (command: string, configFile: string) => string | undefined;
 
 export interface Program {
   readonly name: string;
@@ -34,15 +34,15 @@ export interface Program {
 /** Returns the program that a check watches, if Quorate has an agent for it. */
 export function detectProgram({ probe }: Check, readScript: ReadScript): Program | undefined {
   if (probe.kind === "interface") return undefined;
-  if (probe.kind === "program") return withAgent(probe.target.replace(/^.*\//, ""), false);
-  if (isPlainProcessTest(probe.target)) return withAgent(findTestedProgram(probe.target), false);
+  if (probe.kind === "program") return toProgram(probe.target.replace(/^.*\//, ""), false);
+  if (isPlainProcessTest(probe.target)) return toProgram(findTestedProgram(probe.target), false);
   const script = readScript(probe.target, probe.from.at.file) ?? "";
   const name = findTestedProgram(script);
-  return withAgent(name, name !== undefined && startsProgram(script, name));
+  return toProgram(name, name !== undefined && startsProgram(script, name));
 }
 
-function withAgent(name: string | undefined, restarts: boolean): Program | undefined {
-  const agent = name === undefined ? undefined : AGENTS.get(name);
+function toProgram(name: string | undefined, restarts: boolean): Program | undefined {
+  const agent = name === undefined ? undefined : AGENTS_BY_PROCESS.get(name);
   return name === undefined || agent === undefined ? undefined : { name, agent, restarts };
 }
 

@@ -76,7 +76,7 @@ export interface Check {
     readonly target: string;
     readonly from: Statement;
   };
-  /** In seconds. */
+  /** `interval` and `timeout` are in seconds, as written in the file. They may have a fraction. */
   readonly interval: string;
   readonly intervalFrom?: Statement;
   readonly timeout?: string;
@@ -108,36 +108,36 @@ export function readSettings(
 class SettingsReader {
   private readonly checks: ReadonlyMap<string, Check>;
   /** Maps each canonical address to the instance that has it. */
-  private readonly holders = new Map<string, string>();
+  private readonly instanceByAddress = new Map<string, string>();
 
   constructor(
     private readonly statements: readonly Statement[],
     private readonly onNote: (note: ImportNote) => void,
   ) {
     const checks = [
-      ...this.findAll("vrrp_script").flatMap((each) => this.check(each, "script", "command", 0)),
-      ...this.findAll("vrrp_track_process").flatMap((each) => this.check(each, "process", "program", 1)),
+      ...this.findAll("vrrp_script").flatMap((statement) => this.readCheck(statement, "script", "command", 0)),
+      ...this.findAll("vrrp_track_process").flatMap((statement) => this.readCheck(statement, "process", "program", 1)),
     ];
     this.checks = new Map(checks.map((check) => [check.name, check]));
   }
 
   read(node: NodeName): NodeSettings {
-    const global = this.statements.flatMap(({ keyword, block = [] }) => (keyword === "global_defs" ? block : []));
-    const alert = lastStatement(global, "smtp_alert_vrrp") ?? lastStatement(global, "smtp_alert");
+    const globalDefs = this.statements.flatMap(({ keyword, block = [] }) => (keyword === "global_defs" ? block : []));
+    const alert = lastStatement(globalDefs, "smtp_alert_vrrp") ?? lastStatement(globalDefs, "smtp_alert");
     const blocks = this.findAll("vrrp_instance").flatMap(({ block = [] }) => block);
     const sourceAddress = lastStatement(blocks, "unicast_src_ip") ?? lastStatement(blocks, "mcast_src_ip");
     return {
       node,
       ...defined({ address: sourceAddress?.values[0] }),
       peers: listItems(blocks, "unicast_peer"),
-      instances: this.findAll("vrrp_instance").map((each) => this.readInstance(each)),
-      groups: this.findAll("vrrp_sync_group").map((each) => this.readGroup(each)),
+      instances: this.findAll("vrrp_instance").map((statement) => this.readInstance(statement)),
+      groups: this.findAll("vrrp_sync_group").map((statement) => this.readGroup(statement)),
       mail: {
-        to: lastStatement(global, "notification_email")?.block ?? [],
+        to: lastStatement(globalDefs, "notification_email")?.block ?? [],
         ...defined({
-          sender: lastStatement(global, "notification_email_from")?.values[0],
-          server: lastStatement(global, "smtp_server")?.values.join(":"),
-          alert: alert && isOn(alert) ? alert : undefined,
+          sender: lastStatement(globalDefs, "notification_email_from")?.values[0],
+          server: lastStatement(globalDefs, "smtp_server")?.values.join(":"),
+          alert: alert && isEnabled(alert) ? alert : undefined,
         }),
       },
     };
@@ -165,7 +165,7 @@ class SettingsReader {
         routerId: lastStatement(block, "virtual_router_id")?.values[0],
         interface: lastStatement(block, "interface"),
       }),
-      addresses: addresses.flatMap((each) => this.readAddress(each, from.values[0] ?? "")),
+      addresses: addresses.flatMap((statement) => this.readAddress(statement, from.values[0] ?? "")),
       routes: listItems(block, "virtual_routes"),
       tracked: this.readTrackedChecks(block),
       ...readNotifications(block),
@@ -181,11 +181,11 @@ class SettingsReader {
       const hasDelay = delay && seconds > 0 && !nopreempt;
       return defined({ nopreempt, preemptDelay: hasDelay ? { seconds, from: delay } : undefined });
     }
-    for (const each of [nopreempt, delay]) {
-      if (each)
+    for (const statement of [nopreempt, delay]) {
+      if (statement)
         this.addNote(
           "ineffective",
-          each,
+          statement,
           "has no effect with `state MASTER`: the address fails back immediately, as it does in keepalived",
         );
     }
@@ -193,18 +193,18 @@ class SettingsReader {
   }
 
   private readAddress(from: Statement, instance: string): readonly Address[] {
-    const [ip = "", prefix, ...more] = from.keyword.split("/");
+    const [ip = "", prefix, ...extraFields] = from.keyword.split("/");
     const address = parseIpAddress(ip);
-    if (!address || more.length > 0 || !/^\d{1,3}$/.test(prefix ?? "0")) {
+    if (!address || extraFields.length > 0 || !/^\d{1,3}$/.test(prefix ?? "0")) {
       this.addNote("unknown", from, "not an IP address; skipped");
       return [];
     }
-    const holder = this.holders.get(address.canonical);
-    if (holder !== undefined) {
-      this.addNote("ineffective", from, `already belongs to ${holder}; skipped`);
+    const owner = this.instanceByAddress.get(address.canonical);
+    if (owner !== undefined) {
+      this.addNote("ineffective", from, `already belongs to ${owner}; skipped`);
       return [];
     }
-    this.holders.set(address.canonical, instance);
+    this.instanceByAddress.set(address.canonical, instance);
     return [{ ip, from, ...defined({ prefix, nic: wordAfter(from, "dev") }) }];
   }
 
@@ -231,9 +231,9 @@ class SettingsReader {
   // ---- checks ----
 
   private readTrackedChecks(block: readonly Statement[]): readonly TrackedCheck[] {
-    const named = [...listItems(block, "track_script"), ...listItems(block, "track_process")];
+    const trackItems = [...listItems(block, "track_script"), ...listItems(block, "track_process")];
     return [
-      ...named.flatMap((from) => {
+      ...trackItems.flatMap((from) => {
         const check = this.checks.get(from.keyword);
         if (!check) this.noteUnknownName(from, "vrrp_script", [...this.checks.keys()]);
         return check ? [this.readTrackedCheck(check, from)] : [];
@@ -251,7 +251,7 @@ class SettingsReader {
     return { check, from, weight, reverse: weightText === undefined ? check.reverse : from.values.includes("reverse") };
   }
 
-  private check(
+  private readCheck(
     from: Statement,
     keyword: string,
     kind: "command" | "program",
@@ -340,7 +340,7 @@ function readNotifications(block: readonly Statement[]): Notifications {
   };
 }
 
-export function isOn({ values }: Statement): boolean {
+export function isEnabled({ values }: Statement): boolean {
   return !/^(off|false|no)$/i.test(values[0] ?? "on");
 }
 
@@ -354,6 +354,6 @@ function listItems(block: readonly Statement[], keyword: string): readonly State
 }
 
 function wordAfter({ values }: Statement, word: string): string | undefined {
-  const at = values.indexOf(word);
-  return at < 0 ? undefined : values[at + 1];
+  const index = values.indexOf(word);
+  return index < 0 ? undefined : values[index + 1];
 }

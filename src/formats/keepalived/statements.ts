@@ -32,8 +32,8 @@ type ReportError = (at: FilePosition, message: string, hint?: string) => void;
 export interface ReadingContext {
   /** The node that the file belongs to, for `@NAME` conditions. */
   readonly node: NodeName;
-  /** Returns the files that match an include pattern in the file `from`. */
-  readonly include: (pattern: string, from: string) => readonly TextFile[];
+  /** Returns the files that match an include pattern in `includingFile`. */
+  readonly include: (pattern: string, includingFile: string) => readonly TextFile[];
   readonly reportError: ReportError;
 }
 
@@ -46,7 +46,7 @@ const CONTROL_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/;
 export function readStatements(file: TextFile, context: ReadingContext): readonly Statement[] {
   const reader = new StatementReader(context);
   reader.read(file, []);
-  return reader.end();
+  return reader.finish();
 }
 
 interface Word {
@@ -60,7 +60,8 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 class StatementReader {
   private readonly topLevel: Statement[] = [];
   /** The open blocks, innermost last. */
-  private readonly open: { readonly at: FilePosition; readonly keyword: string; readonly block: Statement[] }[] = [];
+  private readonly openBlocks: { readonly at: FilePosition; readonly keyword: string; readonly block: Statement[] }[] =
+    [];
   private readonly parameters = new Map<string, string>();
   private linesLeft = MAX_LINES;
 
@@ -76,10 +77,10 @@ class StatementReader {
       if (this.linesLeft-- <= 0) return;
       const at = { file, line: index + 1, column: 1 };
       if (this.linesLeft === 0) this.context.reportError(at, `more than ${MAX_LINES} lines after expanding includes`);
-      const control = line.search(CONTROL_CHARACTER);
-      if (control >= 0) {
+      const controlIndex = line.search(CONTROL_CHARACTER);
+      if (controlIndex >= 0) {
         this.context.reportError(
-          { ...at, column: control + 1 },
+          { ...at, column: controlIndex + 1 },
           "the line contains a control character and is skipped",
         );
         continue;
@@ -91,23 +92,23 @@ class StatementReader {
     }
   }
 
-  end(): readonly Statement[] {
-    for (const { at, keyword } of this.open)
+  finish(): readonly Statement[] {
+    for (const { at, keyword } of this.openBlocks)
       this.context.reportError(at, `the block of ${keyword} is never closed: a } is missing`);
     return this.topLevel;
   }
 
   /** Evaluates a leading `@NAME` or `@^NAME`. Returns the remaining words, or none if the condition is false. */
   private applyCondition(words: readonly Word[]): readonly Word[] {
-    const [, not, name] = /^@(\^?)(.*)$/.exec(words[0]?.text ?? "") ?? [];
+    const [, negation, name] = /^@(\^?)(.*)$/.exec(words[0]?.text ?? "") ?? [];
     if (name === undefined) return words;
-    return (name === this.context.node) === (not === "") ? words.slice(1) : [];
+    return (name === this.context.node) === (negation === "") ? words.slice(1) : [];
   }
 
   /** Returns false for an unsupported line, whose continuation lines must be skipped as well. */
   private readLine(words: readonly Word[], includeStack: readonly string[], continues: boolean): boolean {
     const [first] = words;
-    const [, parameter, beginning = ""] = /^\$(\w+)=(.*)$/s.exec(first?.text ?? "") ?? [];
+    const [, parameter, valueStart = ""] = /^\$(\w+)=(.*)$/s.exec(first?.text ?? "") ?? [];
     if (first && (/^~(SEQ|LST)/.test(first.text) || (parameter !== undefined && continues))) {
       this.context.reportError(
         first.at,
@@ -116,7 +117,7 @@ class StatementReader {
       return false;
     }
     if (parameter !== undefined) {
-      this.parameters.set(parameter, [beginning, ...words.slice(1).map(({ text }) => text)].join(" ").trim());
+      this.parameters.set(parameter, [valueStart, ...words.slice(1).map(({ text }) => text)].join(" ").trim());
     } else {
       this.addStatements(
         this.applyCondition(words.flatMap((word) => this.substitute(word, includeStack.at(-1) ?? ""))),
@@ -131,42 +132,42 @@ class StatementReader {
     for (const word of words) {
       if (!word.brace) statement.push(word);
       else {
-        this.add(statement, includeStack);
+        this.addStatement(statement, includeStack);
         if (word.text === "{") this.openBlock(word.at, statement.length > 0);
-        else if (!this.open.pop()) this.context.reportError(word.at, "unmatched }: no block is open");
+        else if (!this.openBlocks.pop()) this.context.reportError(word.at, "unmatched }: no block is open");
         statement = [];
       }
     }
-    this.add(statement, includeStack);
+    this.addStatement(statement, includeStack);
   }
 
-  private add([first, ...values]: readonly Word[], includeStack: readonly string[]): void {
+  private addStatement([first, ...values]: readonly Word[], includeStack: readonly string[]): void {
     if (!first) return;
     const statement = { keyword: first.text, values: values.map(({ text }) => text), at: first.at };
     if (/^include[rmwba]?$/.test(first.text)) this.include(statement, includeStack);
-    else this.current.push(statement);
+    else this.currentBlock.push(statement);
   }
 
-  private get current(): Statement[] {
-    return this.open.at(-1)?.block ?? this.topLevel;
+  private get currentBlock(): Statement[] {
+    return this.openBlocks.at(-1)?.block ?? this.topLevel;
   }
 
-  /** `follows` is true if the brace is on the same line as its statement. Otherwise it belongs to the previous one. */
-  private openBlock(at: FilePosition, follows: boolean): void {
-    const owner: Mutable<Statement> | undefined = this.current.at(-1);
+  /** `isOnStatementLine` is false if the brace starts a line, in which case it belongs to the previous statement. */
+  private openBlock(at: FilePosition, isOnStatementLine: boolean): void {
+    const owner: Mutable<Statement> | undefined = this.currentBlock.at(-1);
     const block: Statement[] = [];
     if (!owner || owner.block) this.context.reportError(at, "expected a keyword before {");
     else owner.block = block;
-    this.open.push({ at: follows && owner ? owner.at : at, keyword: owner?.keyword ?? "{", block });
+    this.openBlocks.push({ at: isOnStatementLine && owner ? owner.at : at, keyword: owner?.keyword ?? "{", block });
   }
 
   private include({ keyword, values, at }: Statement, includeStack: readonly string[]): void {
     const { include, reportError } = this.context;
     const pattern = values.join(" ");
-    const found = include(pattern, at.file);
-    if (found.length === 0 && !/[*?[{]/.test(pattern))
+    const files = include(pattern, at.file);
+    if (files.length === 0 && !/[*?[{]/.test(pattern))
       reportError(at, `${keyword} ${pattern}: the file does not exist or is not readable`);
-    for (const file of found) {
+    for (const file of files) {
       const cycleStart = includeStack.indexOf(file.file);
       if (cycleStart < 0) this.read(file, includeStack);
       else reportError(at, `include cycle: ${[...includeStack.slice(cycleStart), file.file].join(" -> ")}`);
@@ -180,7 +181,7 @@ class StatementReader {
     for (let round = 0; round < MAX_SUBSTITUTIONS; round++) {
       const next = text.replace(
         /\$\{(\w+)\}|\$(\w+)(?=\s|$)/,
-        (found, braced, bare) => this.parameterValue(braced ?? bare, file) ?? found,
+        (match, braced, bare) => this.parameterValue(braced ?? bare, file) ?? match,
       );
       if (next === text || next.length > 10_000) break;
       text = next;
@@ -191,11 +192,11 @@ class StatementReader {
   }
 
   private parameterValue(parameter: string, file: string): string | undefined {
-    const known: Readonly<Record<string, string>> = {
+    const builtIns: Readonly<Record<string, string>> = {
       ...{ _HASH: "#", _BANG: "!", _INSTANCE: this.context.node },
       _PWD: file.includes("/") ? file.replace(/\/[^/]*$/, "") : ".",
     };
-    return this.parameters.get(parameter) ?? (Object.hasOwn(known, parameter) ? known[parameter] : undefined);
+    return this.parameters.get(parameter) ?? (Object.hasOwn(builtIns, parameter) ? builtIns[parameter] : undefined);
   }
 }
 
@@ -220,10 +221,10 @@ function splitWords(line: string, at: FilePosition, { reportError }: ReadingCont
 function unquote(token: string, reportError: () => void): string {
   return token.replace(
     QUOTED,
-    (_, double?: string, end?: string, single?: string, singleEnd?: string, escaped?: string) => {
+    (_, double?: string, doubleEnd?: string, single?: string, singleEnd?: string, escaped?: string) => {
       const inner = double ?? single;
       if (inner === undefined) return escaped ?? "";
-      if (!(end || singleEnd)) reportError();
+      if (!(doubleEnd || singleEnd)) reportError();
       return inner.replace(/\\(.)/gsu, (__, character: string) => ({ n: "\n", t: "\t" })[character] ?? character);
     },
   );

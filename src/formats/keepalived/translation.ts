@@ -14,9 +14,9 @@ import type { ImportNote } from "../common/import-notes.js";
 import type { Problem } from "../common/problem.js";
 import type { ImportSources } from "../common/source-comments.js";
 import { instanceMembers } from "./addresses.js";
-import { ImportBuilder, type Member } from "./builder.js";
+import { type GroupMember, ImportBuilder } from "./builder.js";
 import { CheckResources, otherNodesConstraint } from "./checks.js";
-import { type Candidate, computeScores, type Election } from "./election.js";
+import { type Candidate, computeScores, type ElectionScores } from "./election.js";
 import { type FailoverUnit, findFailoverUnits, trackedChecks } from "./failover-units.js";
 import { checkKeywords } from "./keywords.js";
 import { type AlertContext, addAlerts } from "./notifications.js";
@@ -56,9 +56,9 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
     builder.notes.push(...checkKeywords(statements));
     return readSettings(statements, file.node, (note) => builder.notes.push(note));
   });
-  const translation = new Translation(nodes, builder, context);
-  for (const unit of findFailoverUnits(nodes)) translation.addUnit(unit);
-  const configuration = builder.build(translation.isLeased);
+  const translator = new KeepalivedTranslator(nodes, builder, context);
+  for (const unit of findFailoverUnits(nodes)) translator.addUnit(unit);
+  const configuration = builder.build(translator.isLeased);
   return {
     configuration,
     sources: builder.sources,
@@ -92,8 +92,8 @@ interface PlannedCheck {
   readonly score: Score;
 }
 
-class Translation {
-  /** Leases need a third vote. */
+class KeepalivedTranslator {
+  /** Whether the addresses use leases. Leases need a majority to survive one failure, and so at least three nodes. */
   readonly isLeased: boolean;
   private readonly checks: CheckResources;
 
@@ -109,8 +109,8 @@ class Translation {
   addUnit(unit: FailoverUnit): void {
     const { builder } = this;
     const election = computeScores(this.listCandidates(unit));
-    const planned = this.planChecks(unit, election);
-    const members = this.listMembers(unit, planned);
+    const plannedChecks = this.planChecks(unit, election);
+    const members = this.listMembers(unit, plannedChecks);
     if (members.length === 0) return;
     const nodesWithoutInstance = this.nodes.filter(
       (settings) => !unit.definitions.some((definition) => definition.settings === settings),
@@ -121,51 +121,54 @@ class Translation {
         unit.from,
         `${nodesWithoutInstance.map(({ node }) => node).join(", ")} may also hold this address, although it is missing from their files`,
       );
-    const weightedMembers = planned.filter(({ isGroupMember, score }) => isGroupMember && score !== INFINITY);
+    const weightedMembers = plannedChecks.filter(({ isGroupMember, score }) => isGroupMember && score !== INFINITY);
     const stickiness = weightedMembers.reduce((sum, { score }) => sum + score, election.stickiness);
     const meta: Values = stickiness > 0 ? { "resource-stickiness": String(stickiness) } : {};
     const [id, address] = builder.addGroup(unit.name, members, meta, unit.from);
     builder.recordSources(["resources", id], [[["meta"], stickinessSource(unit) ?? weightedMembers[0]?.tracked.from]]);
     this.addLocations(id, unit, election);
-    for (const each of planned) if (!each.isGroupMember) this.addCheckConstraint(id, each, election);
-    const programs = planned.flatMap(({ program }) => program ?? []);
+    for (const plannedCheck of plannedChecks)
+      if (!plannedCheck.isGroupMember) this.addCheckConstraint(id, plannedCheck, election);
+    const programs = plannedChecks.flatMap(({ program }) => program ?? []);
     addAlerts(unit, address, programs, builder, this.context);
   }
 
   // ---- priorities ----
 
   private listCandidates(unit: FailoverUnit): readonly Candidate[] {
-    const all = this.nodes.flatMap((settings): readonly Candidate[] => {
-      const definition = unit.definitions.find((one) => one.settings === settings);
+    const candidates = this.nodes.flatMap((settings): readonly Candidate[] => {
+      const definition = unit.definitions.find((other) => other.settings === settings);
       if (!definition) return [];
       const { priority, nopreempt, preemptDelay } = definition.instance;
       const weights = new Map(trackedChecks(unit, settings).map(({ check, weight }) => [check.name, weight]));
       const preemption = { nopreempt: nopreempt !== undefined, hasPreemptDelay: preemptDelay !== undefined };
       return [{ node: settings.node, priority, ...preemption, weights }];
     });
-    const [only] = all;
-    return only && this.nodes.length === 1 ? [only, this.assumePeer(only, unit)] : all;
+    const [firstCandidate] = candidates;
+    return firstCandidate && this.nodes.length === 1
+      ? [firstCandidate, this.assumePeer(firstCandidate, unit)]
+      : candidates;
   }
 
   /** With only one file, the other nodes are assumed to have a priority that is lower by 1, or higher for a BACKUP. */
-  private assumePeer(only: Candidate, { definitions }: FailoverUnit): Candidate {
+  private assumePeer(candidate: Candidate, { definitions }: FailoverUnit): Candidate {
     const [definition] = definitions;
-    const isBackup = definition?.instance.isBackup === true && !only.nopreempt;
-    const priority = only.priority + (isBackup ? 1 : -1);
+    const isBackup = definition?.instance.isBackup === true && !candidate.nopreempt;
+    const priority = candidate.priority + (isBackup ? 1 : -1);
     if (definition) {
       const assumption = `have a ${isBackup ? "higher" : "lower"} priority for ${definition.instance.name}`;
       const peers = definition.settings.peers.map(({ keyword }) => keyword).join(", ");
-      const others = peers === "" ? "the other nodes" : `the nodes at ${peers}`;
+      const peerDescription = peers === "" ? "the other nodes" : `the nodes at ${peers}`;
       this.builder.addNote(
         "assumed",
         definition.instance.priorityFrom,
-        `assuming that ${others} ${assumption}; pass NODE=FILE for each node to import the real priorities`,
+        `assuming that ${peerDescription} ${assumption}; pass NODE=FILE for each node to import the real priorities`,
       );
     }
-    return { ...only, node: OTHER_NODES, priority, nopreempt: false, hasPreemptDelay: false };
+    return { ...candidate, node: OTHER_NODES, priority, nopreempt: false, hasPreemptDelay: false };
   }
 
-  private addLocations(id: ResourceId, { definitions }: FailoverUnit, { locations, preemption }: Election): void {
+  private addLocations(id: ResourceId, { definitions }: FailoverUnit, { locations, preemption }: ElectionScores): void {
     const { builder } = this;
     for (const [node, score] of locations) {
       const instance = instanceOn(node, definitions);
@@ -179,11 +182,11 @@ class Translation {
         } as const;
         builder.addConstraint(constraint, instance.priorityFrom);
       } else {
-        const [only] = definitions;
-        if (only)
+        const [definition] = definitions;
+        if (definition)
           builder.addConstraint(
-            otherNodesConstraint(builder.uniqueId(`${id}-elsewhere`), id, only.settings.node, score),
-            only.instance.priorityFrom,
+            otherNodesConstraint(builder.uniqueId(`${id}-elsewhere`), id, definition.settings.node, score),
+            definition.instance.priorityFrom,
           );
       }
     }
@@ -193,12 +196,12 @@ class Translation {
 
   // ---- checks ----
 
-  private planChecks(unit: FailoverUnit, { checks }: Election): readonly PlannedCheck[] {
+  private planChecks(unit: FailoverUnit, { checks }: ElectionScores): readonly PlannedCheck[] {
     const { readScript } = this.context;
-    const all = this.nodes.flatMap((settings) => trackedChecks(unit, settings));
-    return all.flatMap((tracked, index): readonly PlannedCheck[] => {
+    const allChecks = this.nodes.flatMap((settings) => trackedChecks(unit, settings));
+    return allChecks.flatMap((tracked, index): readonly PlannedCheck[] => {
       const { check, reverse } = tracked;
-      if (all.findIndex((other) => other.check.name === check.name) < index) return [];
+      if (allChecks.findIndex((other) => other.check.name === check.name) < index) return [];
       const program = reverse ? undefined : detectProgram(check, readScript);
       const isGroupMember = program !== undefined && isStartedByNotify(unit, program, readScript);
       return [{ tracked, isGroupMember, score: checks.get(check.name) ?? INFINITY, ...defined({ program }) }];
@@ -208,7 +211,7 @@ class Translation {
   private addCheckConstraint(
     id: ResourceId,
     { tracked, program, score }: PlannedCheck,
-    { ineffectiveChecks }: Election,
+    { ineffectiveChecks }: ElectionScores,
   ): void {
     if (program) this.checks.colocateWithProgram(id, program, tracked, score);
     else this.checks.addCheckRule(id, tracked, score);
@@ -225,11 +228,11 @@ class Translation {
 
   // ---- group members ----
 
-  private listMembers({ definitions }: FailoverUnit, planned: readonly PlannedCheck[]): readonly Member[] {
+  private listMembers({ definitions }: FailoverUnit, plannedChecks: readonly PlannedCheck[]): readonly GroupMember[] {
     const [first] = definitions;
     const instances = definitions.flatMap(({ settings, instance }) => (settings === first?.settings ? [instance] : []));
     const addresses = instances.flatMap((instance) => instanceMembers(instance, this.isLeased, this.builder));
-    const programs = planned.flatMap(({ isGroupMember, program, tracked: { check } }): readonly Member[] =>
+    const programs = plannedChecks.flatMap(({ isGroupMember, program, tracked: { check } }): readonly GroupMember[] =>
       isGroupMember && program
         ? [
             {

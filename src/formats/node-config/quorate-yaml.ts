@@ -91,7 +91,7 @@ const SETTINGS = mapping({
 });
 
 /** The input of the checks that span several keys, which run even if other parts of the file are invalid. */
-const VALID_MEMBERSHIP = z.object({
+const PARTIAL_MEMBERSHIP = z.object({
   node: ifValid(NAME),
   nodes: ifValid(z.array(ifValid(z.object({ ...NODE_FIELDS, votes: ifValid(NODE_FIELDS.votes) })))),
   quorum: ifValid(
@@ -138,8 +138,8 @@ interface NodeEntry {
 }
 
 function readMembership(document: SettingsDocument): MembershipConfig {
-  const valid = document.extract(VALID_MEMBERSHIP);
-  const entries = (valid?.nodes ?? []).flatMap((node, index): NodeEntry[] => {
+  const validFields = document.extract(PARTIAL_MEMBERSHIP);
+  const entries = (validFields?.nodes ?? []).flatMap((node, index): NodeEntry[] => {
     const path = ["nodes", index];
     checkAddressKeys(document, path);
     const addresses = node?.addresses ?? (node?.address && [node.address]);
@@ -150,35 +150,39 @@ function readMembership(document: SettingsDocument): MembershipConfig {
   checkUnique(document, entries);
   checkLinks(document, entries);
   const names = entries.map(({ name }) => name);
-  if (valid?.node && !names.includes(valid.node)) {
+  if (validFields?.node && !names.includes(validFields.node)) {
     document.report(
       ["node"],
-      `node is ${quoted(valid.node)}, which is not in the list of nodes`,
-      nearestName(valid.node, names),
+      `node is ${quoted(validFields.node)}, which is not in the list of nodes`,
+      nearestName(validFields.node, names),
     );
   }
   const nodes = Object.fromEntries(entries.map(({ name, id, addresses, votes }) => [name, { id, addresses, votes }]));
-  return { nodes, quorum: readQuorum(document, defined(valid?.quorum ?? {}), nodes) };
+  return { nodes, quorum: readQuorum(document, defined(validFields?.quorum ?? {}), nodes) };
 }
 
-function checkAddressKeys(document: SettingsDocument, node: KeyPath): void {
-  const [single, list] = [document.has([...node, "address"]), document.has([...node, "addresses"])];
-  if (single && list) document.report([...node, "addresses"], 'a node must have "address" or "addresses", not both');
-  if (!single && !list) document.report(node, 'a node must have "address" or "addresses"');
+function checkAddressKeys(document: SettingsDocument, nodePath: KeyPath): void {
+  const [hasAddress, hasAddressList] = [
+    document.has([...nodePath, "address"]),
+    document.has([...nodePath, "addresses"]),
+  ];
+  if (hasAddress && hasAddressList)
+    document.report([...nodePath, "addresses"], 'a node must have "address" or "addresses", not both');
+  if (!hasAddress && !hasAddressList) document.report(nodePath, 'a node must have "address" or "addresses"');
 }
 
 function checkUnique(document: SettingsDocument, nodes: readonly NodeEntry[]): void {
   const firstUse = new Map<string, KeyPath>();
-  const check = (key: string, value: string, path: KeyPath) => {
+  const checkValue = (key: string, value: string, path: KeyPath) => {
     const identity = `${key} ${parseIpAddress(value)?.canonical ?? value}`;
     const first = firstUse.get(identity);
     if (first) document.report(path, `${key} ${value} is already used on line ${document.position(first).line}`);
     else firstUse.set(identity, path);
   };
   for (const { name, id, addresses, path, addressPath } of nodes) {
-    check("name", name, [...path, "name"]);
-    check("id", String(id), [...path, "id"]);
-    for (const [link, address] of addresses.entries()) check("address", address, [...addressPath, link]);
+    checkValue("name", name, [...path, "name"]);
+    checkValue("id", String(id), [...path, "id"]);
+    for (const [link, address] of addresses.entries()) checkValue("address", address, [...addressPath, link]);
   }
 }
 
@@ -186,11 +190,14 @@ function checkUnique(document: SettingsDocument, nodes: readonly NodeEntry[]): v
 function checkLinks(document: SettingsDocument, [first, ...others]: readonly NodeEntry[]): void {
   if (!first) return;
   const family = (node: NodeEntry, link: number) => `IPv${parseIpAddress(node.addresses[link] ?? "")?.family}`;
-  const count = ({ name, addresses: { length } }: NodeEntry) =>
+  const describeAddressCount = ({ name, addresses: { length } }: NodeEntry) =>
     `${name} has ${length} address${length === 1 ? "" : "es"}`;
   for (const node of others) {
     if (node.addresses.length !== first.addresses.length) {
-      document.report(node.addressPath, `${count(node)}, but ${count(first)}: every node needs one address per link`);
+      document.report(
+        node.addressPath,
+        `${describeAddressCount(node)}, but ${describeAddressCount(first)}: every node needs one address per link`,
+      );
       continue;
     }
     for (const link of node.addresses.keys()) {

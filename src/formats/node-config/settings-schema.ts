@@ -9,12 +9,12 @@ import * as z from "zod/mini";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import {
+  createProblemList,
   type Position,
   type Problem,
-  problemList,
   quoted,
   type ReportProblem,
-  START,
+  START_OF_FILE,
   sortedProblems,
 } from "../common/problem.js";
 import { readYaml, reportWrongKind, type YamlItem } from "../common/yaml-item.js";
@@ -93,14 +93,14 @@ export class SettingsDocument {
 
   /** Returns undefined, after reporting every issue, if the document does not match the schema. */
   validate<T>(schema: z.ZodMiniType<T>): T | undefined {
-    const result = schema.safeParse(toData(this.root));
+    const result = schema.safeParse(toPlainValue(this.root));
     for (const issue of result.error?.issues ?? []) this.reportIssue(issue);
     return result.data;
   }
 
   /** Like `validate`, but reports nothing. */
   extract<T>(schema: z.ZodMiniType<T>): T | undefined {
-    return schema.safeParse(toData(this.root)).data;
+    return schema.safeParse(toPlainValue(this.root)).data;
   }
 
   report(path: KeyPath, message: string, hint?: string): void {
@@ -113,7 +113,7 @@ export class SettingsDocument {
 
   /** The position of the value at `path` or, if that is missing, of its nearest ancestor. */
   position(path: KeyPath): Position {
-    return path.length === 0 ? START : (this.find(path)?.at ?? this.position(path.slice(0, -1)));
+    return path.length === 0 ? START_OF_FILE : (this.find(path)?.at ?? this.position(path.slice(0, -1)));
   }
 
   private find(path: KeyPath): YamlItem | undefined {
@@ -126,8 +126,8 @@ export class SettingsDocument {
   private reportIssue(issue: z.core.$ZodIssue): void {
     const { path, message } = issue;
     const item = this.find(path);
-    const subject = this.describe(path);
-    if (!item) this.report(path, `missing key "${subject}" in ${this.describe(path.slice(0, -1))}`);
+    const subject = this.describePath(path);
+    if (!item) this.report(path, `missing key "${subject}" in ${this.describePath(path.slice(0, -1))}`);
     else if (issue.code === "invalid_type") {
       reportWrongKind(item, subject, YAML_KINDS[issue.expected] ?? "scalar", this.reportAt);
     } else if (issue.code === "unrecognized_keys" && item.kind === "mapping") {
@@ -137,18 +137,18 @@ export class SettingsDocument {
     } else this.report(path, `${subject} ${message}`, issue.code === "custom" ? issue.params?.hint : undefined);
   }
 
-  private describe(path: KeyPath): string {
+  private describePath(path: KeyPath): string {
     const key = path.at(-1) ?? this.name;
-    return typeof key === "number" ? `entry ${key + 1} of ${this.describe(path.slice(0, -1))}` : String(key);
+    return typeof key === "number" ? `entry ${key + 1} of ${this.describePath(path.slice(0, -1))}` : String(key);
   }
 }
 
 const YAML_KINDS: Readonly<Record<string, YamlItem["kind"]>> = { object: "mapping", array: "list" };
 
-function toData(item: YamlItem): unknown {
+function toPlainValue(item: YamlItem): unknown {
   if (item.kind === "scalar") return item.absent ? null : item.text;
-  if (item.kind === "list") return item.items.map(toData);
-  return Object.fromEntries(item.entries.map(({ key, value }) => [key, toData(value)]));
+  if (item.kind === "list") return item.items.map(toPlainValue);
+  return Object.fromEntries(item.entries.map(({ key, value }) => [key, toPlainValue(value)]));
 }
 
 /** `name` is what messages call the top level, such as "quorate.yaml". Problems are sorted by position. */
@@ -158,7 +158,7 @@ export function parseSettings<Config>(
   name: string,
   read: (document: SettingsDocument) => Config | undefined,
 ): SettingsResult<Config> {
-  const { problems, report } = problemList(file);
+  const { problems, report } = createProblemList(file);
   const root = readYaml(text, report);
   const config = root && read(new SettingsDocument(root, name, report));
   return config && problems.length === 0

@@ -40,7 +40,7 @@ export interface WitnessConfig {
 }
 
 /** Three times the maximum token timeout. */
-const MAX_LEASE: Millis = 180_000;
+const MAX_LEASE_MS: Millis = 180_000;
 
 const CLUSTER_NAME = textMatching('a name made of letters, digits, ".", "_" and "-"', (text) =>
   /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text),
@@ -49,7 +49,7 @@ const CLUSTER_NAME = textMatching('a name made of letters, digits, ".", "_" and 
 const SETTINGS = mapping({
   listen: z.optional(textMatching("an IPv4 or IPv6 address", (text) => parseIpAddress(text) !== undefined)),
   port: z._default(PORT, 5403),
-  longest_lease: z._default(duration(1000, MAX_LEASE), 10_000),
+  longest_lease: z._default(duration(1000, MAX_LEASE_MS), 10_000),
   state: z._default(ABSOLUTE_PATH, "/var/lib/quorate-witness"),
   log: LOG_LEVEL,
   clusters: nonEmptyList(mapping({ name: CLUSTER_NAME, key: ABSOLUTE_PATH })),

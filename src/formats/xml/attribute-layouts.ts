@@ -38,8 +38,8 @@ export class AttributeLayouts {
 
   /** Counts the layout of an element that the reader has validated. */
   record(tag: string, names: readonly string[]): void {
-    const known = this.layouts.get(tag) ?? [];
-    if (known.length >= MAX_LAYOUTS_PER_TAG || names.length > MAX_ATTRIBUTES) return;
+    const tagLayouts = this.layouts.get(tag) ?? [];
+    if (tagLayouts.length >= MAX_LAYOUTS_PER_TAG || names.length > MAX_ATTRIBUTES) return;
     if (this.occurrences.size >= MAX_COUNTED_LAYOUTS) return;
     const key = `${tag} ${names.join(" ")}`;
     const count = (this.occurrences.get(key) ?? 0) + 1;
@@ -47,6 +47,6 @@ export class AttributeLayouts {
     if (count !== MIN_OCCURRENCES) return;
     // The dot is the only character of an XML name that is special in a pattern.
     const source = names.map((name) => ` ${name.replaceAll(".", "\\.")}=${PLAIN_VALUE}`).join("");
-    this.layouts.set(tag, [...known, { names, pattern: new RegExp(`${source} ?(?=[/>])`, "y") }]);
+    this.layouts.set(tag, [...tagLayouts, { names, pattern: new RegExp(`${source} ?(?=[/>])`, "y") }]);
   }
 }

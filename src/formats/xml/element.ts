@@ -38,20 +38,21 @@ export function childrenOf(parent: XmlElement | undefined, tag: string): readonl
 
 /** Converts offsets in a text to line and column. */
 export class LineTable {
-  private readonly starts: number[] = [0];
+  private readonly lineStarts: number[] = [0];
 
   constructor(text: string) {
-    for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) this.starts.push(at + 1);
+    for (let newline = text.indexOf("\n"); newline >= 0; newline = text.indexOf("\n", newline + 1))
+      this.lineStarts.push(newline + 1);
   }
 
   position(offset: number): Position {
     let low = 0;
-    let high = this.starts.length;
+    let high = this.lineStarts.length;
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
-      if ((this.starts[middle] as number) <= offset) low = middle;
+      if ((this.lineStarts[middle] as number) <= offset) low = middle;
       else high = middle;
     }
-    return { line: low + 1, column: Math.max(0, offset - (this.starts[low] as number)) + 1 };
+    return { line: low + 1, column: Math.max(0, offset - (this.lineStarts[low] as number)) + 1 };
   }
 }

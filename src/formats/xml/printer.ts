@@ -3,25 +3,27 @@ import type { XmlElement } from "./element.js";
 
 export function printXml(root: XmlElement): string {
   const lines: string[] = [];
-  printInto(lines, root, "");
+  appendElementLines(lines, root, "");
   return `${lines.join("\n")}\n`;
 }
 
 /** Prints an element on one line. */
 export function printXmlFlat(element: XmlElement): string {
-  const start = formatStartTag(element);
-  if (element.children.length === 0) return `<${start}/>`;
-  return `<${start}>${element.children.map(printXmlFlat).join("")}</${element.tag}>`;
+  const startTag = formatStartTag(element);
+  if (element.children.length === 0) return `<${startTag}/>`;
+  return `<${startTag}>${element.children.map(printXmlFlat).join("")}</${element.tag}>`;
 }
 
-function printInto(lines: string[], element: XmlElement, indent: string): void {
-  const start = `${indent}<${formatStartTag(element)}`;
+function appendElementLines(lines: string[], element: XmlElement, indent: string): void {
+  const startTag = `${indent}<${formatStartTag(element)}`;
   if (element.children.length === 0) {
-    lines.push(element.text === undefined ? `${start}/>` : `${start}>${escapeText(element.text)}</${element.tag}>`);
+    lines.push(
+      element.text === undefined ? `${startTag}/>` : `${startTag}>${escapeText(element.text)}</${element.tag}>`,
+    );
     return;
   }
-  lines.push(`${start}>`);
-  for (const child of element.children) printInto(lines, child, `${indent}  `);
+  lines.push(`${startTag}>`);
+  for (const child of element.children) appendElementLines(lines, child, `${indent}  `);
   lines.push(`${indent}</${element.tag}>`);
 }
 
@@ -29,7 +31,7 @@ function formatStartTag({ tag, attributes }: XmlElement): string {
   return [tag, ...Object.entries(attributes).map(([name, value]) => `${name}="${escapeAttribute(value)}"`)].join(" ");
 }
 
-const REFERENCES: Readonly<Record<string, string>> = {
+const CHARACTER_REFERENCES: Readonly<Record<string, string>> = {
   "&": "&amp;",
   "<": "&lt;",
   ">": "&gt;",
@@ -49,6 +51,6 @@ function escapeAttribute(value: string): string {
   if (!/[&<>"\p{Cc}]/u.test(value)) return value;
   return value.replace(
     /[&<>"\p{Cc}]/gu,
-    (character) => REFERENCES[character] ?? (character < " " ? "\ufffd" : character),
+    (character) => CHARACTER_REFERENCES[character] ?? (character < " " ? "\ufffd" : character),
   );
 }

@@ -10,6 +10,7 @@
 import { AttributeLayouts } from "./attribute-layouts.js";
 import type { XmlElement } from "./element.js";
 
+/** Upper limits on a document: its length in characters, its number of elements and its nesting depth. */
 export interface XmlLimits {
   readonly length: number;
   readonly elements: number;
@@ -74,8 +75,8 @@ const NAME = /[A-Za-z_:\u0080-\uffff][\w:.\u0080-\uffff-]*/y;
 
 class XmlReader {
   private offset = 0;
-  private count = 0;
-  private readonly open: OpenElement[] = [];
+  private elementCount = 0;
+  private readonly openElements: OpenElement[] = [];
   private readonly layouts = new AttributeLayouts();
   private root: XmlElement | undefined;
 
@@ -92,7 +93,7 @@ class XmlReader {
     }
     if (this.text.startsWith("\ufeff")) this.offset = 1;
     while (this.offset < this.text.length) this.readNext();
-    const unclosed = this.open.at(-1);
+    const unclosed = this.openElements.at(-1);
     if (unclosed) throw new XmlSyntaxError(this.text.length, `unexpected end of file inside <${unclosed.tag}>`);
     if (!this.root) throw new XmlSyntaxError(0, "not an XML document: no root element");
     return this.root;
@@ -105,15 +106,15 @@ class XmlReader {
     const { text, offset } = this;
     if (offset === text.length) return;
     if (text[offset] !== "<") throw new XmlSyntaxError(offset, "text between elements is not allowed");
-    const second = text[offset + 1];
-    if (second === "/") this.readEndTag();
-    else if (second === "?") this.readDelimited("<?", "?>", "processing instruction");
-    else if (second === "!") this.readDeclaration();
+    const nextCharacter = text[offset + 1];
+    if (nextCharacter === "/") this.readEndTag();
+    else if (nextCharacter === "?") this.readDelimited("<?", "?>", "processing instruction");
+    else if (nextCharacter === "!") this.readDeclaration();
     else this.readStartTag();
   }
 
   private readText(): void {
-    const parent = this.open.at(-1);
+    const parent = this.openElements.at(-1);
     const end = this.text.indexOf("<", this.offset);
     if (!parent || end <= this.offset) return;
     parent.text = (parent.text ?? "") + this.decodeReferences(this.text.slice(this.offset, end), this.offset);
@@ -123,7 +124,7 @@ class XmlReader {
   /** Reads a construct that starts with `<!`. */
   private readDeclaration(): void {
     const { text, offset } = this;
-    const parent = this.open.at(-1);
+    const parent = this.openElements.at(-1);
     if (text.startsWith("<!--", offset)) this.readDelimited("<!--", "-->", "comment");
     else if (text.startsWith("<!DOCTYPE", offset)) this.skipDocumentType();
     else if (this.lenient && parent && text.startsWith("<![CDATA[", offset)) {
@@ -157,24 +158,24 @@ class XmlReader {
   private readStartTag(): void {
     const offset = this.offset++;
     if (this.root) throw new XmlSyntaxError(offset, "more than one root element");
-    if (++this.count > this.limits.elements)
+    if (++this.elementCount > this.limits.elements)
       throw new XmlSyntaxError(offset, `the document has more than ${this.limits.elements} elements`);
-    if (this.open.length >= this.limits.depth) {
+    if (this.openElements.length >= this.limits.depth) {
       throw new XmlSyntaxError(offset, `elements are nested more than ${this.limits.depth} levels deep`);
     }
     const tag = this.readName();
     const opened: OpenElement = { tag, attributes: this.readAttributes(tag), children: [], offset };
-    const empty = this.text[this.offset] === "/";
-    if (empty) this.offset++;
+    const isSelfClosing = this.text[this.offset] === "/";
+    if (isSelfClosing) this.offset++;
     this.expect(">");
-    if (empty) this.complete(opened);
-    else this.open.push(opened);
+    if (isSelfClosing) this.finishElement(opened);
+    else this.openElements.push(opened);
   }
 
-  private complete(element: XmlElement): void {
-    const parent = this.open.at(-1);
+  private finishElement(element: XmlElement): void {
+    const parent = this.openElements.at(-1);
     if (!parent) this.root = element;
-    else if (!this.consume?.(element, this.open)) parent.children.push(element);
+    else if (!this.consume?.(element, this.openElements)) parent.children.push(element);
   }
 
   private readEndTag(): void {
@@ -183,8 +184,8 @@ class XmlReader {
     const tag = this.readName();
     this.skipSpace();
     this.expect(">");
-    const opened = this.open.pop();
-    if (opened?.tag === tag) this.complete(opened);
+    const opened = this.openElements.pop();
+    if (opened?.tag === tag) this.finishElement(opened);
     else
       throw new XmlSyntaxError(
         offset,
@@ -193,10 +194,10 @@ class XmlReader {
   }
 
   private readAttributes(tag: string): Record<string, string> {
-    const known = this.layouts.read(tag, this.text, this.offset);
-    if (known) {
-      this.offset = known.end;
-      return known.attributes;
+    const layoutMatch = this.layouts.read(tag, this.text, this.offset);
+    if (layoutMatch) {
+      this.offset = layoutMatch.end;
+      return layoutMatch.attributes;
     }
     const attributes: Record<string, string> = {};
     this.scanAttributes(attributes);
@@ -204,21 +205,22 @@ class XmlReader {
     return attributes;
   }
 
-  private scanAttributes(into: Record<string, string>): void {
+  private scanAttributes(attributes: Record<string, string>): void {
     for (;;) {
-      const before = this.offset;
+      const offsetBeforeSpace = this.offset;
       this.skipSpace();
       const next = this.text[this.offset];
       if (next === ">" || next === "/" || next === undefined) return;
-      if (this.offset === before) throw new XmlSyntaxError(this.offset, "expected a space before the attribute");
+      if (this.offset === offsetBeforeSpace)
+        throw new XmlSyntaxError(this.offset, "expected a space before the attribute");
       const start = this.offset;
       const name = this.readName();
       if (name === "__proto__") throw new XmlSyntaxError(start, "the attribute name __proto__ is not allowed");
-      if (Object.hasOwn(into, name)) throw new XmlSyntaxError(start, `duplicate attribute ${name}`);
+      if (Object.hasOwn(attributes, name)) throw new XmlSyntaxError(start, `duplicate attribute ${name}`);
       this.skipSpace();
       this.expect("=");
       this.skipSpace();
-      into[name] = this.readValue();
+      attributes[name] = this.readValue();
     }
   }
 
@@ -229,9 +231,9 @@ class XmlReader {
     const end = this.text.indexOf(quote, start);
     if (end < 0) throw new XmlSyntaxError(this.offset, "unterminated attribute value");
     const raw = this.text.slice(start, end);
-    const angle = raw.indexOf("<");
-    if (angle >= 0 && !this.lenient)
-      throw new XmlSyntaxError(start + angle, "< must be written as &lt; in an attribute value");
+    const bracketIndex = raw.indexOf("<");
+    if (bracketIndex >= 0 && !this.lenient)
+      throw new XmlSyntaxError(start + bracketIndex, "< must be written as &lt; in an attribute value");
     this.offset = end + 1;
     return this.decodeValue(raw, start);
   }
@@ -263,8 +265,8 @@ class XmlReader {
     while (isSpace(this.text.charCodeAt(this.offset))) this.offset++;
   }
 
-  private expect(mark: string): void {
-    if (this.text[this.offset] !== mark) throw new XmlSyntaxError(this.offset, `expected ${mark}`);
+  private expect(character: string): void {
+    if (this.text[this.offset] !== character) throw new XmlSyntaxError(this.offset, `expected ${character}`);
     this.offset++;
   }
 }
@@ -274,7 +276,7 @@ function isSpace(code: number): boolean {
   return code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
 }
 
-const PREDEFINED: Readonly<Record<string, string>> = {
+const PREDEFINED_ENTITIES: Readonly<Record<string, string>> = {
   "lt;": "<",
   "gt;": ">",
   "amp;": "&",
@@ -285,7 +287,7 @@ const PREDEFINED: Readonly<Record<string, string>> = {
 /** `reference` is the text after `&`. Returns undefined for unknown entities and for characters that XML forbids. */
 function resolveReference(reference: string): string | undefined {
   const numeric = /^#(?:x([0-9a-fA-F]+)|(\d+));$/.exec(reference);
-  if (!numeric) return Object.hasOwn(PREDEFINED, reference) ? PREDEFINED[reference] : undefined;
+  if (!numeric) return Object.hasOwn(PREDEFINED_ENTITIES, reference) ? PREDEFINED_ENTITIES[reference] : undefined;
   const code = numeric[1] === undefined ? Number(numeric[2]) : Number.parseInt(numeric[1], 16);
   const allowed = code >= 0x20 || code === 0x09 || code === 0x0a || code === 0x0d;
   const surrogate = code >= 0xd800 && code <= 0xdfff;

@@ -1,3 +1,4 @@
+/** The "Proxy Backends" section: how many servers of each backend are up, by node. */
 import type { Backend } from "../backends.js";
 import { nodeBackends } from "../backends.js";
 import type { DisplayOptions } from "../display-options.js";

@@ -33,7 +33,7 @@ export function cliConstraintLines(model: StatusModel, options: DisplayOptions):
 function cliConstraintText(constraint: LocationConstraint): string {
   const { resource, node, score } = constraint;
   const until = expiryTime(constraint);
-  const end = until === undefined ? "" : ` until ${formatDate(until)}`;
+  const untilText = until === undefined ? "" : ` until ${formatDate(until)}`;
   const hint = `to remove: crm resource clear ${resource}`;
-  return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${end} (${hint})`;
+  return `${resource} is ${score < 0 ? "banned from" : "pinned to"} ${node}${untilText} (${hint})`;
 }

@@ -12,7 +12,9 @@ export function formatDate(epochMs: number): string {
 /** Formats in local time: `09:28:33`. */
 export function formatTime(epochMs: number): string {
   const date = new Date(epochMs);
-  return [date.getHours(), date.getMinutes(), date.getSeconds()].map((part) => String(part).padStart(2, "0")).join(":");
+  return [date.getHours(), date.getMinutes(), date.getSeconds()]
+    .map((field) => String(field).padStart(2, "0"))
+    .join(":");
 }
 
 /** Formats in UTC, for machine-readable output: `2026-11-21 09:28:33Z`. */

@@ -13,6 +13,7 @@ export function failedFencingLines(model: StatusModel, options: DisplayOptions):
   return fencingSection("Failed Fencing Actions:", model, options, ["failed"]);
 }
 
+/** Renders the full fencing history if it is enabled, or else only the pending actions. */
 export function fencingLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (showsFullHistory(options))
     return fencingSection("Fencing History:", model, options, ["failed", "pending", "succeeded"]);
@@ -49,22 +50,23 @@ function lastOfEachKind(newestFirst: readonly FencingRecord[]): FencingRecord[] 
 
 function fencingLine(record: FencingRecord, options: DisplayOptions): Line {
   const byDelegate = record.delegate ? ` by ${record.delegate}` : "";
-  const last = options.fencingLevel === 3 ? "" : " last";
-  const start = `${fencingActionNoun(record.action)} of ${record.target}${byDelegate} for ${record.origin}${last} `;
+  const lastSuffix = options.fencingLevel === 3 ? "" : " last";
+  const action = fencingActionNoun(record.action);
+  const prefix = `${action} of ${record.target}${byDelegate} for ${record.origin}${lastSuffix} `;
   const reason = record.reason ? ` (${record.reason})` : "";
   const atTime = ` at ${formatDate(record.time)}`;
   switch (record.state) {
     case "pending":
-      return item(1, start, styled("pending", "warning"), record.progress ? ` (${record.progress})` : "");
+      return item(1, prefix, styled("pending", "warning"), record.progress ? ` (${record.progress})` : "");
     case "failed":
       return item(
         1,
-        start,
+        prefix,
         styled("failed", "bad"),
         `${reason}${atTime}${record.progress ? `; ${record.progress}` : ""}`,
       );
     case "succeeded":
-      return item(1, start, styled("successful", "good"), atTime);
+      return item(1, prefix, styled("successful", "good"), atTime);
   }
 }
 

@@ -22,24 +22,24 @@ import { heading, item, type Line, type Style, styled } from "./lines.js";
 
 /** Renders "Operations" if that section is enabled, or else "Migration Summary", which has only fail counts. */
 export function historyLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
-  const operations = options.sections.has("operations");
-  const failcounts = options.sections.has("failcounts");
-  if (!operations && !failcounts) return [];
+  const showsOperations = options.sections.has("operations");
+  const showsFailCounts = options.sections.has("failcounts");
+  if (!showsOperations && !showsFailCounts) return [];
   const nodeItems = filterNodes(model, options).flatMap(({ name, online }) => {
     const lines = online
-      ? nodeHistory(name, model, options).flatMap((history) => resourceHistory(history, options))
+      ? nodeHistory(name, model, options).flatMap((history) => resourceHistoryLines(history, options))
       : [];
     return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
   });
-  return [heading(operations ? "Operations:" : "Migration Summary:"), ...nodeItems];
+  return [heading(showsOperations ? "Operations:" : "Migration Summary:"), ...nodeItems];
 }
 
-function resourceHistory({ instance, failures, records }: ResourceHistory, options: DisplayOptions): Line[] {
-  const operations = options.sections.has("operations");
-  if (operations ? records.length + failures.count === 0 : failures.count === 0) return [];
+function resourceHistoryLines({ instance, failures, records }: ResourceHistory, options: DisplayOptions): Line[] {
+  const showsOperations = options.sections.has("operations");
+  if (showsOperations ? records.length + failures.count === 0 : failures.count === 0) return [];
   const failCount = failures.count > 0 ? failCountText(failures) : "";
   const threshold = `${instance.historyId}: migration-threshold=${instance.resource.migrationThreshold}`;
-  if (!operations) return [item(2, `${threshold}${failCount}`)];
+  if (!showsOperations) return [item(2, `${threshold}${failCount}`)];
   return [
     item(2, `${threshold}${failCount}:`),
     ...records.map((record) => item(3, operationText(record, options.timing))),
@@ -50,9 +50,9 @@ function failCountText({ count, lastFailure }: ResourceHistory["failures"]): str
   return ` fail-count=${count}${lastFailure > 0 ? ` last-failure='${formatDate(lastFailure * 1000)}'` : ""}`;
 }
 
-function operationText(record: OperationRecord, timing: boolean): string {
+function operationText(record: OperationRecord, showsTiming: boolean): string {
   const interval = record.interval > 0 ? ` interval="${record.interval}ms"` : "";
-  const details = timing ? timingText(record) : "";
+  const details = showsTiming ? timingText(record) : "";
   const colon = interval || details ? ":" : "";
   return `(${record.callId}) ${operationName(record)}${colon}${interval}${details}`;
 }
@@ -65,9 +65,12 @@ function timingText(record: OperationRecord): string {
 export function failureLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (!options.sections.has("failures")) return [];
   const actions = failedActions(model, options);
-  const text = options.detail ? failureDetail : failureSentence;
+  const formatFailure = options.detail ? failureDetail : failureSentence;
   return actions.length > 0
-    ? [heading("Failed Resource Actions:"), ...actions.map((each) => item(1, styled(text(each), failureStyle(each))))]
+    ? [
+        heading("Failed Resource Actions:"),
+        ...actions.map((action) => item(1, styled(formatFailure(action), failureStyle(action)))),
+      ]
     : [];
 }
 
@@ -77,8 +80,9 @@ function failureStyle({ record }: FailedAction): Style {
 
 function failureSentence({ node, record }: FailedAction): string {
   const interval = record.interval > 0 ? `${formatDuration(record.interval)}-interval ` : "";
-  const start = `${record.resource} ${interval}${operationName(record)} on ${node}`;
-  return `${start} ${describeResult(record)} at ${formatDate(record.lastRcChange)} after ${formatDuration(record.execMs)}`;
+  const prefix = `${record.resource} ${interval}${operationName(record)} on ${node}`;
+  const times = `at ${formatDate(record.lastRcChange)} after ${formatDuration(record.execMs)}`;
+  return `${prefix} ${describeResult(record)} ${times}`;
 }
 
 function describeResult(record: OperationRecord): string {
@@ -94,9 +98,11 @@ function describeResult(record: OperationRecord): string {
 }
 
 function failureDetail({ node, record }: FailedAction): string {
-  const start = `${record.resource}_${record.operation}_${record.interval} on ${node} '${describeExitCode(record.rc)}' (${record.rc})`;
-  const end = `last-rc-change='${formatDate(record.lastRcChange)}', queued=${record.queueMs}ms, exec=${record.execMs}ms`;
-  return `${start}: call=${record.callId}, status='${OUTCOME_LABELS[record.outcome]}', exitreason='${record.exitReason}', ${end}`;
+  const key = `${record.resource}_${record.operation}_${record.interval}`;
+  const prefix = `${key} on ${node} '${describeExitCode(record.rc)}' (${record.rc})`;
+  const durations = `queued=${record.queueMs}ms, exec=${record.execMs}ms`;
+  const result = `status='${OUTCOME_LABELS[record.outcome]}', exitreason='${record.exitReason}'`;
+  return `${prefix}: call=${record.callId}, ${result}, last-rc-change='${formatDate(record.lastRcChange)}', ${durations}`;
 }
 
 export function failureBanLines(model: StatusModel, options: DisplayOptions): Line[] {
@@ -108,7 +114,7 @@ export function failureBanLines(model: StatusModel, options: DisplayOptions): Li
   return [heading("Bans Caused by Failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];
 }
 
-function failureBanText({ resource, node, why, until }: FailureBan): string {
-  const end = until > 0 ? `${formatDate(until)} or cleanup` : "cleanup";
-  return `${resource} is banned on ${node} until ${end} (${why})`;
+function failureBanText({ resource, node, why: reason, until }: FailureBan): string {
+  const expiry = until > 0 ? `${formatDate(until)} or cleanup` : "cleanup";
+  return `${resource} is banned on ${node} until ${expiry} (${reason})`;
 }

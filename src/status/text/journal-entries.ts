@@ -1,3 +1,4 @@
+/** Describes journal entries in one line each, for `crm history` and the live screen. */
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
@@ -22,7 +23,7 @@ export interface EntryDescription {
 /** Looks up a related entry. Returns undefined if the entry is not available. */
 export type FindEntry = (id: EntryId) => JournalEntry | undefined;
 
-export function describeEntry(entry: JournalEntry, find: FindEntry): EntryDescription {
+export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryDescription {
   const { event, node, id } = entry;
   switch (event.kind) {
     case "view":
@@ -38,7 +39,7 @@ export function describeEntry(entry: JournalEntry, find: FindEntry): EntryDescri
     case "decided":
       return {
         text: transitionText(event, transitionName(entry, event.transition)),
-        details: [...triggerDetails(entry, event, find), ...event.summary.flatMap(reasonDetails)],
+        details: [...triggerDetails(entry, event, findEntry), ...event.summary.flatMap(reasonDetails)],
       };
     case "ordered":
       return withoutDetails(`dispatched ${event.actions.map(actionText).join(", ")}`);
@@ -46,14 +47,14 @@ export function describeEntry(entry: JournalEntry, find: FindEntry): EntryDescri
       return withoutDetails(operationText(event), isFailure(event) ? "bad" : undefined);
     case "transition-ended":
       return withoutDetails(
-        transitionEndText(event, transitionName(entry, event.transition), elapsedSinceCause(entry, find)),
+        transitionEndText(event, transitionName(entry, event.transition), elapsedSinceCause(entry, findEntry)),
         event.how === "failed" ? "bad" : undefined,
       );
     case "revision":
       return withoutDetails(revisionText(event), event.orphaned ? "warning" : undefined);
     case "fencing":
       return withoutDetails(
-        fencingText(event.record, elapsedSinceCause(entry, find)),
+        fencingText(event.record, elapsedSinceCause(entry, findEntry)),
         event.record.state === "failed" ? "bad" : "warning",
       );
     case "command":
@@ -87,6 +88,7 @@ export function transitionName({ id }: JournalEntry, transition: number): string
   return `${formatViewId(id.view)}#${transition}`;
 }
 
+/** Formats one change of a transition: `start vip on lb1`, `move vip from lb1 to lb2`. */
 export function formatChange(line: SummaryLine): string {
   const { change, subject, from, to } = line;
   if (change === "start" && to !== undefined) return `start ${subject} on ${to}`;
@@ -115,14 +117,14 @@ function viewText({ members, joined, lost, left }: EventOf<"view">, view: string
   return `view ${view}: ${members.join(" ")}; DC ${dc}${changes.length > 0 ? `; ${changes.join("; ")}` : ""}`;
 }
 
-function transitionText({ summary, more }: EventOf<"decided">, name: string): string {
+function transitionText({ summary, more: omittedCount }: EventOf<"decided">, name: string): string {
   const changes = summary.map(formatChange).join("; ") || "probes and monitors only";
-  return `transition ${name}: ${changes}${more > 0 ? ` (and ${more} more)` : ""}`;
+  return `transition ${name}: ${changes}${omittedCount > 0 ? ` (and ${omittedCount} more)` : ""}`;
 }
 
-function triggerDetails({ cause }: JournalEntry, { why: reason }: EventOf<"decided">, find: FindEntry): string[] {
-  const trigger = cause && find(cause);
-  return [`triggered by: ${trigger ? describeEntry(trigger, find).text : reason}`];
+function triggerDetails({ cause }: JournalEntry, { why: reason }: EventOf<"decided">, findEntry: FindEntry): string[] {
+  const trigger = cause && findEntry(cause);
+  return [`triggered by: ${trigger ? describeEntry(trigger, findEntry).text : reason}`];
 }
 
 function reasonDetails(line: SummaryLine): string[] {
@@ -147,14 +149,14 @@ function operationText(event: EventOf<"operation">): string {
 }
 
 function transitionEndText(
-  { how, why: reason, uneventfulMonitors }: EventOf<"transition-ended">,
+  { how: result, why: reason, uneventfulMonitors }: EventOf<"transition-ended">,
   name: string,
   elapsed: string,
 ): string {
-  const ended = { complete: "complete", failed: "ended with failures", stopped: "aborted" }[how];
+  const resultText = { complete: "complete", failed: "ended with failures", stopped: "aborted" }[result];
   const monitors =
     uneventfulMonitors > 0 ? `; ${uneventfulMonitors} probes and monitors returned the expected result` : "";
-  return `transition ${name} ${ended}${elapsed}${how === "stopped" ? `: ${reason}` : ""}${monitors}`;
+  return `transition ${name} ${resultText}${elapsed}${result === "stopped" ? `: ${reason}` : ""}${monitors}`;
 }
 
 function revisionText({ version, author, comment, orphaned }: EventOf<"revision">): string {
@@ -178,8 +180,8 @@ function fencingText(record: FencingRecord, elapsed: string): string {
 }
 
 function commandText({ author, command, refused }: EventOf<"command">): string {
-  const end = refused ? ` - refused (${refused.code}): ${refused.message}` : "";
-  return `${author}: ${command.comment || requestText(command)}${end}`;
+  const refusalSuffix = refused ? ` - refused (${refused.code}): ${refused.message}` : "";
+  return `${author}: ${command.comment || requestText(command)}${refusalSuffix}`;
 }
 
 function requestText({ request, resource, node, to, from, names }: CommandSummary): string {
@@ -194,26 +196,32 @@ function requestText({ request, resource, node, to, from, names }: CommandSummar
   return words.filter((word) => word !== undefined).join(" ");
 }
 
-function diskText({ what, condition, detail }: EventOf<"disk">): string {
+function diskText({ what: subject, condition, detail }: EventOf<"disk">): string {
   const conditions = { damaged: "was corrupt", refuses: "cannot be written", works: "is writable again" };
-  return `the ${what} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
+  return `the ${subject} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
 }
 
-function restartGraceText({ peer, forMs }: EventOf<"awaited">): string {
-  return `quorated on ${peer} exited but the machine is up; waiting ${formatElapsed(forMs)} for it to restart`;
+function restartGraceText({ peer, forMs: graceMs }: EventOf<"awaited">): string {
+  return `quorated on ${peer} exited but the machine is up; waiting ${formatElapsed(graceMs)} for it to restart`;
 }
 
-function repairText({ resource, what, how, why, tookMs }: EventOf<"repair">): string {
+function repairText({
+  resource,
+  what: subject,
+  how: result,
+  why: reason,
+  tookMs: durationMs,
+}: EventOf<"repair">): string {
   const outcome = {
-    repaired: `restored after ${formatElapsed(tookMs)}`,
+    repaired: `restored after ${formatElapsed(durationMs)}`,
     failed: "could not be restored",
     left: "not restored",
   };
-  return `${resource}: ${what}, ${outcome[how]}${why && `: ${why}`}`;
+  return `${resource}: ${subject}, ${outcome[result]}${reason && `: ${reason}`}`;
 }
 
 /** Formats the time since the entry's cause. The same DC wrote both entries, so their times are comparable. */
-function elapsedSinceCause({ time, cause }: JournalEntry, find: FindEntry): string {
-  const start = cause && find(cause);
-  return start ? ` after ${formatElapsed(time - start.time)}` : "";
+function elapsedSinceCause({ time, cause }: JournalEntry, findEntry: FindEntry): string {
+  const causeEntry = cause && findEntry(cause);
+  return causeEntry ? ` after ${formatElapsed(time - causeEntry.time)}` : "";
 }

@@ -19,31 +19,31 @@ export function failedLinkLines(model: StatusModel, options: DisplayOptions): Li
 }
 
 function failedLinkLine({ peer, link, address, since }: LinkStatus, { self, links }: ClusterState): Line {
-  const others = links.filter((other) => other.peer === peer && other.up).map((other) => other.link);
-  const remaining = `link ${others.join(", ")} ${others.length === 1 ? "is" : "are"} still up`;
+  const workingLinks = links.filter((other) => other.peer === peer && other.up).map((other) => other.link);
+  const workingLinksText = `link ${workingLinks.join(", ")} ${workingLinks.length === 1 ? "is" : "are"} still up`;
   return line(
     `link ${link} from ${self} to ${peer} (${address}): `,
     styled("down", "bad"),
-    ` since ${formatDate(since)}; ${remaining}`,
+    ` since ${formatDate(since)}; ${workingLinksText}`,
   );
 }
 
 /** Renders the output of `corosync-cfgtool -s`: for each local link, which peers are connected. */
 export function ringStatusLines(state: ClusterState): readonly string[] {
-  const { layout, self, links } = state;
-  const nodes = Object.entries(layout.nodes).sort(([, a], [, b]) => a.id - b.id);
-  const localNode = layout.nodes[self];
-  const numbers = Array.from({ length: linkCount(layout) }, (_, number) => number);
-  const report = numbers.flatMap((number) => [
-    `LINK ID ${number} udp`,
-    `\taddr\t= ${localNode?.addresses[number] ?? ""}`,
+  const { layout: membership, self, links } = state;
+  const nodes = Object.entries(membership.nodes).sort(([, a], [, b]) => a.id - b.id);
+  const localNode = membership.nodes[self];
+  const linkNumbers = Array.from({ length: linkCount(membership) }, (_, linkNumber) => linkNumber);
+  const lines = linkNumbers.flatMap((linkNumber) => [
+    `LINK ID ${linkNumber} udp`,
+    `\taddr\t= ${localNode?.addresses[linkNumber] ?? ""}`,
     "\tstatus:",
     ...nodes.map(([name, { id }]) => {
-      const status = links.find((link) => link.peer === name && link.link === number);
+      const status = links.find((link) => link.peer === name && link.link === linkNumber);
       return `\t\tnodeid: ${String(id).padStart(10)}:\t${name === self ? "localhost" : connectionText(status)}`;
     }),
   ]);
-  return [`Local node ID ${localNode?.id ?? 0}, transport quorate`, ...report];
+  return [`Local node ID ${localNode?.id ?? 0}, transport quorate`, ...lines];
 }
 
 function connectionText(status: LinkStatus | undefined): string {
@@ -52,11 +52,11 @@ function connectionText(status: LinkStatus | undefined): string {
 }
 
 /** Renders the output of `corosync-cfgtool -n`: the reachable nodes and the links to each. */
-export function nodeStatusLines({ layout, self, links }: ClusterState): readonly string[] {
-  const localNode = layout.nodes[self];
-  const reachable = nodesById(layout).filter((node) => links.some(({ peer, up }) => peer === node && up));
-  const report = reachable.flatMap((node) => [
-    `nodeid: ${layout.nodes[node]?.id} reachable`,
+export function nodeStatusLines({ layout: membership, self, links }: ClusterState): readonly string[] {
+  const localNode = membership.nodes[self];
+  const reachable = nodesById(membership).filter((node) => links.some(({ peer, up }) => peer === node && up));
+  const lines = reachable.flatMap((node) => [
+    `nodeid: ${membership.nodes[node]?.id} reachable`,
     ...links
       .filter(({ peer }) => peer === node)
       .map(({ link, address, up }) => {
@@ -65,5 +65,5 @@ export function nodeStatusLines({ layout, self, links }: ClusterState): readonly
       }),
     "",
   ]);
-  return [`Local node ID ${localNode?.id ?? 0}, transport quorate`, ...report];
+  return [`Local node ID ${localNode?.id ?? 0}, transport quorate`, ...lines];
 }

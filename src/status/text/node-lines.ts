@@ -70,15 +70,20 @@ function watchdogSpans({ name, online }: NodeView, { state }: BaseStatusModel, o
 /** Extra details for the live screen: DC role, votes, links and fencing readiness. */
 function nodeDetailSpans({ name }: NodeView, model: BaseStatusModel, options: DisplayOptions): Span[] {
   if (!options.nodeDetails || !isLive(model)) return [];
-  const { dc, layout, links } = model.state;
+  const { dc, layout: membership, links } = model.state;
   const peerLinks = links.filter(({ peer }) => peer === name);
-  const up = peerLinks.filter((link) => link.up).length;
+  const upCount = peerLinks.filter((link) => link.up).length;
   const fencing = assessNodeFencing(name, model);
   const details = [
     ...(name === dc ? [styled("DC", "heading")] : []),
-    { text: pluralize(layout.nodes[name]?.votes ?? 0, "vote") },
+    { text: pluralize(membership.nodes[name]?.votes ?? 0, "vote") },
     ...(peerLinks.length > 0
-      ? [styled(`${up} of ${pluralize(peerLinks.length, "link")} up`, up === peerLinks.length ? "good" : "bad")]
+      ? [
+          styled(
+            `${upCount} of ${pluralize(peerLinks.length, "link")} up`,
+            upCount === peerLinks.length ? "good" : "bad",
+          ),
+        ]
       : []),
     ...(fencing ? [styled(fencing.text, fencing.style)] : []),
   ];

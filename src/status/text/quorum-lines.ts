@@ -12,24 +12,24 @@ import { underlined } from "./lines.js";
 
 /** Renders the output of `corosync-quorumtool -s`. `parsable` corresponds to `-p`. */
 export function quorumToolLines(state: ClusterState, now: number, parsable = false): string[] {
-  const { votes, expected, need } = voteCounts(state);
+  const { votes, expected, need: neededVotes } = voteCounts(state);
   const members = memberNames(state.view);
-  const { layout, self } = state;
+  const { layout: membership, self } = state;
   return [
     ...underlined("Quorum information"),
-    field("Date", formatDate(now)),
-    field("Quorum provider", "quorate"),
-    field("Nodes", String(members.length)),
-    field("Node ID", String(layout.nodes[self]?.id ?? "")),
-    field("Ring ID", state.view ? `${layout.nodes[state.view.id.node]?.id ?? 0}.${state.view.id.epoch}` : ""),
-    field("Quorate", state.quorate ? "Yes" : "No"),
+    fieldLine("Date", formatDate(now)),
+    fieldLine("Quorum provider", "quorate"),
+    fieldLine("Nodes", String(members.length)),
+    fieldLine("Node ID", String(membership.nodes[self]?.id ?? "")),
+    fieldLine("Ring ID", state.view ? `${membership.nodes[state.view.id.node]?.id ?? 0}.${state.view.id.epoch}` : ""),
+    fieldLine("Quorate", state.quorate ? "Yes" : "No"),
     "",
     ...underlined("Votequorum information"),
-    field("Expected votes", String(expected)),
-    field("Highest expected", String(expected)),
-    field("Total votes", String(votes)),
-    field("Quorum", `${need}${state.quorate ? "" : " Activity blocked"}`),
-    field("Flags", quorumFlags(state).join(" ")),
+    fieldLine("Expected votes", String(expected)),
+    fieldLine("Highest expected", String(expected)),
+    fieldLine("Total votes", String(votes)),
+    fieldLine("Quorum", `${neededVotes}${state.quorate ? "" : " Activity blocked"}`),
+    fieldLine("Flags", quorumFlags(state).join(" ")),
     "",
     ...memberLines(state, parsable),
   ];
@@ -38,45 +38,46 @@ export function quorumToolLines(state: ClusterState, now: number, parsable = fal
 /** Renders the output of `corosync-quorumtool -l`. `parsable` corresponds to `-p`, which adds the Qdevice column. */
 export function memberLines(state: ClusterState, parsable = false): string[] {
   const members = memberNames(state.view);
-  const witness = (text: string) => (parsable ? ` ${text.padStart(10)}` : "");
+  const qdeviceColumn = (text: string) => (parsable ? ` ${text.padStart(10)}` : "");
   return [
     ...underlined("Membership information"),
-    `    Nodeid      Votes${witness("Qdevice")} Name`,
+    `    Nodeid      Votes${qdeviceColumn("Qdevice")} Name`,
     ...nodesById(state.layout)
       .filter((node) => members.includes(node))
-      .map((node) => memberLine(state, node, witness(witnessFlags(state)))),
-    ...witnessLine(state, voteCounts(state).votes, witness("")),
+      .map((node) => memberLine(state, node, qdeviceColumn(witnessFlags(state)))),
+    ...witnessLine(state, voteCounts(state).votes, qdeviceColumn("")),
   ];
 }
 
 /** The Qdevice flags of corosync-quorumtool(8): NR is not registered, A alive, V voting, NMW no "master wins". */
 function witnessFlags({ witness }: ClusterState): string {
   if (!witness) return "NR";
-  const votes = witness.lent > 0;
-  return `${votes || witness.contact === "answers" ? "A" : "NA"},${votes ? "V" : "NV"},NMW`;
+  const isVoting = witness.lent > 0;
+  return `${isVoting || witness.contact === "answers" ? "A" : "NA"},${isVoting ? "V" : "NV"},NMW`;
 }
 
 /** The witness's votes are the total minus the votes of the members. */
-function witnessLine({ layout, view }: ClusterState, votes: number, column: string): string[] {
-  if (!layout.quorum.witness) return [];
-  const voters = votersOf(layout);
+function witnessLine({ layout: membership, view }: ClusterState, votes: number, qdeviceColumn: string): string[] {
+  if (!membership.quorum.witness) return [];
+  const voters = votersOf(membership);
   const votingMembers = memberNames(view).filter((node) => voters.includes(node));
-  const witnessVotes = votes - votingMembers.reduce((sum, node) => sum + (layout.nodes[node]?.votes ?? 0), 0);
-  return [`${"0".padStart(10)} ${String(Math.max(0, witnessVotes)).padStart(10)}${column} Qdevice`];
+  const witnessVotes = votes - votingMembers.reduce((sum, node) => sum + (membership.nodes[node]?.votes ?? 0), 0);
+  return [`${"0".padStart(10)} ${String(Math.max(0, witnessVotes)).padStart(10)}${qdeviceColumn} Qdevice`];
 }
 
-function field(name: string, value: string): string {
+function fieldLine(name: string, value: string): string {
   return `${`${name}:`.padEnd(18)}${value}`.trimEnd();
 }
 
-function memberLine({ layout, self }: ClusterState, node: NodeName, witness: string): string {
-  const { id, votes } = layout.nodes[node] as MembershipNode;
-  const counted = votersOf(layout).includes(node) ? votes : 0;
-  return `${String(id).padStart(10)} ${String(counted).padStart(10)}${witness} ${node}${node === self ? " (local)" : ""}`;
+function memberLine({ layout: membership, self }: ClusterState, node: NodeName, qdeviceColumn: string): string {
+  const { id, votes } = membership.nodes[node] as MembershipNode;
+  const countedVotes = votersOf(membership).includes(node) ? votes : 0;
+  const label = node === self ? `${node} (local)` : node;
+  return `${String(id).padStart(10)} ${String(countedVotes).padStart(10)}${qdeviceColumn} ${label}`;
 }
 
-function quorumFlags({ layout, quorate }: ClusterState): string[] {
-  const { twoNode, waitForAll, lastManStanding, autoTieBreaker, witness } = layout.quorum;
+function quorumFlags({ layout: membership, quorate }: ClusterState): string[] {
+  const { twoNode, waitForAll, lastManStanding, autoTieBreaker, witness } = membership.quorum;
   return [
     ...(twoNode ? ["2Node"] : []),
     ...(quorate ? ["Quorate"] : []),
@@ -89,12 +90,12 @@ function quorumFlags({ layout, quorate }: ClusterState): string[] {
 
 /** Renders `crm cluster quorum show`: the quorum state, every option, and the votes of each node. */
 export function quorumLines(state: ClusterState): string[] {
-  const { need } = voteCounts(state);
-  const { layout, revision } = state;
-  const values = quorumValues(layout.quorum);
-  const voters = votersOf(layout);
+  const { need: neededVotes } = voteCounts(state);
+  const { layout: membership, revision } = state;
+  const values = quorumValues(membership.quorum);
+  const voters = votersOf(membership);
   return [
-    `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${need} needed`,
+    `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${neededVotes} needed`,
     ...(revision.layoutBefore
       ? ["membership change in progress: quorum is required in both the old and the new configuration"]
       : []),
@@ -104,11 +105,11 @@ export function quorumLines(state: ClusterState): string[] {
       return value === undefined ? [] : [`  ${name.padEnd(26)}${value}`];
     }),
     "votes:",
-    ...sortedKeys(layout.nodes).map((node) => {
+    ...sortedKeys(membership.nodes).map((node) => {
       const note = voters.includes(node)
         ? ""
-        : ` ${layout.quorum.lastManStanding ? "currently excluded by last_man_standing" : "counted once the node joins"}`;
-      return `  ${node.padEnd(26)}${layout.nodes[node]?.votes}${note && ` (${note.trim()})`}`;
+        : ` ${membership.quorum.lastManStanding ? "currently excluded by last_man_standing" : "counted once the node joins"}`;
+      return `  ${node.padEnd(26)}${membership.nodes[node]?.votes}${note && ` (${note.trim()})`}`;
     }),
   ];
 }

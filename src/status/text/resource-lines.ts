@@ -28,7 +28,7 @@ import { bracketedNodeList } from "./node-lines.js";
 export function resourceLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const title = options.inactive ? "Full List of Resources:" : "Active Resources:";
   const shown = filterResources(model, options);
-  const lines = shownLines(shown, model, options);
+  const lines = resourceListLines(shown, model, options);
   return [
     heading(title),
     ...(lines.length > 0 ? lines : [item(1, options.inactive ? "No resources" : "No active resources")]),
@@ -39,7 +39,7 @@ export function resourceLines(model: BaseStatusModel, options: DisplayOptions): 
 export function inactiveLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const isStopped = (instance: InstanceView) => instance.on.length === 0;
   const shown = filterResources(model, options).filter((resource) => instanceViews(resource).some(isStopped));
-  return shown.length > 0 ? [heading("Inactive Resources:"), ...shownLines(shown, model, options)] : [];
+  return shown.length > 0 ? [heading("Inactive Resources:"), ...resourceListLines(shown, model, options)] : [];
 }
 
 /** Renders one resource with all its children, including stopped ones. */
@@ -51,7 +51,11 @@ function isActive(resource: ResourceView): boolean {
   return instanceViews(resource).some((instance) => instance.on.length > 0);
 }
 
-function shownLines(resources: readonly ResourceView[], model: BaseStatusModel, options: DisplayOptions): Line[] {
+function resourceListLines(
+  resources: readonly ResourceView[],
+  model: BaseStatusModel,
+  options: DisplayOptions,
+): Line[] {
   if (!options.brief) return resources.flatMap((resource) => resourceItem(resource, 1, model, options));
   const primitives = resources.filter((resource) => resource.kind === "primitive");
   const nested = resources.filter((resource) => resource.kind !== "primitive");
@@ -70,11 +74,11 @@ function briefLines(instances: readonly InstanceView[], depth: number, inactive:
   }
   return [...byAgent]
     .sort(([a], [b]) => compareNames(a, b))
-    .flatMap(([agent, all]) => {
-      const start = (count: number) => `${count}/${all.length}\t(${agent}):\tActive`;
-      const byNode = countByNode(all);
-      if (byNode.size === 0) return inactive ? [item(depth, start(0))] : [];
-      return [...byNode].map(([node, count]) => item(depth, `${start(count)} ${node}`));
+    .flatMap(([agent, agentInstances]) => {
+      const formatCount = (count: number) => `${count}/${agentInstances.length}\t(${agent}):\tActive`;
+      const byNode = countByNode(agentInstances);
+      if (byNode.size === 0) return inactive ? [item(depth, formatCount(0))] : [];
+      return [...byNode].map(([node, count]) => item(depth, `${formatCount(count)} ${node}`));
     });
 }
 
@@ -103,11 +107,11 @@ function hasPendingAction(resource: ResourceView): boolean {
 
 function groupLines(group: GroupView, depth: number, options: DisplayOptions, promotable = false): Line[] {
   const active = group.members.filter((member) => member.on.length > 0);
-  const hidden = options.inactive ? 0 : group.members.length - active.length;
+  const hiddenCount = options.inactive ? 0 : group.members.length - active.length;
   const shown = options.inactive ? group.members : active;
-  const missing = hidden > 0 ? [styled(` (${pluralize(hidden, "member")} inactive)`, "warning")] : [];
+  const inactiveNote = hiddenCount > 0 ? [styled(` (${pluralize(hiddenCount, "member")} inactive)`, "warning")] : [];
   const flags = flagSpans(groupFlags(group));
-  const title = item(depth, "Resource Group: ", subjectSpan("resource", group.id), ...flags, ...missing, ":");
+  const title = item(depth, "Resource Group: ", subjectSpan("resource", group.id), ...flags, ...inactiveNote, ":");
   if (options.brief) return [title, ...briefLines(shown, depth + 1, options.inactive)];
   return [title, ...shown.map((member) => instanceLine(member, depth + 1, { promotable }))];
 }
@@ -127,7 +131,7 @@ function cloneLines(clone: CloneView, depth: number, model: BaseStatusModel, opt
     clone.unique || options.detail ? [] : clone.replicas.filter((instance) => canShareLine(instance, clone));
   const separate = clone.replicas.filter((instance) => !summarized.includes(instance));
   const stopped = separate.filter((instance) => !isActive(instance) && !hasPendingAction(instance));
-  const listed = clone.unique || options.detail ? [] : stopped;
+  const summarizedStopped = clone.unique || options.detail ? [] : stopped;
   return [
     item(
       depth,
@@ -138,10 +142,12 @@ function cloneLines(clone: CloneView, depth: number, model: BaseStatusModel, opt
       ":",
     ),
     ...separate
-      .filter((instance) => !listed.includes(instance))
+      .filter((instance) => !summarizedStopped.includes(instance))
       .flatMap((instance) => cloneInstanceLines(instance, clone, depth + 1, options)),
-    ...roleLists(summarized, clone, depth + 1),
-    ...(options.inactive && listed.length > 0 ? stoppedLines(listed, clone, depth + 1, model, options) : []),
+    ...roleLines(summarized, clone, depth + 1),
+    ...(options.inactive && summarizedStopped.length > 0
+      ? stoppedLines(summarizedStopped, clone, depth + 1, model, options)
+      : []),
   ];
 }
 
@@ -161,10 +167,16 @@ function canShareLine(instance: InstanceView | GroupView, clone: CloneView): boo
   const node = first?.on[0]?.node;
   const role = first?.on[0]?.role;
   return members.every((member) => {
-    const [on, ...more] = member.on;
-    const healthy = on && !on.pending && !on.failed && !on.failureIgnored && !on.unclean && !member.blocked;
+    const [location, ...otherLocations] = member.on;
+    const healthy =
+      location &&
+      !location.pending &&
+      !location.failed &&
+      !location.failureIgnored &&
+      !location.unclean &&
+      !member.blocked;
     const matchesClone = member.managed === clone.managed && member.disabled === clone.disabled && !member.orphan;
-    return healthy && matchesClone && more.length === 0 && on.node === node && on.role === role;
+    return healthy && matchesClone && otherLocations.length === 0 && location.node === node && location.role === role;
   });
 }
 
@@ -179,14 +191,14 @@ function cloneInstanceLines(
   return [instanceLine(instance, depth, { promotable: clone.promotable })];
 }
 
-function roleLists(summarized: readonly (InstanceView | GroupView)[], clone: CloneView, depth: number): Line[] {
-  const nodesIn = (role: Role) =>
+function roleLines(summarized: readonly (InstanceView | GroupView)[], clone: CloneView, depth: number): Line[] {
+  const nodesInRole = (role: Role) =>
     summarized.flatMap((instance) => {
-      const on = instanceViews(instance)[0]?.on[0];
-      return on && displayRole(on.role, clone.promotable) === role ? [on.node] : [];
+      const location = instanceViews(instance)[0]?.on[0];
+      return location && displayRole(location.role, clone.promotable) === role ? [location.node] : [];
     });
   return (["Promoted", "Started", "Unpromoted"] as const).flatMap((role) => {
-    const nodes = nodesIn(role);
+    const nodes = nodesInRole(role);
     return nodes.length > 0 ? [item(depth, styled(role, "good"), ": ", ...bracketedNodeList(nodes))] : [];
   });
 }
@@ -199,47 +211,48 @@ function stoppedLines(
   { view }: BaseStatusModel,
   options: DisplayOptions,
 ): Line[] {
-  const occupied = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((on) => on.node)));
+  const occupied = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((location) => location.node)));
   const nodes = view.nodes.map((node) => node.name).filter((node) => !occupied.has(node));
   const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
   if (nodes.length > 0) return [item(depth, styled(label, "warning"), ": ", ...bracketedNodeList(nodes))];
   return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
 }
 
-interface InstanceLayout {
+interface InstanceLineOptions {
   readonly promotable?: boolean;
   /** The node under whose heading the line appears. The line then omits the node name. */
   readonly underNode?: NodeName;
 }
 
-function instanceLine(instance: InstanceView, depth: number, layout: InstanceLayout = {}): Line {
-  const { promotable = false, underNode } = layout;
-  const locations = underNode === undefined ? instance.on : instance.on.filter((on) => on.node === underNode);
-  const [on, ...more] = locations;
-  const flags = flagSpans(instanceFlags(instance, locations.find((location) => location.unclean) ?? on));
-  const name = `${instance.id.includes(":") && !isUnique(instance) ? instance.historyId : instance.id}`;
+function instanceLine(instance: InstanceView, depth: number, lineOptions: InstanceLineOptions = {}): Line {
+  const { promotable = false, underNode } = lineOptions;
+  const locations =
+    underNode === undefined ? instance.on : instance.on.filter(({ node }) => node === underNode);
+  const [activeOn, ...otherLocations] = locations;
+  const flags = flagSpans(instanceFlags(instance, locations.find((location) => location.unclean) ?? activeOn));
+  const name = `${instance.id.includes(":") && !isUniqueCloneInstance(instance) ? instance.historyId : instance.id}`;
   const orphan = instance.orphan ? [styled("ORPHANED ", "warning")] : [];
-  const start = [
+  const prefix = [
     subjectSpan("resource", instance.historyId, name),
     `\t(${formatAgent(instance.agent)}):\t `,
     ...orphan,
   ];
   const state = instanceState(instance, locations, promotable);
-  if (on === undefined || underNode !== undefined) return item(depth, ...start, state, ...flags);
-  if (more.length > 0)
+  if (activeOn === undefined || underNode !== undefined) return item(depth, ...prefix, state, ...flags);
+  if (otherLocations.length > 0)
     return item(
       depth,
-      ...start,
+      ...prefix,
       state,
       ...flags,
       " ",
       ...bracketedNodeList(locations.map((location) => location.node)),
     );
-  return item(depth, ...start, state, ` ${on.node}`, ...flags);
+  return item(depth, ...prefix, state, ` ${activeOn.node}`, ...flags);
 }
 
 /** Instances of a unique clone are recorded under their numbered id. */
-function isUnique(instance: InstanceView): boolean {
+function isUniqueCloneInstance(instance: InstanceView): boolean {
   return instance.historyId === instance.id;
 }
 
@@ -274,7 +287,7 @@ export function nodeResourceLines(node: NodeName, model: BaseStatusModel, option
   );
   const instances = filterResources(model, options)
     .flatMap(instanceViews)
-    .filter((instance) => instance.on.some((on) => on.node === node))
+    .filter((instance) => instance.on.some((location) => location.node === node))
     .sort((a, b) => compareNames(a.id, b.id));
   if (options.brief) return briefOnNode(instances, node);
   return instances.map((instance) =>
@@ -285,7 +298,7 @@ export function nodeResourceLines(node: NodeName, model: BaseStatusModel, option
 function briefOnNode(instances: readonly InstanceView[], node: NodeName): Line[] {
   const localInstances = instances.map((instance) => ({
     ...instance,
-    on: instance.on.filter((on) => on.node === node),
+    on: instance.on.filter((location) => location.node === node),
   }));
   return briefLines(localInstances, 3, false);
 }

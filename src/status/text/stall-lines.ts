@@ -8,8 +8,9 @@ export function stallLines({ state }: StatusModel): Line[] {
   return state.stalls.map((stall) => item(1, styled(describeStall(stall, ` at ${formatDate(stall.time)}`), "warning")));
 }
 
-export function describeStall(stall: Omit<StallReport, "time">, when = ""): string {
+/** `timeSuffix`, such as ` at 09:28:33`, is inserted after the duration of the stall. */
+export function describeStall(stall: Omit<StallReport, "time">, timeSuffix = ""): string {
   const { node, lateMs, tokenMs, suggestedTokenMs } = stall;
   const advice = `consider raising the token timeout from ${tokenMs} ms to ${suggestedTokenMs} ms`;
-  return `quorated on ${node} stalled for ${lateMs} ms${when}: ${advice}`;
+  return `quorated on ${node} stalled for ${lateMs} ms${timeSuffix}: ${advice}`;
 }

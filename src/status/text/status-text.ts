@@ -36,12 +36,12 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
 
 /** Renders the node list and the resource list, or the resources grouped by node. */
 function nodeAndResourceSections(model: StatusModel, options: DisplayOptions): Line[][] {
-  const nodes = options.sections.has("nodes");
-  const resources = options.sections.has("resources");
-  if (options.groupByNode && resources) {
+  const showsNodes = options.sections.has("nodes");
+  const showsResources = options.sections.has("resources");
+  if (options.groupByNode && showsResources) {
     return [nodesWithResources(model, options), options.inactive ? inactiveLines(model, options) : []];
   }
-  return [nodes ? nodeLines(model, options) : [], resources ? resourceLines(model, options) : []];
+  return [showsNodes ? nodeLines(model, options) : [], showsResources ? resourceLines(model, options) : []];
 }
 
 function nodesWithResources(model: StatusModel, options: DisplayOptions): Line[] {

@@ -12,15 +12,15 @@ import { stallLines } from "./stall-lines.js";
 import { witnessLines } from "./witness-lines.js";
 
 export function summaryLines(model: StatusModel, options: DisplayOptions): Line[] {
-  const shown = (section: Section, lines: () => readonly Line[]) => (options.sections.has(section) ? lines() : []);
+  const ifShown = (section: Section, lines: () => readonly Line[]) => (options.sections.has(section) ? lines() : []);
   const items = [
-    ...shown("stack", () => [item(1, "Stack: quorate")]),
-    ...shown("dc", () => dcLines(model, options)),
-    ...shown("times", () => timeLines(model)),
-    ...shown("counts", () => countLines(model)),
-    ...shown("options", () => optionLines(model)),
-    ...shown("dc", () => warningLines(model)),
-    ...shown("dc", () => witnessLines(model, options.detail)),
+    ...ifShown("stack", () => [item(1, "Stack: quorate")]),
+    ...ifShown("dc", () => dcLines(model, options)),
+    ...ifShown("times", () => timeLines(model)),
+    ...ifShown("counts", () => countLines(model)),
+    ...ifShown("options", () => optionLines(model)),
+    ...ifShown("dc", () => warningLines(model)),
+    ...ifShown("dc", () => witnessLines(model, options.detail)),
   ];
   return items.length > 0 ? [heading("Cluster Summary:"), ...items] : [];
 }
@@ -71,7 +71,7 @@ function optionLines({ view }: StatusModel): Line[] {
   ];
 }
 
-const NO_DEVICE_YET = { style: "warning", text: NO_DEVICE_MESSAGE } as const;
+const NO_DEVICE_WARNING = { style: "warning", text: NO_DEVICE_MESSAGE } as const;
 
 /** Renders cluster-wide warnings and the fencing readiness. */
 function warningLines(model: StatusModel): Line[] {
@@ -80,7 +80,7 @@ function warningLines(model: StatusModel): Line[] {
   // Report a missing fence device even without resources: adding one is the next step in a new cluster.
   const fencing = view.settings.hasFenceDevice
     ? assessClusterFencing(model)
-    : (assessClusterFencing(model) ?? NO_DEVICE_YET);
+    : (assessClusterFencing(model) ?? NO_DEVICE_WARNING);
   return [
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),

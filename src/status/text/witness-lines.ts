@@ -19,35 +19,35 @@ export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
     : [];
 }
 
-function describeVotes({ lent, most, why, leaseLeftMs, contact }: WitnessStatus): string {
-  const votes = `grants ${lent} of ${most} votes`;
+function describeVotes({ lent: grantedVotes, most: maxVotes, why, leaseLeftMs, contact }: WitnessStatus): string {
+  const votes = `grants ${grantedVotes} of ${maxVotes} votes`;
   const lease = leaseLeftMs > 0 ? `, lease expires in ${(leaseLeftMs / 1000).toFixed(1)} s` : "";
-  const reason = lent === 0 && contact === "answers" && why !== "" ? `: ${printable(why)}` : "";
+  const reason = grantedVotes === 0 && contact === "answers" && why !== "" ? `: ${printable(why)}` : "";
   return `${votes}${lease}${reason}`;
 }
 
 /** Renders the output of `corosync-qdevice-tool -sv`. */
 export function qdeviceLines(state: ClusterState): string[] {
-  const { witness, layout, cluster, self } = state;
-  if (!witness || !layout.quorum.witness) return ["no witness is configured (quorum.witness)"];
-  const id = (node: string) => String(layout.nodes[node]?.id ?? "?");
+  const { witness, layout: membership, cluster, self } = state;
+  if (!witness || !membership.quorum.witness) return ["no witness is configured (quorum.witness)"];
+  const formatNodeId = (node: string) => String(membership.nodes[node]?.id ?? "?");
   return [
     ...underlined("Qdevice information"),
-    field("Model", "Net"),
-    field("Node ID", id(self)),
+    fieldLine("Model", "Net"),
+    fieldLine("Node ID", formatNodeId(self)),
     "Configured node list:",
-    ...nodesById(layout).map((node, index) => `    ${index}   Node ID = ${id(node)}`),
-    field("Membership node list", memberNames(state.view).map(id).join(", ")),
+    ...nodesById(membership).map((node, index) => `    ${index}   Node ID = ${formatNodeId(node)}`),
+    fieldLine("Membership node list", memberNames(state.view).map(formatNodeId).join(", ")),
     "",
     ...underlined("Qdevice-net information"),
-    field("Cluster name", cluster),
-    field("QNetd host", witnessAddress(witness)),
-    field("Algorithm", witness.algorithm === "ffsplit" ? "Fifty-Fifty split" : "Last man standing"),
-    field("Tie-breaker", describeTieBreaker(layout.quorum.witness.tieBreaker)),
-    field("State", connectionState(witness)),
-    field("Votes", `${witness.lent} of ${witness.most}`),
-    ...(witness.leaseLeftMs > 0 ? [field("Lease", `${(witness.leaseLeftMs / 1000).toFixed(1)} s left`)] : []),
-    ...(witness.why === "" ? [] : [field("Reason", printable(witness.why))]),
+    fieldLine("Cluster name", cluster),
+    fieldLine("QNetd host", witnessAddress(witness)),
+    fieldLine("Algorithm", witness.algorithm === "ffsplit" ? "Fifty-Fifty split" : "Last man standing"),
+    fieldLine("Tie-breaker", describeTieBreaker(membership.quorum.witness.tieBreaker)),
+    fieldLine("State", connectionState(witness)),
+    fieldLine("Votes", `${witness.lent} of ${witness.most}`),
+    ...(witness.leaseLeftMs > 0 ? [fieldLine("Lease", `${(witness.leaseLeftMs / 1000).toFixed(1)} s left`)] : []),
+    ...(witness.why === "" ? [] : [fieldLine("Reason", printable(witness.why))]),
   ];
 }
 
@@ -69,6 +69,6 @@ function describeTieBreaker(tieBreaker: TieBreaker): string {
   return `Node with ${tieBreaker.kind} node ID`;
 }
 
-function field(name: string, value: string): string {
+function fieldLine(name: string, value: string): string {
   return `${`${name}:`.padEnd(24)}${value}`.trimEnd();
 }

@@ -83,15 +83,15 @@ export function fencingXml(model: StatusModel, options: DisplayOptions): XmlElem
 }
 
 function fenceEventXml({ state, delegate, action, target, origin, time, reason }: FencingRecord): XmlElement {
-  const at = origin.lastIndexOf("@");
+  const atSignIndex = origin.lastIndexOf("@");
   return element("fence_event", {
     status: state === "succeeded" ? "success" : state,
     "exit-reason": reason || undefined,
     delegate: delegate || undefined,
     action,
     target,
-    client: at < 0 ? origin : origin.slice(0, at),
-    origin: origin.slice(at + 1),
+    client: atSignIndex < 0 ? origin : origin.slice(0, atSignIndex),
+    origin: origin.slice(atSignIndex + 1),
     completed: state === "pending" ? undefined : formatUtcTimestamp(time),
   });
 }

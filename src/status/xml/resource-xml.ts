@@ -19,9 +19,13 @@ export function resourcesXml(resources: readonly ResourceView[], model: StatusMo
 function resourceXml(resource: ResourceView, model: StatusModel, promotable = false): XmlElement {
   if (resource.kind === "primitive") return instanceXml(resource, model, promotable);
   if (resource.kind === "group") return groupXml(resource, model, promotable);
-  const { id, promotable: multi_state, unique, managed, disabled } = resource;
-  const replicas = resource.replicas.map((replica) => resourceXml(replica, model, multi_state));
-  return element("clone", { id, multi_state, unique, managed, disabled, ...failureAttributes(resource) }, replicas);
+  const { id, promotable: isPromotable, unique, managed, disabled } = resource;
+  const replicas = resource.replicas.map((replica) => resourceXml(replica, model, isPromotable));
+  return element(
+    "clone",
+    { id, multi_state: isPromotable, unique, managed, disabled, ...failureAttributes(resource) },
+    replicas,
+  );
 }
 
 function groupXml({ id, members, managed, disabled }: GroupView, model: StatusModel, promotable: boolean) {
@@ -55,10 +59,10 @@ function instanceXml(instance: InstanceView, { state }: StatusModel, promotable:
 }
 
 /** A pending action, such as `Starting`, is reported in place of the role. */
-function roleAttribute({ on: [main] }: InstanceView, promotable: boolean): string {
-  if (main === undefined) return "Stopped";
-  if (main.pending !== undefined && main.pending !== "Monitoring") return main.pending;
-  return displayRole(main.role, promotable);
+function roleAttribute({ on: [location] }: InstanceView, promotable: boolean): string {
+  if (location === undefined) return "Stopped";
+  if (location.pending !== undefined && location.pending !== "Monitoring") return location.pending;
+  return displayRole(location.role, promotable);
 }
 
 function failureAttributes(resource: ResourceView) {

@@ -22,29 +22,29 @@ import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
 import { resourcesXml } from "./resource-xml.js";
 
 export function statusXml(model: StatusModel, options: DisplayOptions): string {
-  const shown = (section: Section, build: () => XmlElement) => (options.sections.has(section) ? [build()] : []);
+  const ifShown = (section: Section, build: () => XmlElement) => (options.sections.has(section) ? [build()] : []);
   const nodes = filterNodes(model, options);
   const elements = [
     ...summaryXml(model, options),
-    ...shown("nodes", () =>
+    ...ifShown("nodes", () =>
       element(
         "nodes",
         {},
         nodes.map((node) => nodeXml(node, model)),
       ),
     ),
-    ...shown("resources", () => resourcesXml(filterResources(model, options), model)),
-    ...shown("attributes", () =>
+    ...ifShown("resources", () => resourcesXml(filterResources(model, options), model)),
+    ...ifShown("attributes", () =>
       element(
         "node_attributes",
         {},
         nodes.flatMap((node) => attributesXml(node, model)),
       ),
     ),
-    ...shown("operations", () => historyXml(model, options)),
-    ...shown("failures", () => failuresXml(model, options)),
-    ...shown("fencing-succeeded", () => fencingXml(model, options)),
-    ...shown("bans", () => element("bans", {}, filterBans(model, options).map(banXml))),
+    ...ifShown("operations", () => historyXml(model, options)),
+    ...ifShown("failures", () => failuresXml(model, options)),
+    ...ifShown("fencing-succeeded", () => fencingXml(model, options)),
+    ...ifShown("bans", () => element("bans", {}, filterBans(model, options).map(banXml))),
   ];
   const nonEmpty = elements.filter(({ tag, children }) => children.length > 0 || REQUIRED_ELEMENTS.includes(tag));
   const document = resultXml("crm_mon -1 --output-as=xml", nonEmpty, { code: 0, message: "OK" });
@@ -66,9 +66,9 @@ function summaryXml(model: StatusModel, { sections }: DisplayOptions): XmlElemen
 }
 
 function dcXml({ state }: StatusModel): XmlElement {
-  const { dc, version, layout, quorate } = state;
+  const { dc, version, layout: membership, quorate } = state;
   if (dc === undefined) return element("current_dc", { present: false });
-  const id = nodeId(dc, layout);
+  const id = nodeId(dc, membership);
   return element("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
 }
 
@@ -129,8 +129,8 @@ function healthColor(attributes: Values): string {
 }
 
 function attributesXml({ name }: NodeView, model: StatusModel): XmlElement[] {
-  const shown = userAttributes(name, model);
-  const attributes = sortedKeys(shown).map((each) => element("attribute", { name: each, value: shown[each] }));
+  const values = userAttributes(name, model);
+  const attributes = sortedKeys(values).map((key) => element("attribute", { name: key, value: values[key] }));
   return attributes.length > 0 ? [element("node", { name }, attributes)] : [];
 }
 

@@ -229,7 +229,7 @@ async function refresh({ session }: Invocation): Promise<number> {
 
 /** Only one schema is supported. Older ones are upgraded when they are read. */
 async function schema({ args, session }: Invocation): Promise<number> {
-  const { SCHEMA } = await import("../../../formats/cib-xml/printer.js");
+  const { CIB_SCHEMA: SCHEMA } = await import("../../../formats/cib-xml/printer.js");
   const [name = SCHEMA] = args.filter((word) => word !== "force");
   if (name !== SCHEMA) throw usageError(`cannot switch to schema ${name}: the configuration always uses ${SCHEMA}`);
   session.print([SCHEMA]);

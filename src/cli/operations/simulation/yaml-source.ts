@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import type { NodeName } from "../../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput } from "../../../core/scheduler/input.js";
 import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
-import { type Problem, problemList } from "../../../formats/common/problem.js";
+import { createProblemList, type Problem } from "../../../formats/common/problem.js";
 import { readMapping, readYaml } from "../../../formats/common/yaml-item.js";
 import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
 
@@ -51,7 +51,7 @@ function readNodes(text: string, file: string): NodeIdsResult {
 }
 
 function readConfiguredNodeNames(text: string, file: string): readonly NodeName[] {
-  const { report } = problemList(file);
+  const { report } = createProblemList(file);
   const root = readYaml(text, report);
   const nodes = root && readMapping(root, file, report).find(({ key }) => key === "nodes");
   return nodes ? readMapping(nodes.value, "nodes", report).map(({ key }) => key) : [];
