@@ -13,7 +13,7 @@ import { memberNames } from "../core/membership/view.js";
 import { sortedKeys, sortedNames } from "../core/model/names.js";
 import { describeExitCode } from "../core/model/ocf.js";
 import { formatViewId } from "../core/model/view-id.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
+import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
 import { votersOf } from "../core/quorum/quorum.js";
 import type { GroupView, InstanceView, NodeView, ResourceView } from "../core/scheduler/current.js";
 import { nodeAttributes } from "./attributes.js";
@@ -21,7 +21,7 @@ import { clusterName } from "./cluster-name.js";
 import { activeCliConstraints, negativeConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
 import { checkHealth } from "./health.js";
-import { failedActions, failureBans } from "./history.js";
+import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { voteCounts } from "./membership.js";
 import type { StatusModel } from "./model.js";
 
@@ -34,15 +34,15 @@ export function statusJson(model: StatusModel) {
     summary: summaryJson(model),
     quorum: quorumJson(state),
     nodes: view.nodes.map((node) => nodeJson(node, model)),
-    witness: state.witness ?? null,
+    witness: state.witness ? witnessJson(state.witness) : null,
     ...(state.faults ? { faults: state.faults } : {}),
     stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),
     links: state.links.map((link) => ({ ...link, since: isoTime(link.since) })),
     resources: view.resources.map(resourceJson),
     requests: state.status.oneShotRequests,
-    pins: activeCliConstraints(model),
+    cliConstraints: activeCliConstraints(model),
     bans: negativeConstraints(model),
-    failureBans: failureBans(model).map((ban) => ({ ...ban, until: ban.until > 0 ? isoTime(ban.until) : null })),
+    failureBans: failureBans(model).map(failureBanJson),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
     fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: isoTime(record.time) })),
   };
@@ -54,7 +54,7 @@ function summaryJson({ state, view }: StatusModel) {
     stack: "quorate",
     cluster: clusterName(state),
     version: state.version,
-    seenBy: state.self,
+    reportedBy: state.self,
     dc: state.dc ?? null,
     quorate: state.quorate,
     quorum: state.quorumNote,
@@ -71,12 +71,30 @@ function summaryJson({ state, view }: StatusModel) {
   };
 }
 
-/** `counted` lists the current voters. `changing` is true during a change of nodes or votes. */
+/** `reconfiguring` is true during a change of nodes or votes. */
 function quorumJson(state: ClusterState) {
-  const { layout, revision, quorate, quorumNote: note } = state;
-  const options = quorumValues(layout.quorum);
-  const counted = sortedNames(votersOf(layout));
-  return { quorate, note, ...voteCounts(state), options, counted, changing: revision.layoutBefore !== undefined };
+  const { layout: membership, revision, quorate, quorumNote: note } = state;
+  const options = quorumValues(membership.quorum);
+  const voters = sortedNames(votersOf(membership));
+  const { votes, expected, need: needed } = voteCounts(state);
+  return {
+    quorate,
+    note,
+    votes,
+    expected,
+    needed,
+    options,
+    voters,
+    reconfiguring: revision.layoutBefore !== undefined,
+  };
+}
+
+function witnessJson({ lent: votes, most: maxVotes, why: reason, ...witness }: WitnessStatus) {
+  return { ...witness, votes, maxVotes, reason };
+}
+
+function failureBanJson({ resource, node, why: reason, until }: FailureBan) {
+  return { resource, node, reason, until: until > 0 ? isoTime(until) : null };
 }
 
 function nodeJson(node: NodeView, model: StatusModel) {
@@ -87,12 +105,12 @@ function nodeJson(node: NodeView, model: StatusModel) {
     name: node.name,
     id: state.layout.nodes[node.name]?.id ?? null,
     votes: state.layout.nodes[node.name]?.votes ?? 0,
-    words: node.statusText,
+    statusText: node.statusText,
     state: node.state,
     online: node.online,
     pending: node.pending,
     unclean: node.unclean ?? null,
-    awaited: node.awaited ? { since: isoTime(node.awaited.since), until: isoTime(node.awaited.until) } : null,
+    restartGrace: node.awaited ? { since: isoTime(node.awaited.since), until: isoTime(node.awaited.until) } : null,
     watchdogMs: state.status.nodes[node.name]?.watchdogMs ?? null,
     standby: node.standby,
     maintenance: node.maintenance,
@@ -107,7 +125,6 @@ function nodeJson(node: NodeView, model: StatusModel) {
 
 function recordJson(record: OperationRecord) {
   const { resource, operation, interval, callId, outcome, rc, exitReason, lastRcChange, execMs, queueMs } = record;
-  const when = { lastRcChange: lastRcChange > 0 ? isoTime(lastRcChange) : null };
   return {
     resource,
     operation,
@@ -117,7 +134,7 @@ function recordJson(record: OperationRecord) {
     rc,
     rcText: describeExitCode(rc),
     exitReason,
-    ...when,
+    lastRcChange: lastRcChange > 0 ? isoTime(lastRcChange) : null,
     execMs,
     queueMs,
   };
@@ -131,7 +148,7 @@ function resourceJson(resource: ResourceView): object {
       return groupJson(resource);
     case "clone": {
       const { replicas, managed, disabled, ...clone } = resource;
-      return { ...clone, copies: replicas.map(resourceJson), managed, disabled };
+      return { ...clone, instances: replicas.map(resourceJson), managed, disabled };
     }
   }
 }
@@ -140,8 +157,8 @@ function groupJson(group: GroupView): object {
   return { ...group, members: group.members.map(instanceJson) };
 }
 
-function instanceJson({ historyId: _, agent, ...instance }: InstanceView): object {
-  return { ...instance, agent: formatAgent(agent) };
+function instanceJson({ historyId: _, agent, on: activeOn, ...instance }: InstanceView): object {
+  return { ...instance, agent: formatAgent(agent), activeOn };
 }
 
 function isoTime(epochMs: number): string {

@@ -233,7 +233,7 @@ export interface StallReport extends Stall {
   readonly suggestedTokenMs: Millis;
 }
 
-/** The witness as this node sees it. The field names are part of the JSON status format (status.schema.json). */
+/** The witness as this node sees it. status/json.ts publishes these fields in the JSON status format. */
 export interface WitnessStatus {
   readonly address: string;
   readonly port: number;

@@ -226,8 +226,7 @@ interface InstanceLineOptions {
 
 function instanceLine(instance: InstanceView, depth: number, lineOptions: InstanceLineOptions = {}): Line {
   const { promotable = false, underNode } = lineOptions;
-  const locations =
-    underNode === undefined ? instance.on : instance.on.filter(({ node }) => node === underNode);
+  const locations = underNode === undefined ? instance.on : instance.on.filter(({ node }) => node === underNode);
   const [activeOn, ...otherLocations] = locations;
   const flags = flagSpans(instanceFlags(instance, locations.find((location) => location.unclean) ?? activeOn));
   const name = `${instance.id.includes(":") && !isUniqueCloneInstance(instance) ? instance.historyId : instance.id}`;

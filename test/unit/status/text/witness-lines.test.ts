@@ -60,7 +60,9 @@ test("an unreachable witness is a warning in crm_mon -s", () => {
 });
 
 test("the JSON status includes the witness, or null if there is none", () => {
-  assert.deepEqual(statusJson(buildStatusModel(stateWith(GRANTED), NOW)).witness, GRANTED);
+  const { lent: votes, most: maxVotes, why: reason, ...otherFields } = GRANTED;
+  const expected = { ...otherFields, votes, maxVotes, reason };
+  assert.deepEqual(statusJson(buildStatusModel(stateWith(GRANTED), NOW)).witness, expected);
   assert.equal(statusJson(buildStatusModel(clusterState(), NOW)).witness, null);
 });
 
