@@ -73,12 +73,12 @@ export const ExitCode = {
   invalidConfiguration: 78,
   disconnected: 102,
   /** The change was based on an outdated version of the configuration (CRM_EX_OLD). */
-  older: 103,
+  outdated: 103,
   noSuchObject: 105,
   noQuorum: 106,
   unsafe: 107,
   /** The object already exists, or is already in the requested state (CRM_EX_EXISTS). */
-  alreadySo: 108,
+  alreadyExists: 108,
   /** The change may or may not take effect, in whole or in part. No other failure uses this code. */
   outcomeUnknown: 112,
   timeout: 124,
@@ -89,8 +89,8 @@ const EXIT_CODE_BY_REFUSAL: Readonly<Record<RefusalCode, number>> = {
   "no-such-object": ExitCode.noSuchObject,
   "no-quorum": ExitCode.noQuorum,
   unsafe: ExitCode.unsafe,
-  "already-exists": ExitCode.alreadySo,
-  conflict: ExitCode.older,
+  "already-exists": ExitCode.alreadyExists,
+  conflict: ExitCode.outdated,
   invalid: ExitCode.invalidConfiguration,
   "not-connected": ExitCode.disconnected,
   "try-again": ExitCode.temporary,

@@ -64,7 +64,7 @@ async function createShadow({ args, session }: Invocation): Promise<number> {
 
 async function checkNameIsFree(name: string, { options }: Session, force: boolean): Promise<void> {
   if (force || options.force || !(await shadowNames()).includes(name)) return;
-  throw new CommandError(ExitCode.alreadySo, `shadow CIB ${name} already exists; add --force to overwrite it`);
+  throw new CommandError(ExitCode.alreadyExists, `shadow CIB ${name} already exists; add --force to overwrite it`);
 }
 
 async function useShadow({ args, session }: Invocation): Promise<number> {
@@ -110,7 +110,7 @@ async function commit(call: Invocation): Promise<number> {
   if (formatVersion(version) !== formatVersion(liveVersion) && !session.options.force) {
     const reason = `${shadow.name} is based on version ${formatVersion(version)}, but the live configuration is now ${formatVersion(liveVersion)}`;
     throw new CommandError(
-      ExitCode.older,
+      ExitCode.outdated,
       `${reason}; review \`crm cib diff ${shadow.name}\`, then add --force to overwrite the newer changes`,
     );
   }

@@ -107,7 +107,7 @@ export class PendingChanges {
         });
         return;
       } catch (error) {
-        if (!(error instanceof CommandError) || error.exitCode !== ExitCode.older || attempt === MAX_ATTEMPTS)
+        if (!(error instanceof CommandError) || error.exitCode !== ExitCode.outdated || attempt === MAX_ATTEMPTS)
           throw error;
         await this.rebase(configuration, base, error);
       }

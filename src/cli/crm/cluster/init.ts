@@ -160,7 +160,7 @@ function configurationStep(session: Session, name: string, adminIp: string | und
       const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${adminIp}`;
       if (adminIp !== undefined)
         throw new CommandError(
-          ExitCode.alreadySo,
+          ExitCode.alreadyExists,
           `the cluster is already configured; to add the address, run: ${command}`,
         );
       return true;

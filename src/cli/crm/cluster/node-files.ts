@@ -33,13 +33,13 @@ export function refuseOtherCluster(existing: QuorateConfig | undefined, cluster:
   if (existing && cluster !== undefined && existing.cluster !== cluster) {
     const remedy = `to leave it, run \`crm cluster stop\`, then move /etc/quorate and ${existing.stateDir} elsewhere`;
     throw new CommandError(
-      ExitCode.alreadySo,
+      ExitCode.alreadyExists,
       `this machine already belongs to the cluster ${existing.cluster}; ${remedy}`,
     );
   }
   if (existing || !existsSync(stateDir) || readdirSync(stateDir).length === 0) return;
   const reason = `${stateDir} contains state from an earlier cluster`;
-  throw new CommandError(ExitCode.alreadySo, `${reason}; move it elsewhere and try again`);
+  throw new CommandError(ExitCode.alreadyExists, `${reason}; move it elsewhere and try again`);
 }
 
 /** Throws if the key file is missing. Generating a new key would lock the node out of its own cluster. */
@@ -56,7 +56,7 @@ export function refuseWithoutKey({ keyFile: path, cluster }: QuorateConfig): voi
 export function refuseOtherWatchdog(existing: QuorateConfig | undefined, device: unknown): void {
   if (!existing || device === undefined || existing.watchdog?.device === device) return;
   const remedy = `add \`watchdog: { device: ${device} }\` to it, then run: crm cluster restart`;
-  throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; ${remedy}`);
+  throw new CommandError(ExitCode.alreadyExists, `${configFile} already exists; ${remedy}`);
 }
 
 /** The step that writes quorate.yaml. `getText` is called only when the step runs. */
@@ -77,7 +77,7 @@ export function keyStep(getKey: () => Uint8Array): SetupStep {
 /** Writes `text` as quorate.yaml and generates a cluster key if there is none. Throws if quorate.yaml exists. */
 export async function createNodeFiles(text: string): Promise<void> {
   if (existsSync(configFile)) {
-    throw new CommandError(ExitCode.alreadySo, `${configFile} already exists; move it elsewhere and try again`);
+    throw new CommandError(ExitCode.alreadyExists, `${configFile} already exists; move it elsewhere and try again`);
   }
   const key = keyStep(generateKey);
   if (!key.isDone()) await key.run();
@@ -95,7 +95,7 @@ export async function removeOutdatedKey({ key, knownKeyIds }: JoinWelcome): Prom
   if (existingKey.equals(key)) return;
   if (!knownKeyIds.includes(keyId(existingKey))) {
     throw new CommandError(
-      ExitCode.alreadySo,
+      ExitCode.alreadyExists,
       `${keyFile} already exists and holds the key of another cluster; move it elsewhere and try again`,
     );
   }

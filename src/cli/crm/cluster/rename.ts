@@ -27,7 +27,7 @@ async function rename({ args, session, line }: Invocation): Promise<number> {
   const name = parseClusterName(args[0] ?? "");
   const state = await session.state();
   const oldName = clusterName(state);
-  if (name === oldName) throw new CommandError(ExitCode.alreadySo, `the cluster is already named ${name}`);
+  if (name === oldName) throw new CommandError(ExitCode.alreadyExists, `the cluster is already named ${name}`);
   const edit = { kind: "property", set: { "cluster-name": name }, remove: [] } as const;
   await session.request({ kind: "edit", edit, comment: line });
   session.info(`renamed the cluster from ${oldName} to ${name}`);

@@ -35,7 +35,7 @@ async function define(keyword: string, call: Invocation): Promise<number> {
   const wouldOverwrite = objectIds(before).includes(id) && !isDeepStrictEqual(configuration, before);
   if (wouldOverwrite && !call.session.options.force) {
     const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
-    throw new CommandError(ExitCode.alreadySo, `${id} already exists; ${advice}`);
+    throw new CommandError(ExitCode.alreadyExists, `${id} already exists; ${advice}`);
   }
   return stageChange(call, state, configuration, warnings);
 }

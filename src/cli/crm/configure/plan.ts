@@ -107,7 +107,10 @@ export async function apply(call: Invocation): Promise<number> {
   const version = formatVersion(state.revision.version);
   if (options.base !== undefined && options.base !== version) {
     const reason = `the configuration changed from version ${options.base} to ${version}`;
-    throw new CommandError(ExitCode.older, `${reason}; to preview the change again, run: crm configure plan ${file}`);
+    throw new CommandError(
+      ExitCode.outdated,
+      `${reason}; to preview the change again, run: crm configure plan ${file}`,
+    );
   }
   return loadFile(call, { file, method: "replace", checkAgents: !session.options.force });
 }

@@ -89,7 +89,7 @@ export async function rename(call: Invocation): Promise<number> {
   const knownIds = objectIds(configuration);
   if (!knownIds.includes(oldId)) throw unknownObject(oldId, knownIds);
   if (knownIds.includes(newId))
-    throw new CommandError(ExitCode.alreadySo, `${newId} already exists; choose another id`);
+    throw new CommandError(ExitCode.alreadyExists, `${newId} already exists; choose another id`);
   const [running] = findRunning([oldId], state);
   if (running && !session.options.force) {
     const reason = `${oldId} is running on ${running[1].join(" ")} and would be restarted as ${newId}`;

@@ -267,7 +267,7 @@ async function move({ args, options, session, line }: Invocation): Promise<numbe
       reportConstraint(await session.request(editRequest(request, line)), request, session);
     else session.info(`${await session.request(request)}; no constraint was added`);
   } catch (error) {
-    if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadySo) throw error;
+    if (!(error instanceof CommandError) || error.exitCode !== ExitCode.alreadyExists) throw error;
     throw new CommandError(error.exitCode, `${error.message} (Requested item already exists)`);
   }
   return ExitCode.ok;

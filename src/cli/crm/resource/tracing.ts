@@ -80,7 +80,7 @@ async function untrace(call: Invocation): Promise<number> {
 
 function notTracedError({ id }: Primitive, selector: string, activeSelectors: readonly string[]): CommandError {
   const hint = activeSelectors.length > 0 ? `; traced operations: ${activeSelectors.join(" ")}` : "";
-  return new CommandError(ExitCode.alreadySo, `${selector} of ${id} is not traced individually${hint}`);
+  return new CommandError(ExitCode.alreadyExists, `${selector} of ${id} is not traced individually${hint}`);
 }
 
 function traceName({ id }: Primitive, selector: string): string {

@@ -20,7 +20,7 @@ class Cluster {
   async request(request: Request): Promise<string> {
     assert.ok(request.kind === "replace-configuration" && request.base);
     if (compareVersions(request.base, this.now.revision.version) !== 0)
-      throw new CommandError(ExitCode.older, "the configuration has changed since");
+      throw new CommandError(ExitCode.outdated, "the configuration has changed since");
     this.set(request.configuration.properties, request.comment);
     return "";
   }
