@@ -1296,9 +1296,9 @@ export namespace quorate {
         port: number;
         algorithm: quorate.WitnessAlgorithm;
         contact: quorate.WitnessContact;
-        lent: number;
-        most: number;
-        why: string;
+        grantedVotes: number;
+        maxVotes: number;
+        reason: string;
         leaseLeftMs: number;
         static encode(message: quorate.WitnessStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessStatus & quorate.WitnessStatus.$Shape;
@@ -1310,9 +1310,9 @@ export namespace quorate {
             port?: (number|null);
             algorithm?: (quorate.WitnessAlgorithm|null);
             contact?: (quorate.WitnessContact|null);
-            lent?: (number|null);
-            most?: (number|null);
-            why?: (string|null);
+            grantedVotes?: (number|null);
+            maxVotes?: (number|null);
+            reason?: (string|null);
             leaseLeftMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
@@ -3709,7 +3709,7 @@ export namespace quorate {
     class LeaseStatus {
         constructor(properties?: quorate.LeaseStatus.$Properties);
         $unknowns?: Uint8Array[];
-        over: boolean;
+        expired: boolean;
         until: number;
         static encode(message: quorate.LeaseStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LeaseStatus & quorate.LeaseStatus.$Shape;
@@ -3717,7 +3717,7 @@ export namespace quorate {
 
     namespace LeaseStatus {
         interface $Properties {
-            over?: (boolean|null);
+            expired?: (boolean|null);
             until?: (number|null);
             $unknowns?: Uint8Array[];
         }
@@ -3734,7 +3734,7 @@ export namespace quorate {
         quorate: boolean;
         votes: number;
         expected: number;
-        need: number;
+        requiredVotes: number;
         note: string;
         static encode(message: quorate.QuorumStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStatus & quorate.QuorumStatus.$Shape;
@@ -3746,7 +3746,7 @@ export namespace quorate {
             quorate?: (boolean|null);
             votes?: (number|null);
             expected?: (number|null);
-            need?: (number|null);
+            requiredVotes?: (number|null);
             note?: (string|null);
             $unknowns?: Uint8Array[];
         }

@@ -5422,9 +5422,9 @@ export const quorate = $root.quorate = (() => {
         WitnessStatus.prototype.port = 0;
         WitnessStatus.prototype.algorithm = 0;
         WitnessStatus.prototype.contact = 0;
-        WitnessStatus.prototype.lent = 0;
-        WitnessStatus.prototype.most = 0;
-        WitnessStatus.prototype.why = "";
+        WitnessStatus.prototype.grantedVotes = 0;
+        WitnessStatus.prototype.maxVotes = 0;
+        WitnessStatus.prototype.reason = "";
         WitnessStatus.prototype.leaseLeftMs = 0;
 
         WitnessStatus.encode = function (message, writer, _depth) {
@@ -5442,12 +5442,12 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(24).int32(message.algorithm);
             if (message.contact != null && $Object.hasOwnProperty.call(message, "contact") && message.contact !== 0)
                 writer.uint32(32).int32(message.contact);
-            if (message.lent != null && $Object.hasOwnProperty.call(message, "lent") && !$Object.is(message.lent, 0))
-                writer.uint32(41).double(message.lent);
-            if (message.most != null && $Object.hasOwnProperty.call(message, "most") && !$Object.is(message.most, 0))
-                writer.uint32(49).double(message.most);
-            if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                writer.uint32(58).string(message.why);
+            if (message.grantedVotes != null && $Object.hasOwnProperty.call(message, "grantedVotes") && !$Object.is(message.grantedVotes, 0))
+                writer.uint32(41).double(message.grantedVotes);
+            if (message.maxVotes != null && $Object.hasOwnProperty.call(message, "maxVotes") && !$Object.is(message.maxVotes, 0))
+                writer.uint32(49).double(message.maxVotes);
+            if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                writer.uint32(58).string(message.reason);
             if (message.leaseLeftMs != null && $Object.hasOwnProperty.call(message, "leaseLeftMs") && !$Object.is(message.leaseLeftMs, 0))
                 writer.uint32(65).double(message.leaseLeftMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5523,27 +5523,27 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.lent = value;
+                            message.grantedVotes = value;
                         else
-                            delete message.lent;
+                            delete message.grantedVotes;
                         continue;
                     }
                 case 6: {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.most = value;
+                            message.maxVotes = value;
                         else
-                            delete message.most;
+                            delete message.maxVotes;
                         continue;
                     }
                 case 7: {
                         if (wireType !== 2)
                             break;
                         if ((value = reader.stringVerify()).length)
-                            message.why = value;
+                            message.reason = value;
                         else
-                            delete message.why;
+                            delete message.reason;
                         continue;
                     }
                 case 8: {
@@ -15822,7 +15822,7 @@ export const quorate = $root.quorate = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        LeaseStatus.prototype.over = false;
+        LeaseStatus.prototype.expired = false;
         LeaseStatus.prototype.until = 0;
 
         LeaseStatus.encode = function (message, writer, _depth) {
@@ -15832,8 +15832,8 @@ export const quorate = $root.quorate = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.over != null && $Object.hasOwnProperty.call(message, "over") && message.over !== false)
-                writer.uint32(8).bool(message.over);
+            if (message.expired != null && $Object.hasOwnProperty.call(message, "expired") && message.expired !== false)
+                writer.uint32(8).bool(message.expired);
             if (message.until != null && $Object.hasOwnProperty.call(message, "until") && !$Object.is(message.until, 0))
                 writer.uint32(17).double(message.until);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -15873,9 +15873,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.bool())
-                            message.over = value;
+                            message.expired = value;
                         else
-                            delete message.over;
+                            delete message.expired;
                         continue;
                     }
                 case 2: {
@@ -15920,7 +15920,7 @@ export const quorate = $root.quorate = (() => {
         QuorumStatus.prototype.quorate = false;
         QuorumStatus.prototype.votes = 0;
         QuorumStatus.prototype.expected = 0;
-        QuorumStatus.prototype.need = 0;
+        QuorumStatus.prototype.requiredVotes = 0;
         QuorumStatus.prototype.note = "";
 
         QuorumStatus.encode = function (message, writer, _depth) {
@@ -15938,8 +15938,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(25).double(message.votes);
             if (message.expected != null && $Object.hasOwnProperty.call(message, "expected") && !$Object.is(message.expected, 0))
                 writer.uint32(33).double(message.expected);
-            if (message.need != null && $Object.hasOwnProperty.call(message, "need") && !$Object.is(message.need, 0))
-                writer.uint32(41).double(message.need);
+            if (message.requiredVotes != null && $Object.hasOwnProperty.call(message, "requiredVotes") && !$Object.is(message.requiredVotes, 0))
+                writer.uint32(41).double(message.requiredVotes);
             if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
                 writer.uint32(50).string(message.note);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -16012,9 +16012,9 @@ export const quorate = $root.quorate = (() => {
                         if (wireType !== 1)
                             break;
                         if (!$Object.is(value = reader.double(), 0))
-                            message.need = value;
+                            message.requiredVotes = value;
                         else
-                            delete message.need;
+                            delete message.requiredVotes;
                         continue;
                     }
                 case 6: {

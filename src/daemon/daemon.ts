@@ -197,7 +197,9 @@ export class Daemon {
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
     );
-    const carriers = new CarrierWatch(self, nodes, (lostOn) => loop.input({ kind: "carrier", lostOn }));
+    const carriers = new CarrierWatch(self, nodes, (linksWithoutCarrier) =>
+      loop.input({ kind: "carrier", linksWithoutCarrier }),
+    );
     this.closers.unshift(() => carriers.close());
     return { messages, heartbeats, carriers };
   }

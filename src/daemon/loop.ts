@@ -211,8 +211,8 @@ export class Loop {
         });
         break;
       case "query-witness":
-        this.inputWhenDone(host.askWitness(effect.witness, effect.question), (outcome) => {
-          return { kind: "witness-query-finished", number: effect.question.number, outcome };
+        this.inputWhenDone(host.askWitness(effect.witness, effect.request), (outcome) => {
+          return { kind: "witness-query-finished", number: effect.request.number, outcome };
         });
         break;
       case "update-witness-key":

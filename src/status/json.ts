@@ -76,7 +76,7 @@ function quorumJson(state: ClusterState) {
   const { layout: membership, revision, quorate, quorumNote: note } = state;
   const options = quorumValues(membership.quorum);
   const voters = sortedNames(votersOf(membership));
-  const { votes, expected, need: needed } = voteCounts(state);
+  const { votes, expected, requiredVotes: needed } = voteCounts(state);
   return {
     quorate,
     note,
@@ -89,7 +89,7 @@ function quorumJson(state: ClusterState) {
   };
 }
 
-function witnessJson({ lent: votes, most: maxVotes, why: reason, ...witness }: WitnessStatus) {
+function witnessJson({ grantedVotes: votes, maxVotes, reason, ...witness }: WitnessStatus) {
   return { ...witness, votes, maxVotes, reason };
 }
 

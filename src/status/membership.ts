@@ -16,7 +16,7 @@ export function nodeId(name: string, { nodes }: MembershipConfig): number {
 export interface VoteCounts {
   readonly votes: number;
   readonly expected: number;
-  readonly need: number;
+  readonly requiredVotes: number;
 }
 
 /** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
@@ -29,10 +29,10 @@ export function voteCounts({ layout: membership, status, view, quorate }: Cluste
     published.view.node === view.id.node &&
     published.quorate === quorate
   ) {
-    return { votes: published.votes, expected: published.expected, need: published.need };
+    return { votes: published.votes, expected: published.expected, requiredVotes: published.requiredVotes };
   }
   const expected = expectedVotes(membership) + maxWitnessVotes(membership);
-  return { votes: 0, expected, need: membership.quorum.twoNode ? 1 : majority(expected) };
+  return { votes: 0, expected, requiredVotes: membership.quorum.twoNode ? 1 : majority(expected) };
 }
 
 /** Returns the failed links to peers that are still reachable. Unreachable peers appear in the node list instead. */
@@ -48,7 +48,7 @@ export function hasArmedWatchdog(node: NodeName, { status, revision }: ClusterSt
 /** Returns a warning if the local node cannot reach the witness. */
 export function witnessWarning({ witness, self }: ClusterState): string | undefined {
   if (witness?.contact !== "silent") return undefined;
-  return printable(`${witnessAddress(witness)} is unreachable from ${self} (${witness.why})`);
+  return printable(`${witnessAddress(witness)} is unreachable from ${self} (${witness.reason})`);
 }
 
 export function witnessAddress({ address, port }: WitnessStatus): string {

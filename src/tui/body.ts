@@ -46,7 +46,7 @@ export function buildBody(
 
 /** Lease countdowns show tenths of a second; other timers show seconds. */
 function refreshInterval({ state, view }: StatusModel, progress: readonly Line[]): Pick<Body, "refreshMs"> {
-  if (state.status.leases?.over === false) return { refreshMs: 100 };
+  if (state.status.leases?.expired === false) return { refreshMs: 100 };
   const isWaiting = progress.length > 0 || view.nodes.some(({ unclean }) => unclean !== undefined);
   return isWaiting ? { refreshMs: 1000 } : {};
 }

@@ -14,13 +14,13 @@ export type TakeoverPlacements = Readonly<Record<string, Placement>>;
 /** Runs the scheduler as if the leases had expired. Returns no placements if no lease is outstanding. */
 export function predictTakeovers(state: ClusterState): TakeoverPlacements {
   const { leases } = state.status;
-  if (!leases || leases.over) return {};
+  if (!leases || leases.expired) return {};
   return schedule({ ...extractSchedulerInput(state, leases.until), leases: "over" }).placements;
 }
 
 export function leaseLines({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): Line[] {
   const { leases } = state.status;
-  if (!leases || leases.over) return [];
+  if (!leases || leases.expired) return [];
   const lostNodes = view.nodes
     .filter((node) => node.state === "lost" || node.state === "unseen")
     .map(({ name }) => name);

@@ -8,7 +8,12 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Upgrades a `ClusterStatus` in its TypeScript form, as saved with scheduler inputs and shadow CIBs. */
 export function upgradeSavedStatus(status: object): object {
-  return renameField(status, "wishes", "oneShotRequests");
+  const { quorum, leases } = status as { quorum?: object; leases?: object };
+  return {
+    ...renameField(status, "wishes", "oneShotRequests"),
+    ...(quorum && { quorum: renameField(quorum, "need", "requiredVotes") }),
+    ...(leases && { leases: renameField(leases, "over", "expired") }),
+  };
 }
 
 /** Upgrades a journal entry in its wire form, as stored in the state directory. */

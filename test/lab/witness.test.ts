@@ -64,7 +64,7 @@ await inLab(import.meta.url, () => {
     for (const deadline = monotonicMs() + 4000; monotonicMs() < deadline; await delay(50)) {
       assert.deepEqual([(await readState("lb1")).quorate, (await readState("lb2")).quorate], [true, false]);
     }
-    assert.match((await readState("lb2")).witness?.why ?? "", /lb1\) is preferred/);
+    assert.match((await readState("lb2")).witness?.reason ?? "", /lb1\) is preferred/);
   });
 
   test("the holder keeps the vote when the witness restarts during the partition", async () => {

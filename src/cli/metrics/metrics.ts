@@ -42,11 +42,11 @@ const METRICS: readonly Metric[] = [
     name: "votes",
     help: "Number of votes: counted, expected, and needed for quorum",
     samples: ({ state }) => {
-      const { votes, expected, need } = voteCounts(state);
+      const { votes, expected, requiredVotes } = voteCounts(state);
       return [
         [{ kind: "counted" }, votes],
         [{ kind: "expected" }, expected],
-        [{ kind: "needed" }, need],
+        [{ kind: "needed" }, requiredVotes],
       ];
     },
   },

@@ -32,7 +32,7 @@ export interface ClusterStatus {
 /** Whether leased addresses may be reassigned to another node (core/lease/lease.ts). */
 export interface LeaseStatus {
   /** True once the address leases of all absent nodes have expired. */
-  readonly over: boolean;
+  readonly expired: boolean;
   /** The time by which all leases have certainly expired, in milliseconds since 1970 by the DC's clock. */
   readonly until: number;
 }
@@ -47,7 +47,7 @@ export interface QuorumStatus {
   readonly votes: number;
   readonly expected: number;
   /** The number of votes required for quorum. */
-  readonly need: number;
+  readonly requiredVotes: number;
   /** For display, such as `2 of 3 votes`. */
   readonly note: string;
 }

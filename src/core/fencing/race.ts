@@ -24,7 +24,7 @@ export interface RaceNode {
 }
 
 export interface RaceInput {
-  readonly own: RaceNode;
+  readonly self: RaceNode;
   readonly other: RaceNode;
   /** None of this node's links has a carrier. */
   readonly noCarrier: boolean;
@@ -52,7 +52,7 @@ const DELAY_STEPS = { ahead: [0, 1], behind: [2, 1] } as const;
 
 /** The delays that this node must add up and wait for before it fences the peer. Empty if it may fence at once. */
 export function raceDelay({
-  own,
+  self,
   other,
   noCarrier,
   delayConfigured,
@@ -60,8 +60,8 @@ export function raceDelay({
   lastFencingMs,
   timeoutMs,
 }: RaceInput): readonly FencingDelay[] {
-  const higherId = own.id > other.id ? 1 : 0;
-  const peerGoesFirst = isBusier(other, own) || (!isBusier(own, other) && higherId === 1);
+  const higherId = self.id > other.id ? 1 : 0;
+  const peerGoesFirst = isBusier(other, self) || (!isBusier(self, other) && higherId === 1);
   const stepCount = DELAY_STEPS[peerGoesFirst ? "behind" : "ahead"][higherId];
   const stepMs = tokenMs + Math.ceil(Math.min(TYPICAL_FENCING_MS, 2 * (lastFencingMs ?? TYPICAL_FENCING_MS)));
   return [

@@ -64,7 +64,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       handleConnectionClosed(context, { node: input.peer, incarnation: input.incarnation });
       return;
     case "carrier":
-      updateCarrier(context, input.lostOn);
+      updateCarrier(context, input.linksWithoutCarrier);
       return;
     case "persisted":
       handlePersisted(context, input.correlationId, input.error);

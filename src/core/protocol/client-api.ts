@@ -241,10 +241,10 @@ export interface WitnessStatus {
   /** Whether the witness answered this node's last query. `none` before the first query. */
   readonly contact: "none" | "answers" | "silent";
   /** The witness votes that count for the current view, and the maximum that the witness can grant. */
-  readonly lent: number;
-  readonly most: number;
+  readonly grantedVotes: number;
+  readonly maxVotes: number;
   /** The reason why the witness is unreachable or grants no votes. Empty if there is none, or only the DC knows it. */
-  readonly why: string;
+  readonly reason: string;
   /** The remaining time of the witness lease at this node's last step. Known only on the DC. */
   readonly leaseLeftMs: Millis;
 }

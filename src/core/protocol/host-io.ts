@@ -46,7 +46,7 @@ export type NodeInput =
    * The links on which this node cannot send, because the local address is missing or the interface has no carrier.
    * Delivered whenever the set changes. The set is initially empty.
    */
-  | { readonly kind: "carrier"; readonly lostOn: readonly number[] }
+  | { readonly kind: "carrier"; readonly linksWithoutCarrier: readonly number[] }
   | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
   | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
@@ -82,7 +82,7 @@ export type NodeEffect =
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
   /** Completed once, by `witness-query-finished`. Queries may complete out of order. */
-  | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly question: WitnessRequest }
+  | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly request: WitnessRequest }
   /** Switches the links to these keys, and writes the current one to the key file. */
   | { readonly kind: "keyring"; readonly keyring: Keyring }
   /** Requests a random cluster key. Completed once, by `key-generated`. */
@@ -137,7 +137,7 @@ export interface WitnessKeyUpdate {
 }
 
 export type WitnessQueryOutcome =
-  | { readonly kind: "answered"; readonly answer: WitnessResponse }
+  | { readonly kind: "answered"; readonly response: WitnessResponse }
   /** No answer arrived within a third of the requested lease. `reason` is for display. */
   | { readonly kind: "failed"; readonly reason: string };
 

@@ -33,7 +33,7 @@ export interface QuorumResult {
   readonly votes: number;
   readonly expected: number;
   /** The number of votes that makes any view quorate, without a tie-breaker. */
-  readonly need: number;
+  readonly requiredVotes: number;
   /** As in `2 of 3 votes` or `1 of 2 votes (two_node)`. */
   readonly note: string;
   /** A machine-readable form of `note` for trace events: the count and the rules that applied (`1/2`, `two_node`). */
@@ -60,14 +60,14 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   const witnessVotes = Math.min(input.witnessVotes, maxWitnessVotes(config));
   const votes = sumVotes(members, config) + witnessVotes;
   const expected = expectedVotes(config) + maxWitnessVotes(config);
-  const need = quorum.twoNode ? 1 : majority(expected);
+  const requiredVotes = quorum.twoNode ? 1 : majority(expected);
   const codes = [`${votes}/${expected}`, ...(witnessVotes > 0 ? [causeCode("witness", witnessVotes)] : [])];
-  const tally = (...rules: readonly string[]) => ({ votes, expected, need, codes: [...codes, ...rules] });
+  const tally = (...rules: readonly string[]) => ({ votes, expected, requiredVotes, codes: [...codes, ...rules] });
   const text = `${votes} of ${expected} votes${witnessVotes > 0 ? ` (${witnessVotes} from the witness)` : ""}`;
   if (quorum.waitForAll && !allSeen)
     return { quorate: false, ...tally("wait_for_all"), note: `${text}, waiting for all nodes` };
-  if (quorum.twoNode) return { quorate: votes >= need, ...tally("two_node"), note: `${text} (two_node)` };
-  if (votes >= need) {
+  if (quorum.twoNode) return { quorate: votes >= requiredVotes, ...tally("two_node"), note: `${text} (two_node)` };
+  if (votes >= requiredVotes) {
     const note = votersNote(config);
     return note
       ? { quorate: true, ...tally(note.code), note: text + note.text }

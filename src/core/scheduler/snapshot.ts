@@ -41,7 +41,7 @@ export interface ClusterSnapshot {
  */
 export function leaseInput({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<ClusterSnapshot, "leases"> {
   if (quorum.twoNode) return {};
-  return { leases: leases ? (leases.over ? "over" : "running") : "none" };
+  return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
 }
 
 export function snapshotToInput({

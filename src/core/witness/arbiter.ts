@@ -69,14 +69,14 @@ interface Lease {
 }
 
 export type ArbiterInput =
-  | { readonly kind: "request"; readonly cluster: string; readonly node: NodeName; readonly question: WitnessRequest }
+  | { readonly kind: "request"; readonly cluster: string; readonly node: NodeName; readonly request: WitnessRequest }
   /** The node's last connection has closed. */
   | { readonly kind: "disconnected"; readonly cluster: string; readonly node: NodeName };
 
 export type ArbiterEffect =
   /** Must reach the disk before any later effect is carried out. */
   | { readonly kind: "persist"; readonly oldest: MinRevisions }
-  | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly answer: WitnessResponse }
+  | { readonly kind: "answer"; readonly cluster: string; readonly node: NodeName; readonly response: WitnessResponse }
   | { readonly kind: "trace"; readonly cluster: string; readonly event: TraceEvent };
 
 /** A node counts as alive if its last request is less than this many token timeouts old. */
@@ -134,38 +134,38 @@ function handleRequest(
   input: RequestInput,
   now: Millis,
 ): Step<ArbiterState, ArbiterEffect> {
-  const { cluster, node, question } = input;
+  const { cluster, node, request } = input;
   const validationError = validateRequest(state, record, input);
-  const withRequest = validationError === undefined ? recordRequest(record, node, question, now) : record;
-  const { record: after, verdict, denial } = decideVote(state, withRequest, question, validationError, now);
-  const answer = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: question.number };
+  const withRequest = validationError === undefined ? recordRequest(record, node, request, now) : record;
+  const { record: after, verdict, denial } = decideVote(state, withRequest, request, validationError, now);
+  const response = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
   const traces = traceNewHolder(record, after, cluster);
-  const oldest = answer.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
+  const oldest = response.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
   return {
     state: { ...withRecord(state, cluster, after), oldest },
     effects: [
       ...(oldest === state.oldest ? [] : [{ kind: "persist", oldest } as const]),
       ...traces,
       ...(denial ? [traceDenial(input, denial)] : []),
-      { kind: "answer", cluster, node, answer },
+      { kind: "answer", cluster, node, response },
     ],
   };
 }
 
 /** Raises the cluster's minimum revision if the request asks the witness to persist a newer one. */
-function updateMinRevisions({ oldest }: ArbiterState, { cluster, question }: RequestInput): MinRevisions {
+function updateMinRevisions({ oldest }: ArbiterState, { cluster, request }: RequestInput): MinRevisions {
   const minRevision = oldest[cluster];
-  const newer = question.reconfiguring && (!minRevision || compareVersions(question.revision, minRevision) > 0);
-  return newer ? { ...oldest, [cluster]: question.revision } : oldest;
+  const newer = request.reconfiguring && (!minRevision || compareVersions(request.revision, minRevision) > 0);
+  return newer ? { ...oldest, [cluster]: request.revision } : oldest;
 }
 
 /** Returns the reason why a request is malformed or stale. Such a request is refused and not recorded. */
 function validateRequest(
   state: ArbiterState,
   record: ClusterRecord,
-  { cluster, node, question }: RequestInput,
+  { cluster, node, request }: RequestInput,
 ): Cause | undefined {
-  const { nodeIds, view, leaseMs, tokenMs } = question;
+  const { nodeIds, view, leaseMs, tokenMs } = request;
   if (!Object.hasOwn(nodeIds, node)) return cause("not-listed", [node], `${node} is not in its own node list`);
   if (!record.nodes[node] && Object.keys(record.nodes).length >= MAX_NODES)
     return cause("too-many-nodes", [], `the witness supports at most ${MAX_NODES} nodes per cluster`);
@@ -179,7 +179,7 @@ function validateRequest(
     );
   }
   const oldest = state.oldest[cluster];
-  if (oldest && compareVersions(question.revision, oldest) < 0) {
+  if (oldest && compareVersions(request.revision, oldest) < 0) {
     return cause(
       "stale-revision",
       [node, formatVersion(oldest)],

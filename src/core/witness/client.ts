@@ -31,9 +31,9 @@ export interface WitnessClientState {
   readonly inFlight?: InFlightRequest;
   readonly lease?: { readonly view: ViewId; readonly until: Millis; readonly change?: RevisionVersion };
   /** The view that needs votes, the revision that the witness must persist (if any), and since when. */
-  readonly wanted?: { readonly view: ViewId; readonly change?: RevisionVersion; readonly since: Millis };
-  /** The last verdict on `wanted`. */
-  readonly lastVerdict?: { readonly verdict: "granted" | "wait" | "refused" | "failed"; readonly why: string };
+  readonly voteRequest?: { readonly view: ViewId; readonly change?: RevisionVersion; readonly since: Millis };
+  /** The last verdict on `voteRequest`. */
+  readonly lastVerdict?: { readonly verdict: "granted" | "wait" | "refused" | "failed"; readonly reason: string };
   /** Why the last request failed. Empty if it was answered, and absent before the first result. */
   readonly lastError?: string;
 }
@@ -48,8 +48,8 @@ interface InFlightRequest {
 
 export type WitnessClientInput =
   | { readonly kind: "tick" }
-  | { readonly kind: "answered"; readonly answer: WitnessResponse }
-  | { readonly kind: "failed"; readonly number: number; readonly why: string };
+  | { readonly kind: "answered"; readonly response: WitnessResponse }
+  | { readonly kind: "failed"; readonly number: number; readonly reason: string };
 
 export interface WitnessClientEnvironment {
   readonly witness: WitnessOptions | undefined;
@@ -70,7 +70,7 @@ export interface WitnessClientEnvironment {
 }
 
 type WitnessClientEffect =
-  | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly question: WitnessRequest }
+  | { readonly kind: "ask"; readonly witness: WitnessOptions; readonly request: WitnessRequest }
   | { readonly kind: "trace"; readonly event: TraceEvent };
 
 type WitnessClientStep = Step<WitnessClientState, WitnessClientEffect>;
@@ -108,7 +108,7 @@ export function awaitsVotes(
   now: Millis,
 ): boolean {
   if (!view || holdsVotes(state, view, strict ? change : undefined, now)) return false;
-  if (!hasSubject(state.wanted, view, change)) return true;
+  if (!hasSubject(state.voteRequest, view, change)) return true;
   const undecided = !state.lastVerdict || state.lastVerdict.verdict === "wait";
   return undecided && now < verdictDeadline(state, tokenMs);
 }
@@ -129,8 +129,8 @@ export function witnessClientDeadline(
   );
 }
 
-function verdictDeadline({ wanted }: WitnessClientState, tokenMs: Millis): Millis {
-  return wanted ? wanted.since + VERDICT_TIMEOUT_TOKENS * tokenMs : Number.NEGATIVE_INFINITY;
+function verdictDeadline({ voteRequest }: WitnessClientState, tokenMs: Millis): Millis {
+  return voteRequest ? voteRequest.since + VERDICT_TIMEOUT_TOKENS * tokenMs : Number.NEGATIVE_INFINITY;
 }
 
 export function stepWitnessClient(
@@ -163,13 +163,14 @@ function dropStaleState(
   { view, change }: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientState {
-  const { lease, wanted, lastVerdict, ...rest } = state;
+  const { lease, voteRequest, lastVerdict, ...rest } = state;
   const validLease = lease && sameViewId(lease.view, view?.id) && now < lease.until ? lease : undefined;
-  const isSameSubject = view ? hasSubject(wanted, view, change) : wanted === undefined;
+  const isSameSubject = view ? hasSubject(voteRequest, view, change) : voteRequest === undefined;
   if (isSameSubject && validLease === lease) return state;
   const leaseField = validLease ? { lease: validLease } : {};
-  if (isSameSubject) return { ...rest, ...leaseField, ...(wanted && { wanted }), ...(lastVerdict && { lastVerdict }) };
-  return { ...rest, ...leaseField, ...(view ? { wanted: { ...requestSubject(view, change), since: now } } : {}) };
+  if (isSameSubject)
+    return { ...rest, ...leaseField, ...(voteRequest && { voteRequest }), ...(lastVerdict && { lastVerdict }) };
+  return { ...rest, ...leaseField, ...(view ? { voteRequest: { ...requestSubject(view, change), since: now } } : {}) };
 }
 
 /** The view that a request asks votes for, and the revision that the witness must persist. */
@@ -200,11 +201,11 @@ function handleInput(
     case "tick":
       return { state, effects: [] };
     case "answered":
-      return state.inFlight?.number === input.answer.number
-        ? handleAnswer(state, input.answer, env, now)
+      return state.inFlight?.number === input.response.number
+        ? handleAnswer(state, input.response, env, now)
         : unchanged(state);
     case "failed":
-      return state.inFlight?.number === input.number ? handleFailure(state, input.why, env, now) : unchanged(state);
+      return state.inFlight?.number === input.number ? handleFailure(state, input.reason, env, now) : unchanged(state);
     default:
       return assertNever(input);
   }
@@ -216,27 +217,27 @@ function unchanged(state: WitnessClientState): WitnessClientStep {
 
 function handleAnswer(
   state: WitnessClientState,
-  answer: WitnessResponse,
+  response: WitnessResponse,
   { tokenMs }: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientStep {
   const { inFlight, ...rest } = state;
-  const retryAt = answer.retryMs > 0 ? now + Math.max(answer.retryMs, MIN_RETRY_MS) : Number.POSITIVE_INFINITY;
+  const retryAt = response.retryMs > 0 ? now + Math.max(response.retryMs, MIN_RETRY_MS) : Number.POSITIVE_INFINITY;
   const nextAt = Math.max(now, Math.min(retryAt, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN));
   const effects = state.lastError
     ? [trace("info", "quorum.witness-reachable", {}, "the witness is reachable again")]
     : [];
   const next: WitnessClientState = { ...rest, nextAt, lastError: "" };
-  if (!inFlight?.view || !sameSubject(inFlight, state.wanted) || answer.verdict === "noted") {
+  if (!inFlight?.view || !sameSubject(inFlight, state.voteRequest) || response.verdict === "noted") {
     return { state: next, effects };
   }
-  const { verdict, reason } = answer;
-  const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, answer) : {};
-  const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
-  const lastVerdict = isSameVerdict ? state.lastVerdict : { verdict, why: reason };
+  const { verdict, reason } = response;
+  const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, response) : {};
+  const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
+  const lastVerdict = isSameVerdict ? state.lastVerdict : { verdict, reason };
   return {
     state: { ...next, ...lease, ...(lastVerdict && { lastVerdict }) },
-    effects: [...effects, ...traceVerdict(state, answer)],
+    effects: [...effects, ...traceVerdict(state, response)],
   };
 }
 
@@ -244,14 +245,14 @@ function handleAnswer(
 function leaseFrom(
   inFlight: InFlightRequest,
   view: ViewId,
-  answer: WitnessResponse,
+  response: WitnessResponse,
 ): Pick<WitnessClientState, "lease"> {
   const { at, leaseMs, change } = inFlight;
-  return { lease: { view, until: at + Math.min(leaseMs, answer.leaseMs), ...(change ? { change } : {}) } };
+  return { lease: { view, until: at + Math.min(leaseMs, response.leaseMs), ...(change ? { change } : {}) } };
 }
 
 function traceVerdict(state: WitnessClientState, { verdict, reason }: WitnessResponse): readonly WitnessClientEffect[] {
-  const isUnchanged = state.lastVerdict?.verdict === verdict && state.lastVerdict.why === reason;
+  const isUnchanged = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
   if (isUnchanged || verdict === "granted" || verdict === "noted") return [];
   return [
     trace(
@@ -272,8 +273,8 @@ function handleFailure(
   const { inFlight, ...rest } = state;
   const nextAt = Math.max(now + MIN_RETRY_MS, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN);
   const failure =
-    inFlight?.view && sameSubject(inFlight, state.wanted)
-      ? ({ lastVerdict: { verdict: "failed", why: reason } } as const)
+    inFlight?.view && sameSubject(inFlight, state.voteRequest)
+      ? ({ lastVerdict: { verdict: "failed", reason } } as const)
       : {};
   const effects = state.lastError
     ? []
@@ -308,7 +309,7 @@ function sendRequest(
     holdsLease: holdsVotes(state, view, undefined, now),
   };
   const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
-  return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, question: request }] };
+  return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, request }] };
 }
 
 function trace(level: TraceLevel, name: TraceName, fields: TraceFields, text: string): WitnessClientEffect {

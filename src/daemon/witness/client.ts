@@ -122,7 +122,7 @@ export class WitnessClient {
       clearTimeout(pending.timeout);
       this.pendingRequests.delete(frame.number);
       this.backoffMs = 0;
-      pending.resolve({ kind: "answered", answer: frame });
+      pending.resolve({ kind: "answered", response: frame });
       return;
     }
     const error =

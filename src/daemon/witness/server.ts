@@ -120,7 +120,7 @@ export class WitnessServer {
 
   private handleFrame(client: ClientIdentity, stream: WitnessStream, frame: WitnessFrame): void {
     if (frame.kind === "request") {
-      this.step({ kind: "request", ...client, question: frame });
+      this.step({ kind: "request", ...client, request: frame });
       return;
     }
     const error = frame.kind === "hello" ? checkProtocolVersion(frame) : `unexpected ${frame.kind} frame from a node`;
@@ -161,8 +161,8 @@ export class WitnessServer {
     }
   }
 
-  private answer({ answer, ...client }: Extract<ArbiterEffect, { kind: "answer" }>): void {
-    this.streams.get(formatClient(client))?.send({ ...answer, kind: "response" });
+  private answer({ response, ...client }: Extract<ArbiterEffect, { kind: "answer" }>): void {
+    this.streams.get(formatClient(client))?.send({ ...response, kind: "response" });
   }
 
   private async answerWhenSaved(effect: Extract<ArbiterEffect, { kind: "answer" }>): Promise<void> {

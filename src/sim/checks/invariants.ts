@@ -154,7 +154,7 @@ export class Invariants {
     }
     if (this.#claims.get(node)?.view !== view) this.#checkInstalledView(node, view);
     const { twoNode } = state.layout.quorum;
-    const reliesOnWitness = view.id.node !== node && (state.witness?.lent ?? 0) > 0;
+    const reliesOnWitness = view.id.node !== node && (state.witness?.grantedVotes ?? 0) > 0;
     this.#claims.set(node, { view, quorate, twoNode, reliesOnWitness });
     if (quorate && !twoNode && !reliesOnWitness) this.#checkSingleQuorum(node, view);
   }

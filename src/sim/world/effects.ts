@@ -68,8 +68,8 @@ export class Effects<State> {
         });
         return;
       case "query-witness":
-        this.world.witness.query(daemon, effect.witness, effect.question, (outcome) => {
-          this.loop.deliver(daemon, { kind: "witness-query-finished", number: effect.question.number, outcome });
+        this.world.witness.query(daemon, effect.witness, effect.request, (outcome) => {
+          this.loop.deliver(daemon, { kind: "witness-query-finished", number: effect.request.number, outcome });
         });
         return;
       // Simulated links are not encrypted, so the keys only have to differ.

@@ -55,7 +55,7 @@ export class Lifecycle<State> {
   }
 
   reportCarrier({ noCarrier }: Machine<State>, daemon: Daemon<State>): void {
-    this.loop.deliverAfter(0, daemon, { kind: "carrier", lostOn: noCarrier });
+    this.loop.deliverAfter(0, daemon, { kind: "carrier", linksWithoutCarrier: noCarrier });
   }
 
   /** The daemon exits by itself. It is restarted unless it was shut down or the exit is final. */

@@ -185,7 +185,7 @@ export class Witness {
     const accepted = this.#accepted.get(connection.node);
     if (accepted !== connection && connection.ended) return;
     this.#accepted.set(connection.node, connection);
-    const input = { kind: "request", cluster: CLUSTER, node: connection.node, question: query } as const;
+    const input = { kind: "request", cluster: CLUSTER, node: connection.node, request: query } as const;
     const arbiter =
       this.#arbiters.get(address) ?? createArbiter(LONGEST_LEASE_MS, this.#disk.get(address) ?? {}, this.#startedAt);
     const { state, effects } = stepArbiter(arbiter, input, this.#clock());
@@ -193,7 +193,7 @@ export class Witness {
     for (const effect of effects) {
       if (effect.kind === "trace") this.trace(effect.event);
       else if (effect.kind === "persist") this.#disk.set(address, effect.oldest);
-      else this.#transmit(connection.node, () => this.#answer(connection, effect.answer));
+      else this.#transmit(connection.node, () => this.#answer(connection, effect.response));
     }
   }
 
@@ -201,7 +201,7 @@ export class Witness {
     const onOutcome = connection.pendingQueries.get(answer.number);
     if (connection.ended || !onOutcome) return;
     connection.pendingQueries.delete(answer.number);
-    onOutcome({ kind: "answered", answer });
+    onOutcome({ kind: "answered", response: answer });
   }
 
   #timeOut(connection: Connection, query: WitnessRequest): void {

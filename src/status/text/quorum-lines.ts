@@ -12,7 +12,7 @@ import { underlined } from "./lines.js";
 
 /** Renders the output of `corosync-quorumtool -s`. `parsable` corresponds to `-p`. */
 export function quorumToolLines(state: ClusterState, now: number, parsable = false): string[] {
-  const { votes, expected, need: neededVotes } = voteCounts(state);
+  const { votes, expected, requiredVotes } = voteCounts(state);
   const members = memberNames(state.view);
   const { layout: membership, self } = state;
   return [
@@ -28,7 +28,7 @@ export function quorumToolLines(state: ClusterState, now: number, parsable = fal
     fieldLine("Expected votes", String(expected)),
     fieldLine("Highest expected", String(expected)),
     fieldLine("Total votes", String(votes)),
-    fieldLine("Quorum", `${neededVotes}${state.quorate ? "" : " Activity blocked"}`),
+    fieldLine("Quorum", `${requiredVotes}${state.quorate ? "" : " Activity blocked"}`),
     fieldLine("Flags", quorumFlags(state).join(" ")),
     "",
     ...memberLines(state, parsable),
@@ -52,7 +52,7 @@ export function memberLines(state: ClusterState, parsable = false): string[] {
 /** The Qdevice flags of corosync-quorumtool(8): NR is not registered, A alive, V voting, NMW no "master wins". */
 function witnessFlags({ witness }: ClusterState): string {
   if (!witness) return "NR";
-  const isVoting = witness.lent > 0;
+  const isVoting = witness.grantedVotes > 0;
   return `${isVoting || witness.contact === "answers" ? "A" : "NA"},${isVoting ? "V" : "NV"},NMW`;
 }
 
@@ -90,12 +90,12 @@ function quorumFlags({ layout: membership, quorate }: ClusterState): string[] {
 
 /** Renders `crm cluster quorum show`: the quorum state, every option, and the votes of each node. */
 export function quorumLines(state: ClusterState): string[] {
-  const { need: neededVotes } = voteCounts(state);
+  const { requiredVotes } = voteCounts(state);
   const { layout: membership, revision } = state;
   const values = quorumValues(membership.quorum);
   const voters = votersOf(membership);
   return [
-    `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${neededVotes} needed`,
+    `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${requiredVotes} needed`,
     ...(revision.layoutBefore
       ? ["membership change in progress: quorum is required in both the old and the new configuration"]
       : []),

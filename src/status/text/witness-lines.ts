@@ -19,11 +19,11 @@ export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
     : [];
 }
 
-function describeVotes({ lent: grantedVotes, most: maxVotes, why, leaseLeftMs, contact }: WitnessStatus): string {
+function describeVotes({ grantedVotes, maxVotes, reason, leaseLeftMs, contact }: WitnessStatus): string {
   const votes = `grants ${grantedVotes} of ${maxVotes} votes`;
   const lease = leaseLeftMs > 0 ? `, lease expires in ${(leaseLeftMs / 1000).toFixed(1)} s` : "";
-  const reason = grantedVotes === 0 && contact === "answers" && why !== "" ? `: ${printable(why)}` : "";
-  return `${votes}${lease}${reason}`;
+  const suffix = grantedVotes === 0 && contact === "answers" && reason !== "" ? `: ${printable(reason)}` : "";
+  return `${votes}${lease}${suffix}`;
 }
 
 /** Renders the output of `corosync-qdevice-tool -sv`. */
@@ -45,9 +45,9 @@ export function qdeviceLines(state: ClusterState): string[] {
     fieldLine("Algorithm", witness.algorithm === "ffsplit" ? "Fifty-Fifty split" : "Last man standing"),
     fieldLine("Tie-breaker", describeTieBreaker(membership.quorum.witness.tieBreaker)),
     fieldLine("State", connectionState(witness)),
-    fieldLine("Votes", `${witness.lent} of ${witness.most}`),
+    fieldLine("Votes", `${witness.grantedVotes} of ${witness.maxVotes}`),
     ...(witness.leaseLeftMs > 0 ? [fieldLine("Lease", `${(witness.leaseLeftMs / 1000).toFixed(1)} s left`)] : []),
-    ...(witness.why === "" ? [] : [fieldLine("Reason", printable(witness.why))]),
+    ...(witness.reason === "" ? [] : [fieldLine("Reason", printable(witness.reason))]),
   ];
 }
 

@@ -89,11 +89,11 @@ export const quorumStatus = record<QuorumStatus>({
   quorate: flag,
   votes: count,
   expected: count,
-  need: count,
+  requiredVotes: count,
   note: text,
 });
 
-export const leaseStatus = record<LeaseStatus>({ over: flag, until: number });
+export const leaseStatus = record<LeaseStatus>({ expired: flag, until: number });
 
 export const clusterStatus = record<ClusterStatus>({
   nodes: dictionary(nodeStatus),

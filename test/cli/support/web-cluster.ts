@@ -52,7 +52,7 @@ export const WEB_CLUSTER = clusterState({
       return { peer, link: 0, address, up: peer === "lb2", since: FAILED_AT };
     }),
   },
-  status: { quorum: { view: VIEW.id, quorate: true, votes: 2, expected: 3, need: 2, note: "2 of 3 votes" } },
+  status: { quorum: { view: VIEW.id, quorate: true, votes: 2, expected: 3, requiredVotes: 2, note: "2 of 3 votes" } },
   nodes: {
     lb1: member(running(FENCE, VIP, HAPROXY, API), {
       attributes: {

@@ -40,7 +40,7 @@ test("ha_cluster_exporter collects Pacemaker and corosync metrics from Quorate's
   const daemon = await cannedDaemon({
     ...WEB_CLUSTER,
     layout: { ...membership, quorum: { ...membership.quorum, witness } },
-    witness: { ...witness, contact: "answers", lent: 0, most: 1, why: "", leaseLeftMs: 0 },
+    witness: { ...witness, contact: "answers", grantedVotes: 0, maxVotes: 1, reason: "", leaseLeftMs: 0 },
   });
   context.after(() => daemon.close());
   const metrics = await scrape(context, daemon.socket);

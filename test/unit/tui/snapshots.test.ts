@@ -45,7 +45,7 @@ const LEASED = clusterState({
     lb2: member([...running(FENCE), ...stopped(VIP)]),
     lb3: member(stopped(FENCE, VIP)),
   },
-  status: { leases: { over: false, until: NOW + 700 } },
+  status: { leases: { expired: false, until: NOW + 700 } },
   state: { self: "lb2", dc: "lb2", quorumNote: "2 of 3 votes" },
 });
 

@@ -342,11 +342,11 @@ const quorumStatus: fc.Arbitrary<QuorumStatus> = fc.record({
   quorate: fc.boolean(),
   votes: count,
   expected: count,
-  need: count,
+  requiredVotes: count,
   note: text,
 });
 
-const leaseStatus = fc.record({ over: fc.boolean(), until: number });
+const leaseStatus = fc.record({ expired: fc.boolean(), until: number });
 
 const clusterStatus: fc.Arbitrary<ClusterStatus> = withOptional(
   {
@@ -439,9 +439,9 @@ const clusterState: fc.Arbitrary<ClusterState> = withOptional(
       port: number,
       algorithm: fc.constantFrom("ffsplit" as const, "lms" as const),
       contact: fc.constantFrom("none" as const, "answers" as const, "silent" as const),
-      lent: number,
-      most: number,
-      why: text,
+      grantedVotes: number,
+      maxVotes: number,
+      reason: text,
       leaseLeftMs: number,
     }),
   },

@@ -30,8 +30,8 @@ export class DowntimeTracker {
   }
 
   /** The longest completed outage of each service that had one. */
-  get outages(): readonly { readonly service: string; readonly awayMs: Millis }[] {
-    return sortedKeys(this.longest).map((service) => ({ service, awayMs: this.longest[service] ?? 0 }));
+  get outages(): readonly { readonly service: string; readonly downtimeMs: Millis }[] {
+    return sortedKeys(this.longest).map((service) => ({ service, downtimeMs: this.longest[service] ?? 0 }));
   }
 
   /** The services that are still down. */

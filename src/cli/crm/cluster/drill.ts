@@ -80,8 +80,8 @@ async function runPhase(
     return describeActivity(state);
   });
   await interruptible(idle);
-  for (const { service, awayMs } of downtime.outages) {
-    session.print([`${service}: down for ${(awayMs / 1000).toFixed(2)} s`]);
+  for (const { service, downtimeMs } of downtime.outages) {
+    session.print([`${service}: down for ${(downtimeMs / 1000).toFixed(2)} s`]);
   }
   for (const service of downtime.stillDown)
     session.warn(`${service} is not running; for the reason, run: crm why ${service}`);

@@ -116,7 +116,7 @@ export function proposeRevision(
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
   };
-  setConfigDcState(context, { writing: true, writesInDoubt: [], lastProposed: revisionNumber });
+  setConfigDcState(context, { writing: true, membersWithUncertainWrites: [], lastProposed: revisionNumber });
   replicate(context, memberNames(context.dc.view), { kind: "write-revision", revision }, buildContinuation(revision));
 }
 
@@ -216,7 +216,8 @@ export function onRollbackWritten(
  */
 function isRevertFinal(context: StepContext, { version, parent = version }: Revision): boolean {
   const mayKeepChange = (node: NodeName) =>
-    !hasOnDisk(context, node, version) && (hasOnDisk(context, node, parent) || context.dc.writesInDoubt.includes(node));
+    !hasOnDisk(context, node, version) &&
+    (hasOnDisk(context, node, parent) || context.dc.membersWithUncertainWrites.includes(node));
   return !memberNames(context.dc.view).some(mayKeepChange) && (hasAllNodes(context) || isDurable(context));
 }
 
@@ -299,6 +300,6 @@ export function activateRevision(context: StepContext, revision: Revision): void
 
 /** Records that a member's write timed out or was interrupted, so the revision may or may not be on its disk. */
 export function markWriteInDoubt(context: StepContext, node: NodeName): void {
-  if (!context.dc.writesInDoubt.includes(node))
-    setConfigDcState(context, { writesInDoubt: [...context.dc.writesInDoubt, node] });
+  if (!context.dc.membersWithUncertainWrites.includes(node))
+    setConfigDcState(context, { membersWithUncertainWrites: [...context.dc.membersWithUncertainWrites, node] });
 }

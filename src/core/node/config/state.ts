@@ -25,7 +25,7 @@ export interface ConfigDcSlice {
   /** A revision is being written. Requests that would write another one are queued. */
   readonly writing: boolean;
   /** Members with a write that timed out or was interrupted since the last proposal. It may be on their disks. */
-  readonly writesInDoubt: readonly NodeName[];
+  readonly membersWithUncertainWrites: readonly NodeName[];
   /** The last revision number proposed in this view. A number is never reused, even if its write failed. */
   readonly lastProposed: number;
   /** A revision that is on every disk but not acknowledged by the witness, whose votes the quorum depends on. */
@@ -52,7 +52,7 @@ export function initialConfigState({ layout, clusterKey }: NodeSettings): Config
 export function initialConfigDcState(now: Now): ConfigDcSlice {
   return {
     writing: false,
-    writesInDoubt: [],
+    membersWithUncertainWrites: [],
     lastProposed: 0,
     awaitingWitnessAck: undefined,
     pendingReconfiguration: undefined,

@@ -134,7 +134,7 @@ function copyDcState(state: DcState): Mutable<DcState> {
     proposalRetryAt: state.proposalRetryAt,
     pendingReconfiguration: state.pendingReconfiguration,
     writing: state.writing,
-    writesInDoubt: state.writesInDoubt,
+    membersWithUncertainWrites: state.membersWithUncertainWrites,
     awaitingWitnessAck: state.awaitingWitnessAck,
     pendingFetch: state.pendingFetch,
     backoffUntil: state.backoffUntil,

@@ -49,9 +49,9 @@ export function mergeLastSeenReports(context: StepContext, reports: readonly Las
 export function updateLeaseStatus(context: StepContext): void {
   const previousStatus = context.state.status.leases;
   const leaseStatus = computeLeaseStatus(context);
-  if (previousStatus?.over === leaseStatus?.over && previousStatus?.until === leaseStatus?.until) return;
+  if (previousStatus?.expired === leaseStatus?.expired && previousStatus?.until === leaseStatus?.until) return;
   changeStatus(context, [{ kind: "leases", ...(leaseStatus ? { status: leaseStatus } : {}) }], { kind: "nothing" });
-  if (!leaseStatus?.over) return;
+  if (!leaseStatus?.expired) return;
   const nodes = absentNodes(context.state, context.dc);
   context.abortTransition(cause("leases-expired", [nodes], `address leases of ${nodes.join(", ")} expired`));
 }
@@ -64,14 +64,14 @@ function computeLeaseStatus({ state, dc, now }: StepContext): LeaseStatus | unde
   const until = Math.round(now.wall + expiresAt - now.mono);
   const published = state.status.leases?.until;
   return {
-    over: hasExpired,
+    expired: hasExpired,
     until: published !== undefined && Math.abs(published - until) < DRIFT_TOLERANCE_MS ? published : until,
   };
 }
 
 /** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
 export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
-  const isAwaited = state.status.leases?.over === false && dc.quorateSince !== undefined && dc.phase === "ready";
+  const isAwaited = state.status.leases?.expired === false && dc.quorateSince !== undefined && dc.phase === "ready";
   return isAwaited ? leaseExpiryTime(state, dc) : Number.POSITIVE_INFINITY;
 }
 

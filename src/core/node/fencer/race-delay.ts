@@ -47,7 +47,7 @@ function raceDelays(context: StepContext, target: NodeName, schedulerInput: Clus
   const { configuration } = context.dc.revision;
   const view = tryView(schedulerInput);
   return raceDelay({
-    own: buildRaceNode(context, view, context.self),
+    self: buildRaceNode(context, view, context.self),
     other: buildRaceNode(context, view, target),
     noCarrier: hasNoCarrier(context.state),
     delayConfigured: hasConfiguredDelays(configuration, [context.self, target]),

@@ -40,7 +40,7 @@ export function driveWitnessClient(context: StepContext, input: WitnessClientInp
 export function handleWitnessOutcome(context: StepContext, queryNumber: number, outcome: WitnessQueryOutcome): void {
   driveWitnessClient(
     context,
-    outcome.kind === "answered" ? outcome : { kind: "failed", number: queryNumber, why: outcome.reason },
+    outcome.kind === "answered" ? outcome : { kind: "failed", number: queryNumber, reason: outcome.reason },
   );
 }
 
@@ -117,9 +117,9 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
     port,
     algorithm,
     contact: client.lastError === undefined ? "none" : client.lastError === "" ? "answers" : "silent",
-    lent: quorum ? Math.max(0, quorum.votes - memberVotes) : 0,
-    most: maxWitnessVotes(membershipConfig),
-    why: client.lastError || (client.lease ? "" : (client.lastVerdict?.why ?? "")),
+    grantedVotes: quorum ? Math.max(0, quorum.votes - memberVotes) : 0,
+    maxVotes: maxWitnessVotes(membershipConfig),
+    reason: client.lastError || (client.lease ? "" : (client.lastVerdict?.reason ?? "")),
     leaseLeftMs: client.lease ? Math.max(0, Math.round(client.lease.until - steppedAt)) : 0,
   };
 }

@@ -153,7 +153,7 @@ function crossesThreshold(constraint: Constraint, nodeClass: number, count: numb
     case "avoid":
       return sign > 0;
     case "quota":
-      return sign > 0 && count + constraint.heaviest > at(constraint.maximum, nodeClass);
+      return sign > 0 && count + constraint.maxWeight > at(constraint.maximum, nodeClass);
     case "prefer":
       return count === (sign > 0 ? 1 : 0);
   }

@@ -59,7 +59,7 @@ export interface Constraint {
   readonly maximum: readonly number[];
   /** How much each variable counts. Default: 1. */
   readonly weights: ReadonlyMap<number, number> | undefined;
-  readonly heaviest: number;
+  readonly maxWeight: number;
   readonly reward: bigint;
   /** Whether a higher count is better for the subjects. */
   readonly attracts: boolean;
@@ -101,7 +101,7 @@ function buildVertex(variable: Variable, index: number, objective: Objective): V
 }
 
 type ConstraintDetails = Partial<
-  Pick<Constraint, "classes" | "minimum" | "maximum" | "weights" | "heaviest" | "reward">
+  Pick<Constraint, "classes" | "minimum" | "maximum" | "weights" | "maxWeight" | "reward">
 >;
 
 class NetworkBuilder {
@@ -128,8 +128,8 @@ class NetworkBuilder {
     } else {
       const { demands: weights, available: maximum } = relation;
       const members = { variables: [...weights.keys()].filter((index) => (weights.get(index) ?? 0) > 0) };
-      const heaviest = [...weights.values()].reduce((a, b) => Math.max(a, b), 0);
-      this.add("quota", relation, this.select(members, "free"), members, { maximum, weights, heaviest });
+      const maxWeight = [...weights.values()].reduce((a, b) => Math.max(a, b), 0);
+      this.add("quota", relation, this.select(members, "free"), members, { maximum, weights, maxWeight });
     }
   }
 
@@ -174,7 +174,7 @@ class NetworkBuilder {
     relation: Relation<unknown>,
     subjects: Selector,
     counted: Selector,
-    { classes, minimum = 1, maximum = [], weights, heaviest = 1, reward = 0n }: ConstraintDetails,
+    { classes, minimum = 1, maximum = [], weights, maxWeight = 1, reward = 0n }: ConstraintDetails,
   ): void {
     // A capacity that nothing uses still breaks ties.
     if (subjects.variables.length === 0 && relation.kind !== "capacity") return;
@@ -192,7 +192,7 @@ class NetworkBuilder {
       minimum,
       maximum,
       weights,
-      heaviest,
+      maxWeight,
       reward,
       attracts: kind === "need" || reward > 0n,
       partner: hasSinglePartner ? at(this.vertices, at(counted.variables, 0)) : undefined,

@@ -110,7 +110,7 @@ class Simulation {
       if (!delayed.requests.includes(testNode.name)) this.deliverRequests(testNode);
       if (testNode.frozen) continue;
       const responses = delayed.responses.includes(testNode.name) ? [] : testNode.responses.splice(0);
-      for (const answer of responses) this.step(testNode, { kind: "answered", answer });
+      for (const answer of responses) this.step(testNode, { kind: "answered", response: answer });
       if (
         witnessClientDeadline(testNode.client, this.environment(testNode), this.localTime(testNode.clock)) <=
         this.localTime(testNode.clock)
@@ -139,10 +139,10 @@ class Simulation {
 
   private deliverRequests(testNode: TestNode): void {
     for (const request of testNode.requests.splice(0)) {
-      const input = { kind: "request", cluster: "web", node: testNode.name, question: request } as const;
+      const input = { kind: "request", cluster: "web", node: testNode.name, request } as const;
       const { state, effects } = stepArbiter(this.arbiter, input, this.localTime(this.arbiterClock));
       this.arbiter = state;
-      for (const effect of effects) if (effect.kind === "answer") testNode.responses.push(effect.answer);
+      for (const effect of effects) if (effect.kind === "answer") testNode.responses.push(effect.response);
     }
   }
 
@@ -153,7 +153,7 @@ class Simulation {
     const input = { kind: "disconnected", cluster: "web", node: testNode.name } as const;
     this.arbiter = stepArbiter(this.arbiter, input, this.localTime(this.arbiterClock)).state;
     const { number } = testNode.client;
-    if (!testNode.frozen) this.step(testNode, { kind: "failed", number, why: "the connection broke" });
+    if (!testNode.frozen) this.step(testNode, { kind: "failed", number, reason: "the connection broke" });
   }
 
   private step(testNode: TestNode, input: WitnessClientInput): void {
@@ -164,7 +164,7 @@ class Simulation {
       this.localTime(testNode.clock),
     );
     testNode.client = state;
-    for (const effect of effects) if (effect.kind === "ask") testNode.requests.push(effect.question);
+    for (const effect of effects) if (effect.kind === "ask") testNode.requests.push(effect.request);
   }
 
   private environment(testNode: TestNode): WitnessClientEnvironment {

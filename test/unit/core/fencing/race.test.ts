@@ -14,7 +14,7 @@ const NODE_1: RaceNode = { id: 1, priority: 0, running: 0 };
 const NODE_2: RaceNode = { id: 2, priority: 0, running: 0 };
 
 function totalDelay(own: RaceNode, other: RaceNode, overrides: Partial<typeof DEFAULTS> = {}): number {
-  return raceDelay({ ...DEFAULTS, ...overrides, own, other }).reduce((sum, { ms }) => sum + ms, 0);
+  return raceDelay({ ...DEFAULTS, ...overrides, self: own, other }).reduce((sum, { ms }) => sum + ms, 0);
 }
 
 test("the busier node goes first: by priority, then resource count, then lower id", () => {
@@ -51,6 +51,6 @@ test("a node without carrier waits for stonith-timeout, even if delays are confi
 test("the delay step depends on the duration of recent fencing actions", () => {
   const busy = { ...NODE_2, running: 5 };
   assert.equal(totalDelay(NODE_1, busy), 2 * 3000);
-  assert.equal(raceDelay({ ...DEFAULTS, own: NODE_1, other: busy, lastFencingMs: 100 })[0]?.ms, 2 * 1200);
-  assert.equal(raceDelay({ ...DEFAULTS, own: NODE_1, other: busy, lastFencingMs: 9000 })[0]?.ms, 2 * 3000);
+  assert.equal(raceDelay({ ...DEFAULTS, self: NODE_1, other: busy, lastFencingMs: 100 })[0]?.ms, 2 * 1200);
+  assert.equal(raceDelay({ ...DEFAULTS, self: NODE_1, other: busy, lastFencingMs: 9000 })[0]?.ms, 2 * 3000);
 });

@@ -156,7 +156,9 @@ testQuorumRule("joint reconfiguration", [
 ]);
 
 test("the result reports the votes, the expected votes and the votes needed", () => {
-  const { votes, expected, need } = evaluateQuorum(quorumInput({ members: "a b", of: membershipConfig("a:3 b c d") }));
-  assert.deepEqual({ votes, expected, need }, { votes: 4, expected: 6, need: 4 });
+  const { votes, expected, requiredVotes } = evaluateQuorum(
+    quorumInput({ members: "a b", of: membershipConfig("a:3 b c d") }),
+  );
+  assert.deepEqual({ votes, expected, requiredVotes }, { votes: 4, expected: 6, requiredVotes: 4 });
   assert.equal(DEFAULT_QUORUM.lastManStandingWindowMs, 10_000);
 });

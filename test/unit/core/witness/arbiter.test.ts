@@ -58,18 +58,14 @@ class ArbiterHarness {
       holdsLease: false,
       ...overrides,
     };
-    const { state, effects } = stepArbiter(
-      this.state,
-      { kind: "request", cluster: "web", node, question: request },
-      this.now,
-    );
+    const { state, effects } = stepArbiter(this.state, { kind: "request", cluster: "web", node, request }, this.now);
     this.state = state;
     const answers = effects.flatMap((effect) => (effect.kind === "answer" ? [effect] : []));
     assert.deepEqual(
-      answers.map((answer) => [answer.node, answer.answer.number]),
+      answers.map((answer) => [answer.node, answer.response.number]),
       [[node, this.number]],
     );
-    return answers[0]?.answer as WitnessResponse;
+    return answers[0]?.response as WitnessResponse;
   }
 
   disconnect(node: NodeName): void {

@@ -72,7 +72,7 @@ function createQuery(node: string, epoch?: number): WitnessRequest {
 
 function formatOutcome(outcome: WitnessQueryOutcome): string {
   if (outcome.kind === "failed") return `failed: ${outcome.reason}`;
-  const { verdict, reason } = outcome.answer;
+  const { verdict, reason } = outcome.response;
   return reason ? `${verdict}: ${reason}` : verdict;
 }
 

@@ -16,7 +16,7 @@ function quorumState(
   quorate: boolean,
 ): ClusterState {
   const id = { epoch: 7, node: "lb1", incarnation: 1 };
-  const [votes, expected, need] = counts;
+  const [votes, expected, requiredVotes] = counts;
   const state = clusterState();
   return {
     ...state,
@@ -24,7 +24,7 @@ function quorumState(
     quorate,
     quorumNote: `${votes} of ${expected} votes`,
     view: { id, members: members.map((node) => ({ node, incarnation: 1 })) },
-    status: { ...state.status, quorum: { view: id, quorate, votes, expected, need, note: "" } },
+    status: { ...state.status, quorum: { view: id, quorate, votes, expected, requiredVotes, note: "" } },
   };
 }
 
@@ -88,5 +88,5 @@ test("quorum show lists the options and each node's votes", () => {
 
 test("a node outside any view counts no votes", () => {
   const { view: _view, ...state } = quorumState(membershipConfig("lb1 lb2 lb3"), ["lb1"], [1, 3, 2], false);
-  assert.deepEqual(voteCounts(state), { votes: 0, expected: 3, need: 2 });
+  assert.deepEqual(voteCounts(state), { votes: 0, expected: 3, requiredVotes: 2 });
 });

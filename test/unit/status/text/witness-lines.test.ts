@@ -18,19 +18,24 @@ const GRANTED: WitnessStatus = {
   port: 5403,
   algorithm: "ffsplit",
   contact: "answers",
-  lent: 1,
-  most: 1,
-  why: "",
+  grantedVotes: 1,
+  maxVotes: 1,
+  reason: "",
   leaseLeftMs: 2840,
 };
 const UNREACHABLE: WitnessStatus = {
   ...GRANTED,
   contact: "silent",
-  lent: 0,
+  grantedVotes: 0,
   leaseLeftMs: 0,
-  why: "connect ECONNREFUSED",
+  reason: "connect ECONNREFUSED",
 };
-const REFUSED: WitnessStatus = { ...GRANTED, lent: 0, leaseLeftMs: 0, why: "view 2@lb3 (lb3 lb4) is preferred" };
+const REFUSED: WitnessStatus = {
+  ...GRANTED,
+  grantedVotes: 0,
+  leaseLeftMs: 0,
+  reason: "view 2@lb3 (lb3 lb4) is preferred",
+};
 
 function stateWith(witness: WitnessStatus): ClusterState {
   return clusterState({ state: { layout: membershipConfig("lb1 lb2", { witness: OPTIONS }), witness } });
@@ -60,7 +65,7 @@ test("an unreachable witness is a warning in crm_mon -s", () => {
 });
 
 test("the JSON status includes the witness, or null if there is none", () => {
-  const { lent: votes, most: maxVotes, why: reason, ...otherFields } = GRANTED;
+  const { grantedVotes: votes, maxVotes, reason, ...otherFields } = GRANTED;
   const expected = { ...otherFields, votes, maxVotes, reason };
   assert.deepEqual(statusJson(buildStatusModel(stateWith(GRANTED), NOW)).witness, expected);
   assert.equal(statusJson(buildStatusModel(clusterState(), NOW)).witness, null);

@@ -8,6 +8,6 @@ test("reports the longest outage of each service, and the services that are stil
   downtime.observe(new Set(["web", "vip"]), 1200);
   downtime.observe(new Set(["web"]), 1300);
   downtime.observe(new Set(["web", "vip"]), 1350);
-  assert.deepEqual(downtime.outages, [{ service: "vip", awayMs: 100 }]);
+  assert.deepEqual(downtime.outages, [{ service: "vip", downtimeMs: 100 }]);
   assert.deepEqual(downtime.stillDown, ["proxy"]);
 });
