@@ -70,6 +70,7 @@ function drawTerminal(lines: readonly string[]): string {
   const font = `font-family="DejaVu Sans Mono, Menlo, Consolas, monospace" font-size="${FONT_SIZE}"`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${font}>`,
+    "<title>A failover in a three-node Quorate cluster</title>",
     '<rect width="100%" height="100%" rx="8" fill="#0d1117"/>',
     ...rows,
     "</svg>\n",

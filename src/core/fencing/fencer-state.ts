@@ -5,7 +5,7 @@ import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import { type Cause, type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
+import type { Cause, TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
 import type { FencingDelay } from "./race.js";
 import type { DeviceAnswers } from "./targets.js";

@@ -23,7 +23,7 @@ import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import { type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
+import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 
 /** Rounds without a heartbeat after which a link is down, if another link still works: 0.4 to 0.6 tokens. */
 const LINK_TIMEOUT_ROUNDS = 3;

@@ -7,7 +7,7 @@
 
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
-import { type TraceEvent, type TraceFields, type TraceLevel, type TraceName } from "../model/trace.js";
+import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { Heartbeat, OverduePeer } from "./heartbeat.js";
 import type { MembershipMessage } from "./messages.js";

@@ -8,7 +8,7 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
-import { type TraceFields } from "../model/trace.js";
+import type { TraceFields } from "../model/trace.js";
 import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
 import { findCandidateView, intactView } from "./candidate-view.js";
 import { reachableWithin } from "./failure-detector.js";

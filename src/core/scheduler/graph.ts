@@ -5,7 +5,7 @@ import type { FencingAction } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
-import { type Cause } from "../model/trace.js";
+import type { Cause } from "../model/trace.js";
 import type { Reason } from "./reason.js";
 
 export interface TransitionGraph {

@@ -23,7 +23,7 @@ export async function checkTranscript(setup: TranscriptSetup, transcript: string
 }
 
 async function runAndRecord(
-  { daemon, formatRequest: formatRequest = JSON.stringify, environment }: TranscriptSetup,
+  { daemon, formatRequest = JSON.stringify, environment }: TranscriptSetup,
   command: string,
   input: string,
 ): Promise<string> {

@@ -39,9 +39,7 @@ const RESTART_FRACTION = 0.5;
 export function watchdogNeedsAcks({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
   const { timeoutMs, device } = watchdog;
   return (
-    timeoutMs > 0 ||
-    device === "armed" ||
-    Object.values(heartbeatAcks.peers).some(({ watchdogArmed: watchdogArmed }) => watchdogArmed)
+    timeoutMs > 0 || device === "armed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed }) => watchdogArmed)
   );
 }
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../../../src/core/node/context/state.js";
-import { StepContext } from "../../../../../src/core/node/context/step-context.js";
+import type { StepContext } from "../../../../../src/core/node/context/step-context.js";
 import {
   executeOperation,
   executionDeadline,
