@@ -66,7 +66,8 @@ function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
 }
 
 async function readSettings(file: string): Promise<DaemonSettings> {
-  const text = await readConfigFile(PROGRAM, file);
+  const advice = "create a cluster with `crm cluster init`, or join one with `crm cluster join`";
+  const text = await readConfigFile(PROGRAM, file, advice);
   const parsed = parseQuorateYaml(text, file);
   if (parsed.kind === "problems") {
     throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));

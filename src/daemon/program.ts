@@ -60,9 +60,11 @@ export async function runProgram<Options extends OptionValues>(
   }
 }
 
-export async function readConfigFile(program: string, file: string): Promise<string> {
-  return readFile(file, "utf8").catch((error: Error) => {
-    throw new StartupError(ExitCode.noInput, `${program}: cannot read ${file}: ${error.message}`);
+/** Throws StartupError if the file cannot be read. `adviceIfMissing` tells the user how to create it. */
+export async function readConfigFile(program: string, file: string, adviceIfMissing?: string): Promise<string> {
+  return readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+    const reason = error.code === "ENOENT" && adviceIfMissing ? `no such file; ${adviceIfMissing}` : error.message;
+    throw new StartupError(ExitCode.noInput, `${program}: cannot read ${file}: ${reason}`);
   });
 }
 

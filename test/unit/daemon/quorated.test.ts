@@ -128,7 +128,7 @@ test("a usage error and a missing file have distinct exit codes", async (context
   assert.match(wrong.output, /Usage: quorated/);
   const missing = await quorated(context, "--config", "/nowhere/quorate.yaml").exited;
   assert.equal(missing.code, 66);
-  assert.match(missing.output, /cannot read \/nowhere\/quorate.yaml/);
+  assert.match(missing.output, /cannot read \/nowhere\/quorate.yaml: no such file; .*crm cluster init/);
 });
 
 test("one node forms a cluster, keeps its configuration across a crash, and stops on SIGTERM", async (context) => {
