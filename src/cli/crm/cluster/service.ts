@@ -6,6 +6,7 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { ClusterClient } from "../../../client/cluster-client.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -80,7 +81,11 @@ const BACKGROUND_SERVICE: Service = {
         output || `quorated exited during startup with code ${code}; see ${LOG_FILE}`,
       );
     });
-    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE)]);
+    // Without the abort, polling would keep the command alive after the daemon has exited.
+    const polling = new AbortController();
+    await Promise.race([exited, waitForDaemon(STARTUP_TIMEOUT_MS, LOG_FILE, polling.signal)]).finally(() =>
+      polling.abort(),
+    );
     daemon.unref();
   },
   stop: () => checkExit(execFileAsync(process.execPath, [QUORATED, "--stop"])),
@@ -109,11 +114,11 @@ export async function isDaemonReachable(): Promise<boolean> {
   return client !== undefined;
 }
 
-/** Waits until the daemon accepts connections. The timeout error refers the user to `log`. */
-export async function waitForDaemon(timeoutMs: Millis, log: string): Promise<void> {
+/** Waits until the daemon accepts connections, or `signal` aborts. The timeout error refers the user to `log`. */
+export async function waitForDaemon(timeoutMs: Millis, log: string, signal?: AbortSignal): Promise<void> {
   for (const deadline = performance.now() + timeoutMs; !(await isDaemonReachable()); ) {
     if (performance.now() > deadline)
       throw new CommandError(ExitCode.timeout, `quorated is not responding; see ${log}`);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await delay(POLL_MS, undefined, { signal });
   }
 }
