@@ -92,6 +92,7 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
   unsupported: [
     ["-c, --tickets", MULTI_SITE_ADVICE],
     ["--html-cgi", CGI_ADVICE],
+    ["--as-cgi", CGI_ADVICE],
     ["-w, --web-cgi", CGI_ADVICE],
   ],
 };

@@ -62,9 +62,13 @@ function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined
       : move.from !== undefined && nodesAfterMove.includes(move.from)
   ) {
     const goal = move.to === undefined ? `leave ${move.from}` : `run on ${move.to}`;
+    // The request's own infinite score would make the target look tied with a node that a constraint prefers.
+    const explainedRun = move.to === undefined ? run : runScheduler(input);
     const reason =
-      verificationError(run) ?? (placementReasons(run, id, move.to).join("; ") || "no other node scores higher");
-    return { code: "unsafe", message: `${id} cannot ${goal} now: ${reason}` };
+      verificationError(run) ??
+      (placementReasons(explainedRun, id, move.to).join("; ") || "no other node scores higher");
+    const details = ["crm explain", id, ...(move.to === undefined ? [] : [move.to])].join(" ");
+    return { code: "unsafe", message: `${id} cannot ${goal} now: ${reason}. For remedies, run: ${details}` };
   }
   const nodesAfterNextRun = activeNodes(applyGraph(movedInput, runScheduler(movedInput).graph).input, id);
   if (nodesAfterNextRun.join(" ") === nodesAfterMove.join(" ")) return undefined;

@@ -155,7 +155,9 @@ function transitionEndText(
 ): string {
   const resultText = { complete: "complete", failed: "ended with failures", stopped: "aborted" }[result];
   const monitors =
-    uneventfulMonitors > 0 ? `; ${uneventfulMonitors} probes and monitors returned the expected result` : "";
+    uneventfulMonitors > 0
+      ? `; ${uneventfulMonitors} ${uneventfulMonitors === 1 ? "probe or monitor" : "probes and monitors"} returned the expected result`
+      : "";
   return `transition ${name} ${resultText}${elapsed}${result === "stopped" ? `: ${reason}` : ""}${monitors}`;
 }
 

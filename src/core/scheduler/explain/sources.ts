@@ -154,7 +154,10 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
     case "no-quorum":
       return { text: `the partition has no quorum (no-quorum-policy=${source.policy})` };
     case "no-fence-device":
-      return { text: "stonith-enabled is true, but no fence device is configured" };
+      return {
+        text: "stonith-enabled is true, but no fence device is configured",
+        command: "crm configure primitive NAME stonith:AGENT params ...",
+      };
     case "shutdown-lock": {
       const holder = context.nodeName(source.node);
       const command = `crm resource refresh ${resource.id} ${holder}`;

@@ -292,7 +292,10 @@ describe("why a resource is not running", () => {
     {
       name: "there is no fence device",
       before: cluster(NODES, { resources: [vip] }),
-      says: ["vip is not running and is left alone.", "  stonith-enabled is true, but no fence device is configured"],
+      says: [
+        "vip is not running and is left alone.",
+        "  stonith-enabled is true, but no fence device is configured -> crm configure primitive NAME stonith:AGENT params ...",
+      ],
     },
     {
       name: "an opt-in cluster lets it run nowhere",
