@@ -119,7 +119,7 @@ describe("checkAgainstAgents", () => {
     assert.deepEqual(await check("primitive a ocf:test:good ip=1 netmask=2 new=3"), []);
     assert.deepEqual(await check("primitive a ocf:test:good ip=1 old=3 trace_ra=1 trace_dir=/t"), []);
     assert.deepEqual(await check("primitive f stonith:fence_lab switch=/x pcmk_host_list=lb1"), []);
-    assert.deepEqual(await lookUpAgents(EMPTY_CONFIGURATION), { known: new Map(), installed: [] });
+    assert.deepEqual(await lookUpAgents(EMPTY_CONFIGURATION), { byAgent: new Map(), installed: [] });
   });
 
   it("reports unknown and missing parameters with their positions", async () => {
