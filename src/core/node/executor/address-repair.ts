@@ -7,8 +7,8 @@
  * After five repairs within a minute, another program is evidently managing the address. Repairs then stop, and the
  * monitor reports the failure as usual.
  *
- * Never: a resource is repaired that is unmanaged, blocked, promoted, failed or being stopped; a node repairs while it
- * is not active in a view.
+ * Never: a resource is repaired that is unmanaged, blocked, promoted, failed, being stopped or migrating away; a node
+ * repairs while it is not active in a view.
  */
 
 import { operationKey } from "../../cib/status.js";
@@ -33,6 +33,7 @@ const REPAIR_WINDOW_MS = 60_000;
 export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
   const spec = context.state.execution.active[resource];
   if (!spec || hasOperationInFlight(context, resource) || isStopPending(context, resource)) return;
+  if (isMigratingAway(context, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
   if (!isMonitored(context, resource) && !context.state.leases.leased.includes(resource)) return;
   const blocker = findRepairBlocker(context, resource);
@@ -98,6 +99,13 @@ function hasOperationInFlight(context: StepContext, resource: ResourceId): boole
 /** The DC is about to dispatch a stop. A repair that finished after it would leave the resource active unnoticed. */
 function isStopPending({ state, self }: StepContext, resource: ResourceId): boolean {
   return state.status.nodes[self]?.operations[operationKey(resource, "stop", 0)]?.outcome === "pending";
+}
+
+/** After `migrate_to` the target may add the address at any moment, although the stop here has not been dispatched. */
+function isMigratingAway({ state, self }: StepContext, resource: ResourceId): boolean {
+  const callId = (operation: string) =>
+    state.status.nodes[self]?.operations[operationKey(resource, operation, 0)]?.callId ?? -1;
+  return callId("migrate_to") > Math.max(callId("start"), callId("migrate_from"), callId("stop"));
 }
 
 /** Without a monitor, a repair that did not work would go unnoticed. */
