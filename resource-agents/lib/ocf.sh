@@ -10,6 +10,8 @@
 #   required       agent_validate agent_start agent_stop agent_monitor
 #   optional       agent_reload agent_promote agent_demote agent_notify agent_migrate_to agent_migrate_from
 #   not in OCF     agent_announce (run by quorated when the network recovers)
+#                  agent_ready (could the resource start on this node? No side effects. Exits with 0 if so, with
+#                  OCF_DEGRADED and an exit reason to warn, and with any other code and an exit reason if not)
 #                  agent_drain (started in the background by the agent itself)
 #
 # The meta-data action prints the parameter table. Every other action validates against it and fills in defaults, so
@@ -366,7 +368,7 @@ require_file() {
 exit_unimplemented() {
   [ -z "$1" ] || log_message "this agent does not support the action '$1'"
   optional_actions=
-  for action in promote demote notify migrate_to migrate_from announce; do
+  for action in promote demote notify migrate_to migrate_from announce ready; do
     ! have_command "agent_$action" || optional_actions="$optional_actions|$action"
   done
   ! have_command agent_reload || optional_actions="$optional_actions|reload|reload-agent"
@@ -383,7 +385,9 @@ ocf_main() {
       ;;
     start | stop | monitor | validate-all) ;;
     reload | reload-agent) have_command agent_reload || exit_unimplemented "$ocf_action" ;;
-    promote | demote | notify | migrate_to | migrate_from | announce | drain) have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action" ;;
+    promote | demote | notify | migrate_to | migrate_from | announce | drain | ready)
+      have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action"
+      ;;
     *) exit_unimplemented "$ocf_action" ;;
   esac
   case $ocf_instance in
@@ -399,6 +403,10 @@ ocf_main() {
     stop) agent_stop ;;
     monitor) agent_monitor ;;
     validate-all) agent_validate ;;
+    ready)
+      agent_validate
+      agent_ready
+      ;;
     reload | reload-agent)
       agent_validate
       agent_reload
