@@ -4,6 +4,7 @@
 #
 #   setup.sh           packages for the lab, the demo and `npm test`
 #   setup.sh --test    those, plus the packages for `npm run test:full`
+#   setup.sh --systemd those of the lab, plus the packages that create the systemd lab's image
 #   setup.sh --check   only shellcheck
 #   setup.sh --build   only the npm packages
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
@@ -50,7 +51,7 @@ test_packages=(
   "openssh-server sshd"
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
-[ -z "${TEST_DEBOOTSTRAP:-}" ] || test_packages+=("debootstrap debootstrap")
+systemd_packages=("debootstrap debootstrap")
 peer_packages=(
   "pacemaker-cli-utils /usr/sbin/crm_simulate"
   "pacemaker pacemakerd"
@@ -93,13 +94,14 @@ install_npm_packages() {
 
 case "$*" in
   "") packages=("${demo_packages[@]}") ;;
-  --test) packages=("${demo_packages[@]}" "${test_packages[@]}") ;;
+  --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${systemd_packages[@]}") ;;
+  --systemd) packages=("${demo_packages[@]}" "${systemd_packages[@]}") ;;
   --check) packages=("shellcheck shellcheck") ;;
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
   --import) packages=("${import_packages[@]}") ;;
   *)
-    echo "usage: setup.sh [--test | --check | --build | --peer | --import]" >&2
+    echo "usage: setup.sh [--test | --systemd | --check | --build | --peer | --import]" >&2
     exit 64
     ;;
 esac

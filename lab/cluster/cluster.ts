@@ -1,25 +1,18 @@
-/**
- * A cluster of real daemons in the lab, on nodes lb1, lb2 and so on.
- *
- * Status is read from the DC of the quorate partition. There is no status during an election or without quorum.
- */
+/** A cluster of real daemons in the lab, on nodes lb1, lb2 and so on. */
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { stringify } from "yaml";
 import type { Millis } from "../../src/core/model/duration.js";
 import { formatDuration } from "../../src/core/model/duration.js";
 import type { NodeName } from "../../src/core/model/names.js";
-import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { type InstanceView, instanceViews } from "../../src/core/scheduler/current.js";
-import { buildStatusModel, type StatusModel } from "../../src/status/model.js";
-import { type CommandResult, LabError } from "../common/command.js";
-import { monotonicMs } from "../common/monotonic.js";
-import type { Program } from "../common/project.js";
+import { LabError } from "../common/command.js";
 import type { LabWatchdog } from "../devices/watchdog.js";
 import type { Lab } from "../lab.js";
 import { type DaemonExit, LabNode } from "./node.js";
+import { RunningCluster } from "./running-cluster.js";
+
+export { activeNode, isMember } from "./running-cluster.js";
 
 export interface ClusterSettings {
   /** The number of nodes; default 3. */
@@ -42,15 +35,14 @@ export interface ClusterSettings {
   readonly restartMs?: Millis;
 }
 
-const TIMEOUT_MS: Millis = 60_000;
-const POLL_MS: Millis = 20;
-
-export class Cluster {
+export class Cluster extends RunningCluster<LabNode> {
   private constructor(
     private readonly lab: Lab,
-    readonly nodes: readonly LabNode[],
+    nodes: readonly LabNode[],
     private readonly watchdogs: ReadonlyMap<NodeName, LabWatchdog>,
-  ) {}
+  ) {
+    super(nodes);
+  }
 
   /** Creates the nodes and powers them on. Does not wait for the cluster to form. */
   static async start(lab: Lab, settings: ClusterSettings = {}): Promise<Cluster> {
@@ -75,12 +67,6 @@ export class Cluster {
     return new Cluster(lab, nodes, watchdogs);
   }
 
-  node(name: NodeName): LabNode {
-    const found = this.nodes.find((node) => node.name === name);
-    if (!found) throw new LabError(`unknown node: ${name}`);
-    return found;
-  }
-
   watchdog(name: NodeName): LabWatchdog {
     const found = this.watchdogs.get(name);
     if (!found) throw new LabError(`${name} has no watchdog`);
@@ -95,122 +81,9 @@ export class Cluster {
     await this.crm("configure", "load", "replace", file);
   }
 
-  /** Runs `crm ARGS` on the first responding node and returns its output. Rejects on a non-zero exit code. */
-  async crm(...args: readonly string[]): Promise<string> {
-    const { node, result } = await this.runOnAnyNode("crm", args);
-    if (result.code === 0) return result.stdout;
-    const output = (result.stderr || result.stdout).trim();
-    throw new LabError(`crm ${args.join(" ")} on ${node.name}: exit code ${result.code}: ${output}`);
-  }
-
-  /** Returns the output of `crm_mon -1`. */
-  async status(): Promise<string> {
-    const { result } = await this.runOnAnyNode("crm_mon", ["-1"]);
-    return result.stdout || result.stderr;
-  }
-
-  /** Returns the DC's status, or undefined if there is no DC with quorum. */
-  async dcStatus(): Promise<StatusModel | undefined> {
-    const dcState = findDcState(await this.states());
-    return dcState && buildStatusModel(dcState, Date.now());
-  }
-
-  /** Returns the DC's status, or else that of any responding node. For display only. */
-  async anyStatus(): Promise<StatusModel | undefined> {
-    const states = await this.states();
-    const state = findDcState(states) ?? states[0];
-    return state && buildStatusModel(state, Date.now());
-  }
-
-  /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status seen. */
-  async waitFor(
-    description: string,
-    condition: (model: StatusModel) => boolean,
-    timeoutMs = TIMEOUT_MS,
-  ): Promise<StatusModel> {
-    let last: StatusModel | undefined;
-    for (const deadline = monotonicMs() + timeoutMs; monotonicMs() < deadline; await delay(POLL_MS)) {
-      last = (await this.dcStatus()) ?? last;
-      if (last && condition(last)) return last;
-    }
-    throw new LabError(
-      `timed out after ${formatDuration(timeoutMs)} waiting for: ${description}; last seen: ${summarizeStatus(last)}`,
-    );
-  }
-
-  /** Waits until all nodes are members, no resource is failed or pending, and the DC is idle. */
-  waitUntilSettled(timeoutMs: Millis = TIMEOUT_MS): Promise<StatusModel> {
-    return this.waitFor("all nodes are members and the cluster is idle", isSettled, timeoutMs);
-  }
-
   get unexpectedExits(): readonly DaemonExit[] {
     return this.nodes.flatMap((node) => node.unexpectedExits);
   }
-
-  private async states(): Promise<readonly ClusterState[]> {
-    const states = await Promise.all(this.nodes.map((node) => node.state()));
-    return states.filter((state) => state !== undefined);
-  }
-
-  private async runOnAnyNode(
-    program: Program,
-    args: readonly string[],
-  ): Promise<{ node: LabNode; result: CommandResult }> {
-    for (const node of this.nodes) {
-      if (await node.state()) return { node, result: await node.command(program, ...args) };
-    }
-    throw new LabError(`${program} ${args.join(" ")}: no daemon is responding`);
-  }
-}
-
-/** Picks the DC with the newest view, because a DC that was just cut off does not know that yet. */
-function findDcState(states: readonly ClusterState[]): ClusterState | undefined {
-  const dcs = states.filter((state) => state.quorate && state.dc === state.self);
-  return dcs.sort((a, b) => (b.view?.id.epoch ?? 0) - (a.view?.id.epoch ?? 0))[0];
-}
-
-/**
- * Returns the node on which the primitive is active. Undefined if it is active on no node or on several, or is pending,
- * failed or unclean.
- */
-export function activeNode(model: StatusModel, primitive: string): NodeName | undefined {
-  const [placement, ...otherPlacements] = listInstances(model).find((each) => each.id === primitive)?.on ?? [];
-  if (!placement || otherPlacements.length > 0) return undefined;
-  return placement.pending || placement.failed || placement.unclean ? undefined : placement.node;
-}
-
-export function isMember(model: StatusModel, node: NodeName): boolean {
-  return model.state.status.nodes[node]?.state === "member";
-}
-
-function isIdle(model: StatusModel): boolean {
-  return model.state.activity === "";
-}
-
-function isSettled(model: StatusModel): boolean {
-  const allMembers = Object.keys(model.state.layout.nodes).every((node) => isMember(model, node));
-  const stable = listInstances(model).every(
-    (each) => !each.pending && each.on.every((placement) => !placement.pending && !placement.failed),
-  );
-  return allMembers && stable && isIdle(model);
-}
-
-function listInstances(model: StatusModel): readonly InstanceView[] {
-  return model.view.resources.flatMap(instanceViews);
-}
-
-function summarizeStatus(model: StatusModel | undefined): string {
-  if (!model) return "no DC in a quorate partition";
-  const nodes = model.view.nodes.map((node) => `${node.name} ${node.statusText}`);
-  const resources = listInstances(model).map((each) => {
-    const placements = each.on.map(
-      (placement) =>
-        `${placement.node}${placement.pending ? ` ${placement.pending}` : ""}${placement.failed ? " FAILED" : ""}`,
-    );
-    return `${each.id} on ${placements.join(" and ") || "no node"}`;
-  });
-  const activity = model.state.activity || "idle";
-  return [...nodes, ...resources, `DC ${model.state.dc}: ${activity}`].join(", ");
 }
 
 function watchdogYaml(watchdog: LabWatchdog | undefined, timeoutMs: Millis = 0): object {

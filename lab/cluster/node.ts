@@ -9,25 +9,15 @@ import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { ClusterClient, NotConnected } from "../../src/client/cluster-client.js";
-import type { JournalEntry } from "../../src/core/journal/entry.js";
 import type { Millis } from "../../src/core/model/duration.js";
-import type { ClusterState, Request, Response } from "../../src/core/protocol/client-api.js";
 import { type CommandResult, LabError } from "../common/command.js";
 import { agentToolArgv, type Program, programArgv } from "../common/project.js";
 import type { Machine } from "../namespaces/machine.js";
 import { type LabProcess, signalProcess } from "../namespaces/processes.js";
+import { ClusterNode, RUN_DIRECTORY, SOCKET } from "./cluster-node.js";
 
-const RUN_DIRECTORY = "/run/quorate";
-const SOCKET = `${RUN_DIRECTORY}/quorated.sock`;
 /** The exit code that tells the service manager not to restart the daemon. */
 const DO_NOT_RESPAWN = 100;
-const RESPONSE_TIMEOUT_MS: Millis = 500;
-
-export interface DaemonExit {
-  readonly node: string;
-  readonly reason: string;
-}
 
 interface Daemon {
   /** The nsenter process that is the daemon's parent. */
@@ -35,27 +25,29 @@ interface Daemon {
   exitExpected: boolean;
 }
 
-export class LabNode {
+export interface DaemonExit {
+  readonly node: string;
+  readonly reason: string;
+}
+
+export class LabNode extends ClusterNode {
   /** Daemon exits that were neither requested nor caused by a power cut, oldest first. */
   readonly unexpectedExits: DaemonExit[] = [];
   private daemon: Daemon | undefined;
 
   /** `quorateYaml` builds the configuration file from this node's paths. */
   constructor(
-    readonly machine: Machine,
+    machine: Machine,
     quorateYaml: (paths: { key: string; state: string; run: string }) => string,
     key: string,
     private readonly restartMs: Millis,
   ) {
+    super(machine);
     const paths = { key: this.diskPath("key"), state: this.diskPath("state"), run: RUN_DIRECTORY };
     mkdirSync(paths.state, { recursive: true });
     writeFileSync(paths.key, `${key}\n`, { mode: 0o600 });
     writeFileSync(this.configFile, quorateYaml(paths));
     machine.boot = async () => this.startDaemon();
-  }
-
-  get name(): string {
-    return this.machine.name;
   }
 
   get configFile(): string {
@@ -99,37 +91,6 @@ export class LabNode {
     const found = this.machine.processes().find((each) => each.parentPid === parentPid);
     if (!found) throw new LabError(`no daemon runs on ${this.name}`);
     return found;
-  }
-
-  /** Connects to the daemon's socket. Rejects with NotConnected, or throws LabError if the machine is off. */
-  connect(): Promise<ClusterClient> {
-    return ClusterClient.open({ socket: this.machine.pathInside(SOCKET) });
-  }
-
-  /** Returns the node's cluster state, or undefined if its daemon does not respond. */
-  async state(): Promise<ClusterState | undefined> {
-    const response = await this.tryRequest({ kind: "get-state" });
-    return response?.kind === "state" ? response.state : undefined;
-  }
-
-  /** Returns the journal entries since a wall-clock time, oldest first, or undefined if the daemon does not respond. */
-  async journal(since = 0): Promise<readonly JournalEntry[] | undefined> {
-    const response = await this.tryRequest({ kind: "get-journal", since });
-    return response?.kind === "journal" ? response.entries : undefined;
-  }
-
-  private async tryRequest(request: Request): Promise<Response | undefined> {
-    if (!this.machine.powered) return undefined;
-    try {
-      const client = await this.connect();
-      const response = client.request(request);
-      return await Promise.race([response, delay(RESPONSE_TIMEOUT_MS, undefined, { ref: false })]).finally(() =>
-        client.close(),
-      );
-    } catch (error) {
-      if (error instanceof NotConnected || error instanceof LabError) return undefined;
-      throw error;
-    }
   }
 
   /** Runs a Quorate command on this node. */

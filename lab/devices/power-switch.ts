@@ -12,7 +12,7 @@
  * - A client that dies or never reads its reply does not block other clients.
  */
 import { execFileSync } from "node:child_process";
-import { closeSync, constants, mkdirSync, openSync, writeSync } from "node:fs";
+import { appendFileSync, closeSync, constants, mkdirSync, openSync, writeSync } from "node:fs";
 import { Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -41,6 +41,8 @@ const READER_TIMEOUT_MS = 5000;
 const READER_POLL_MS = 5;
 
 export class PowerSwitch {
+  /** Every `ACTION PLUG` that switched the power, oldest first. Also in the file `history` of the switch's directory. */
+  readonly history: string[] = [];
   private readonly bootTimers = new Map<string, NodeJS.Timeout>();
   private readonly requests: Socket;
 
@@ -48,6 +50,7 @@ export class PowerSwitch {
     mkdirSync(settings.directory, { recursive: true });
     const fifo = join(settings.directory, "requests");
     execFileSync("mkfifo", ["-m", "600", fifo]);
+    appendFileSync(join(settings.directory, "history"), "");
     // Open read-write, so that the FIFO does not reach EOF when the last client closes it.
     const fd = openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK);
     this.requests = new Socket({ fd, readable: true, writable: false });
@@ -76,6 +79,8 @@ export class PowerSwitch {
     if (!outlet) return `error no plug ${plug}, there are ${[...this.settings.plugs.keys()].join(", ")}`;
     if (action === "status") return outlet.powered ? "ok on" : "ok off";
     try {
+      this.history.push(`${action} ${plug}`);
+      appendFileSync(join(this.settings.directory, "history"), `${action} ${plug}\n`);
       await this.switchPower(action, plug, outlet);
       return "ok";
     } catch (error) {

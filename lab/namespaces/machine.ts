@@ -37,11 +37,19 @@ for address; do
   ip address add "$address/24" dev "eth$link" && ip link set "eth$link" up || exit 1
   link=$((link + 1))
 done
-echo up
-exec </dev/null >/dev/null
-sleep infinity &
-while :; do wait; done
 `;
+
+/** What a machine runs as PID 1, once its interfaces are up. */
+export interface Init {
+  /** A shell script. It prints one line when the machine is ready to be entered, and then never exits. */
+  readonly script: string;
+  /** Variables for the script and for every program that is run on the machine. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Called before the script starts, with its pid in the lab's namespace. */
+  readonly prepare?: (pid: number) => void;
+}
+
+const IDLE_INIT: Init = { script: "echo up; exec </dev/null >/dev/null; sleep infinity & while :; do wait; done" };
 
 export interface MachineSettings {
   /** The host name and switch port: lower-case letters, digits and dashes, at most 15 characters. */
@@ -66,8 +74,9 @@ export class Machine {
   readonly name: string;
   readonly addresses: readonly string[];
   readonly disk: string;
+  init = IDLE_INIT;
   boot: () => Promise<void> = async () => undefined;
-  private init: RunningInit | undefined;
+  private running: RunningInit | undefined;
   private queue: Promise<void> = Promise.resolve();
 
   constructor(
@@ -92,26 +101,26 @@ export class Machine {
   }
 
   get powered(): boolean {
-    return this.init !== undefined;
+    return this.running !== undefined;
   }
 
   /** True if the machine is on and no power cut is in progress. */
   get alive(): boolean {
-    return this.init !== undefined && !this.init.dying;
+    return this.running !== undefined && !this.running.dying;
   }
 
   /** The pid of the machine's init in the lab's namespace. */
   get initPid(): number {
-    if (!this.init) throw new LabError(`${this.name} is off`);
-    return this.init.initPid;
+    if (!this.running) throw new LabError(`${this.name} is off`);
+    return this.running.initPid;
   }
 
   /** Does nothing if the machine is on. */
   powerOn(): Promise<void> {
     return this.enqueue(async () => {
-      if (this.init) return;
+      if (this.running) return;
       const init = await this.makeNamespaces();
-      this.init = init;
+      this.running = init;
       init.unshare.once("exit", (_code, signal) => this.onInitExit(init, signal));
       await this.boot();
     });
@@ -120,9 +129,9 @@ export class Machine {
   /** Resolves when all processes of the machine are dead. Does nothing if it is off. */
   cutPower(): Promise<void> {
     return this.enqueue(async () => {
-      if (!this.init) return;
-      const { unshare, initPid } = this.init;
-      this.init.dying = true;
+      if (!this.running) return;
+      const { unshare, initPid } = this.running;
+      this.running.dying = true;
       // The machine may be rebooting itself concurrently.
       const exited = once(unshare, "exit");
       await Promise.all(this.addresses.map((_, link) => this.network.detach(this.port(link))));
@@ -130,16 +139,16 @@ export class Machine {
       signalProcess(initPid, "SIGKILL");
       for (const pid of nsenterPids) signalProcess(pid, "SIGKILL");
       await exited;
-      this.init = undefined;
+      this.running = undefined;
     });
   }
 
   /** Handles the exit of init. SIGHUP means that a reboot was requested (see reboot(2) and pid_namespaces(7)). */
   private onInitExit(init: RunningInit, signal: NodeJS.Signals | null): void {
-    if (this.init !== init || init.dying) return;
+    if (this.running !== init || init.dying) return;
     init.dying = true;
     for (const [link] of this.addresses.entries()) this.network.markPortDestroyed(this.port(link));
-    this.init = undefined;
+    this.running = undefined;
     if (signal !== "SIGHUP") return;
     const { bootDelayMs = 1000, onError } = this.settings;
     setTimeout(() => void this.powerOn().catch((error: Error) => onError?.(error)), bootDelayMs).unref();
@@ -148,16 +157,16 @@ export class Machine {
   /** Starts a program on the machine. A power cut kills it. */
   spawn(argv: readonly string[], stdio: StdioOptions, env: Readonly<Record<string, string>> = {}): ChildProcess {
     const [program = "", ...args] = this.nsenterArgv(argv);
-    return spawn(program, args, { stdio, env: { ...process.env, HOSTNAME: this.name, ...env } });
+    return spawn(program, args, { stdio, env: { ...process.env, ...this.env, ...env } });
   }
 
   /** Runs a program on the machine and waits for it. */
   run(argv: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
-    return run(this.nsenterArgv(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
+    return run(this.nsenterArgv(argv), { ...options, env: { ...this.env, ...options.env } });
   }
 
   runOrFail(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
-    return runOrFail(this.nsenterArgv(argv), { ...options, env: { HOSTNAME: this.name, ...options.env } });
+    return runOrFail(this.nsenterArgv(argv), { ...options, env: { ...this.env, ...options.env } });
   }
 
   /** Translates a path on the machine, such as one in its private /run, to a path that the lab can open. */
@@ -166,7 +175,7 @@ export class Machine {
   }
 
   processes(): readonly LabProcess[] {
-    return this.init ? listProcesses(this.init.initPid) : [];
+    return this.running ? listProcesses(this.running.initPid) : [];
   }
 
   /** Signals every process of a program. Returns how many received the signal. */
@@ -199,8 +208,10 @@ export class Machine {
 
   private async makeNamespaces(): Promise<RunningInit> {
     const namespaces = ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "--kill-child"];
+    const script = INIT_SCRIPT + this.init.script;
     const consoleLog = openSync(this.consoleLog, "a");
-    const unshare = spawn("unshare", [...namespaces, "sh", "-c", INIT_SCRIPT, "init", this.name, ...this.addresses], {
+    const unshare = spawn("unshare", [...namespaces, "sh", "-c", script, "init", this.name, ...this.addresses], {
+      env: { ...process.env, ...this.env },
       stdio: ["pipe", "pipe", consoleLog],
     });
     closeSync(consoleLog);
@@ -219,6 +230,7 @@ export class Machine {
     for (const [link, address] of this.addresses.entries()) {
       await this.network.attach({ port: this.port(link), link, initPid, mac: macAddress(address) });
     }
+    this.init.prepare?.(initPid);
     stdin.write("attached\n");
     await this.nextLine(lines);
     return initPid;
@@ -228,6 +240,10 @@ export class Machine {
     const line = await lines.next();
     if (line.done) throw new LabError(`${this.name} failed to boot: see ${this.consoleLog}`);
     return line.value;
+  }
+
+  private get env(): Readonly<Record<string, string>> {
+    return { HOSTNAME: this.name, ...this.init.env };
   }
 
   private get consoleLog(): string {

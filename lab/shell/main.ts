@@ -4,6 +4,9 @@
  *
  * In the shell, `on MACHINE COMMAND...` runs a command on a machine, and `power on|off|reboot|status NODE` controls the
  * power switch. `quorated`, `quorate-witness`, `crm` and `crm_mon` run this checkout.
+ *
+ * With `--systemd`, the nodes boot Debian with systemd, install the package and form a cluster with a fence device.
+ * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -17,9 +20,17 @@ import { Lab } from "../lab.js";
 import { insideLab, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
 import type { Machine } from "../namespaces/machine.js";
 import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
+import { SystemdCluster } from "../systemd/cluster.js";
+import { prepareSystemdLab, whySystemdLabUnavailable } from "../systemd/host.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const SERVERS = ["web1", "web2"];
+
+const args = process.argv.slice(2);
+const useSystemd = args[0] === "--systemd";
+const bare = useSystemd && args[1] === "--bare";
+/** The remaining arguments, such as `-c COMMAND`, are passed on to bash. */
+const bashArgs = args.slice(Number(useSystemd) + Number(bare));
 
 /** The `on` command. Restores the working directory if it exists, because entering a mount namespace resets it to /. */
 const ON_SCRIPT = `#!/bin/sh
@@ -27,6 +38,7 @@ const ON_SCRIPT = `#!/bin/sh
 [ $# -ge 2 ] && [ -e "$LAB/pids/$1" ] || { echo "usage: on MACHINE COMMAND... (machines: $(ls "$LAB/pids" | xargs))" >&2; exit 64; }
 export HOSTNAME="$1"
 pid=$(cat "$LAB/pids/$1"); shift
+[ -e "/proc/$pid" ] || { echo "$HOSTNAME is off" >&2; exit 69; }
 exec nsenter --target "$pid" --mount --uts --ipc --net --pid -- sh -c 'cd "$0" 2>/dev/null; exec "$@"' "$PWD" "$@"
 `;
 
@@ -37,14 +49,15 @@ exec "${PROJECT}/resource-agents/fence_lab" --switch="$LAB/power" --action="$1" 
 `;
 
 async function launch(): Promise<number> {
-  const reason = labToolsMissing() ?? whyLabUnavailable();
+  const reason = labToolsMissing() ?? whyLabUnavailable() ?? (useSystemd ? whySystemdLabUnavailable() : undefined);
   if (reason) {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
+  if (useSystemd) await prepareSystemdLab();
   const directory = mkdtempSync(join(tmpdir(), "quorate-lab-"));
   try {
-    return await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), {
+    return await runIsolated(fileURLToPath(import.meta.url), args, {
       env: { LAB: directory },
       graceMs: 0,
     });
@@ -56,33 +69,44 @@ async function launch(): Promise<number> {
 async function openShell(directory: string): Promise<number> {
   const lab = await Lab.open({ directory });
   const machines = [
-    ...NODES.map((name) => lab.addMachine(name, "node")),
+    ...(useSystemd ? await startSystemdNodes(lab) : await startIdleNodes(lab)),
     ...(await Promise.all([...SERVERS.map((name) => lab.startWebServer(name))])).map((server) => server.machine),
     await lab.startClient("client"),
   ];
-  const pids = join(directory, "pids");
-  mkdirSync(pids);
-  const writePidFile = (machine: Machine) => writeFileSync(join(pids, machine.name), `${machine.initPid}\n`);
-  for (const machine of machines) {
-    if (machine.powered) writePidFile(machine);
-    else {
-      machine.boot = async () => {
-        await mountPrivateDirectories(machine, lab);
-        writePidFile(machine);
-      };
-    }
-  }
-  await Promise.all(machines.map((machine) => machine.powerOn()));
+  mkdirSync(join(directory, "pids"));
+  for (const machine of machines) maintainPidFile(machine, join(directory, "pids", machine.name));
   writeCommands(directory);
   console.log(welcomeText(machines, directory));
-  // Pass all arguments, such as `-c COMMAND`, on to bash.
-  const shell = spawn("bash", ["--norc", ...process.argv.slice(2)], {
+  const shell = spawn("bash", ["--norc", ...bashArgs], {
     stdio: "inherit",
     env: { ...process.env, PATH: `${join(directory, "bin")}:${process.env.PATH}`, PS1: "lab# " },
   });
   process.on("SIGINT", () => undefined); // the shell handles Ctrl-C
   const [code] = await once(shell, "exit");
   return code ?? 1;
+}
+
+async function startIdleNodes(lab: Lab): Promise<Machine[]> {
+  const machines = NODES.map((name) => lab.addMachine(name, "node"));
+  for (const machine of machines) machine.boot = () => mountPrivateDirectories(machine, lab);
+  await Promise.all(machines.map((machine) => machine.powerOn()));
+  return machines;
+}
+
+async function startSystemdNodes(lab: Lab): Promise<Machine[]> {
+  const cluster = await SystemdCluster.boot(lab, NODES.length);
+  if (!bare) await cluster.setUp();
+  return cluster.nodes.map((node) => node.machine);
+}
+
+function maintainPidFile(machine: Machine, file: string): void {
+  const { boot } = machine;
+  const write = () => writeFileSync(file, `${machine.initPid}\n`);
+  write();
+  machine.boot = () => {
+    write();
+    return boot();
+  };
 }
 
 function writeCommands(directory: string): void {
@@ -102,6 +126,8 @@ function welcomeText(machines: readonly Machine[], directory: string): string {
     "Run a command on a machine:  on lb1 ip address",
     "Power-cycle a node:          power off lb1; power on lb1    (fence_lab: switch=/run/power)",
     "Unplug and reconnect a node: ip link set lb1 down; ip link set lb1 up",
+    "List all power operations:   cat $LAB/power/history",
+    ...(useSystemd ? ["Files for the nodes:         $LAB/shared is /lab on every node, and contains quorate.deb"] : []),
     `Shared directory:            $LAB (${directory}), deleted when this shell exits`,
   ].join("\n");
 }

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { run } from "../../lab/common/command.js";
+import { makePackage, whyPackageUnavailable } from "../../lab/common/debian-package.js";
 import { PROJECT } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
-import { makePackage, whyPackageUnavailable } from "./support/debian-package.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 import { acceptKey, makeKey } from "./support/ssh.js";
 

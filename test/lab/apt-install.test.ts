@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { whyPackageUnavailable } from "../../lab/common/debian-package.js";
 import { PROJECT } from "../../lab/common/project.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
-import { whyPackageUnavailable } from "./support/debian-package.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /**

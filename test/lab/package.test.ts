@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { makePackage, whyPackageUnavailable } from "../../lab/common/debian-package.js";
 import { insideLab } from "../../lab/namespaces/isolation.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
-import { makePackage, whyPackageUnavailable } from "./support/debian-package.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 

@@ -1,0 +1,72 @@
+/**
+ * Boots systemd as PID 1 of a lab machine, following systemd's "Container Interface". The root file system is an
+ * overlay of the base image on the machine's disk, so it survives reboots and power cuts.
+ *
+ * Never: the machine changes the host. It has no real devices, /sys and /proc/sys are read-only except for its own
+ * network settings, and it cannot set the clock or load modules.
+ */
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Init, Machine } from "../namespaces/machine.js";
+import { systemdHost } from "./host.js";
+
+/** Where the nodes see the lab's shared directory and the power switch. */
+export const SHARED_DIRECTORY = "/lab";
+export const POWER_DIRECTORY = "/run/power";
+
+const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** The addresses are removed again, so that ifupdown brings the network up and down as on a real host. */
+const BOOT_SCRIPT = `
+set -e
+for link in /sys/class/net/eth*; do ip address flush dev "\${link##*/}"; done
+cd "$LAB_DISK"
+mkdir -p root work mount
+mount -t overlay overlay -o "lowerdir=$LAB_IMAGE,upperdir=root,workdir=work" mount
+cd mount
+
+mount --rbind /proc proc
+mount --bind proc/sys proc/sys
+mount --bind proc/sys/net proc/sys/net
+mount -o remount,bind,ro proc/sys
+mount --bind -o ro /sys sys
+mount -t tmpfs -o mode=755 tmpfs dev
+cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
+mkdir dev/pts
+mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts dev/pts
+ln -s pts/ptmx dev/ptmx
+mount -t tmpfs -o mode=755 tmpfs run
+cat /proc/sys/kernel/random/uuid >run/boot-id
+mount --bind -o ro run/boot-id proc/sys/kernel/random/boot_id
+mkdir -p .${SHARED_DIRECTORY} .${POWER_DIRECTORY}
+mount --bind "$LAB_SHARED" .${SHARED_DIRECTORY}
+mount --bind "$LAB_POWER" .${POWER_DIRECTORY}
+
+pivot_root . .
+umount -l .
+cd /
+mount --make-rshared /
+echo up
+exec </dev/null >&2
+exec unshare --cgroup sh -ec '
+  mount -t cgroup2 cgroup2 /sys/fs/cgroup
+  exec setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio,-syslog,-audit_control,-audit_read \\
+    env -i container=quorate-lab /usr/lib/systemd/systemd'
+`;
+
+/** The directories are paths in the lab. Files below `root` on the machine's disk appear in its root file system. */
+export function systemdInit(machine: Machine, directories: { shared: string; power: string }): Init {
+  const { image, cgroup } = systemdHost();
+  return {
+    script: BOOT_SCRIPT,
+    env: {
+      PATH,
+      LAB_DISK: machine.disk,
+      LAB_IMAGE: image,
+      LAB_SHARED: directories.shared,
+      LAB_POWER: directories.power,
+    },
+    // A new cgroup for every boot, because a power cut leaves the units' cgroups behind.
+    prepare: (pid) => writeFileSync(join(mkdtempSync(join(cgroup, `${machine.name}-`)), "cgroup.procs"), `${pid}\n`),
+  };
+}

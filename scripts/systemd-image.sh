@@ -1,0 +1,41 @@
+#!/bin/bash
+# Prints the path of the root file system that the systemd lab boots, and creates it first if necessary. Needs root.
+#
+# The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
+# that depends on its contents. Delete that directory to get newer packages.
+set -euo pipefail
+
+suite=trixie
+packages=adduser,conntrack,curl,dbus,haproxy,ifupdown,iproute2,iputils-arping,iputils-ping,nftables,nodejs,openssl
+packages+=,procps,socat,systemd,systemd-sysv
+
+cache=${QUORATE_LAB_CACHE:-/var/cache/quorate-lab}
+image=$cache/$suite-$(sha256sum <<<"$packages" | cut -c 1-12)
+
+# Prints nothing if the host does not run Debian. debootstrap then uses its default mirror.
+debian_mirror() {
+  # shellcheck disable=SC2016 # apt expands the field
+  apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' 2>/dev/null | sed -n 1p || true
+}
+
+create_image() {
+  local mirror
+  mirror=$(debian_mirror)
+  echo "creating $image with debootstrap; this takes a few minutes, once" >&2
+  rm -rf "$image.partial"
+  # The namespaces end debootstrap's mounts and processes if it is interrupted.
+  unshare --mount --pid --fork --kill-child --mount-proc \
+    debootstrap --variant=minbase --include="$packages" "$suite" "$image.partial" ${mirror:+"$mirror"} \
+    >"$image.log" 2>&1 || {
+    echo "debootstrap failed: see $image.log" >&2
+    exit 1
+  }
+  rm -f "$image.partial"/var/cache/apt/archives/*.deb
+  mv "$image.partial" "$image"
+}
+
+mkdir -p "$cache"
+exec 9<"$cache"
+flock 9
+[ -d "$image" ] || create_image
+echo "$image"
