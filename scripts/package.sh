@@ -43,6 +43,7 @@ link_commands() {
 copy_programs
 link_commands
 cp systemd/*.service "$root/usr/lib/systemd/system"
+install -D -t "$root/usr/lib/systemd/system-generators" systemd/quorate-generator
 cp -r README.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md NOTICE benchmarks docs examples deploy/debian/copyright "$doc"
 gzip -9n <CHANGELOG.md >"$doc/changelog.gz"
 sed "s/@VERSION@/$version/" deploy/debian/control >"$root/DEBIAN/control"

@@ -16169,6 +16169,7 @@ export const quorate = $root.quorate = (() => {
         NodeStatus.prototype.requestIds = null;
         NodeStatus.prototype.awaited = null;
         NodeStatus.prototype.watchdogMs = null;
+        NodeStatus.prototype.restartTimeoutMs = null;
 
         let $oneOfFields;
 
@@ -16193,6 +16194,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(NodeStatus.prototype, "_watchdogMs", {
             get: $util.oneOfGetter($oneOfFields = ["watchdogMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(NodeStatus.prototype, "_restartTimeoutMs", {
+            get: $util.oneOfGetter($oneOfFields = ["restartTimeoutMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -16221,6 +16228,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.RestartGrace.encode(message.awaited, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.watchdogMs != null && $Object.hasOwnProperty.call(message, "watchdogMs"))
                 writer.uint32(65).double(message.watchdogMs);
+            if (message.restartTimeoutMs != null && $Object.hasOwnProperty.call(message, "restartTimeoutMs"))
+                writer.uint32(161).double(message.restartTimeoutMs);
             if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
                 $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -16325,6 +16334,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.watchdogMs = reader.double();
                         message._watchdogMs = "watchdogMs";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 1)
+                            break;
+                        message.restartTimeoutMs = reader.double();
+                        message._restartTimeoutMs = "restartTimeoutMs";
                         continue;
                     }
                 }
@@ -21012,6 +21028,15 @@ export const quorate = $root.quorate = (() => {
 
         AwaitedEvent.prototype.peer = "";
         AwaitedEvent.prototype.forMs = 0;
+        AwaitedEvent.prototype.announced = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(AwaitedEvent.prototype, "_announced", {
+            get: $util.oneOfGetter($oneOfFields = ["announced"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         AwaitedEvent.encode = function (message, writer, _depth) {
             if (!writer)
@@ -21024,6 +21049,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(10).string(message.peer);
             if (message.forMs != null && $Object.hasOwnProperty.call(message, "forMs") && !$Object.is(message.forMs, 0))
                 writer.uint32(17).double(message.forMs);
+            if (message.announced != null && $Object.hasOwnProperty.call(message, "announced"))
+                writer.uint32(24).bool(message.announced);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -21073,6 +21100,13 @@ export const quorate = $root.quorate = (() => {
                             message.forMs = value;
                         else
                             delete message.forMs;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        message.announced = reader.bool();
+                        message._announced = "announced";
                         continue;
                     }
                 }
@@ -21649,12 +21683,19 @@ export const quorate = $root.quorate = (() => {
         HeartbeatAcks.prototype.quorate = false;
         HeartbeatAcks.prototype.numbers = $util.emptyArray;
         HeartbeatAcks.prototype.quorateMs = null;
+        HeartbeatAcks.prototype.extendedLease = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(HeartbeatAcks.prototype, "_quorateMs", {
             get: $util.oneOfGetter($oneOfFields = ["quorateMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(HeartbeatAcks.prototype, "_extendedLease", {
+            get: $util.oneOfGetter($oneOfFields = ["extendedLease"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -21673,6 +21714,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(26).doubles(message.numbers);
             if (message.quorateMs != null && $Object.hasOwnProperty.call(message, "quorateMs"))
                 writer.uint32(33).double(message.quorateMs);
+            if (message.extendedLease != null && $Object.hasOwnProperty.call(message, "extendedLease"))
+                writer.uint32(40).bool(message.extendedLease);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -21743,6 +21786,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.quorateMs = reader.double();
                         message._quorateMs = "quorateMs";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 0)
+                            break;
+                        message.extendedLease = reader.bool();
+                        message._extendedLease = "extendedLease";
                         continue;
                     }
                 }
@@ -24743,11 +24793,13 @@ export const quorate = $root.quorate = (() => {
         PeerMessage.prototype.notifyFenced = null;
         PeerMessage.prototype.watchdogArmed = null;
         PeerMessage.prototype.handoverData = null;
+        PeerMessage.prototype.requestRestart = null;
+        PeerMessage.prototype.grantRestart = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(PeerMessage.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData"]),
+            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData", "requestRestart", "grantRestart"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -24824,6 +24876,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.HandoverData.encode(message.handoverData, writer.uint32(258).fork(), _depth + 1).ldelim();
             if (message.recovered != null && $Object.hasOwnProperty.call(message, "recovered"))
                 $root.quorate.Recovered.encode(message.recovered, writer.uint32(322).fork(), _depth + 1).ldelim();
+            if (message.requestRestart != null && $Object.hasOwnProperty.call(message, "requestRestart"))
+                $root.quorate.RequestRestart.encode(message.requestRestart, writer.uint32(402).fork(), _depth + 1).ldelim();
+            if (message.grantRestart != null && $Object.hasOwnProperty.call(message, "grantRestart"))
+                $root.quorate.ViewOnly.encode(message.grantRestart, writer.uint32(410).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -25088,6 +25144,20 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "handoverData";
                         continue;
                     }
+                case 50: {
+                        if (wireType !== 2)
+                            break;
+                        message.requestRestart = $root.quorate.RequestRestart.decode(reader, reader.size(), $undefined, _depth + 1, message.requestRestart);
+                        message.kind = "requestRestart";
+                        continue;
+                    }
+                case 51: {
+                        if (wireType !== 2)
+                            break;
+                        message.grantRestart = $root.quorate.ViewOnly.decode(reader, reader.size(), $undefined, _depth + 1, message.grantRestart);
+                        message.kind = "grantRestart";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -25106,6 +25176,97 @@ export const quorate = $root.quorate = (() => {
         };
 
         return PeerMessage;
+    })();
+
+    quorate.RequestRestart = (function() {
+
+        const RequestRestart = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RequestRestart.prototype.view = null;
+        RequestRestart.prototype.timeoutMs = 0;
+
+        RequestRestart.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && !$Object.is(message.timeoutMs, 0))
+                writer.uint32(17).double(message.timeoutMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RequestRestart.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RequestRestart();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.timeoutMs = value;
+                        else
+                            delete message.timeoutMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RequestRestart;
     })();
 
     quorate.WatchdogArmed = (function() {

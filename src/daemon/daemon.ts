@@ -21,6 +21,7 @@ import { IpcServer } from "./ipc/ipc-server.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
 import { JoinServer, newToken } from "./links/join-server.js";
+import { probeMachine } from "./links/machine-probe.js";
 import { PeerLinks } from "./links/peer-links.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
@@ -28,6 +29,7 @@ import { type EffectHost, Loop } from "./loop.js";
 import { StoreProxy } from "./store/store-proxy.js";
 import { claimDirectory } from "./system/claim-directory.js";
 import { rebootMachine } from "./system/reboot.js";
+import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
@@ -91,8 +93,15 @@ export class Daemon {
     this.loop?.input({ kind: "shutdown" });
   }
 
+  /** Begins an announced restart, which ends in `onExit`. Idempotent. */
+  restart(): void {
+    this.loop?.input({ kind: "restart" });
+  }
+
   private async open(): Promise<void> {
     const { config, configFile, version, self } = this.settings;
+    const notifier = new ServiceNotifier(this.logger);
+    this.closers.unshift(() => notifier.close());
     // Peers wait only a few seconds for a restarted daemon, so its workers start in parallel.
     for (const program of ["ipc-worker", "executor-worker"]) prestartWorker(program);
     const owner = { cluster: config.cluster, node: self };
@@ -131,7 +140,15 @@ export class Daemon {
     this.logger.info(fields, `starting quorated ${version}`);
     const membershipFile = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
     this.closers.unshift(() => membershipFile.close());
-    loop.run(this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, membershipFile }));
+    const onChange = () => {
+      ipc.changed();
+      notifier.reportSoon(() => loop.state());
+    };
+    loop.run(
+      this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, membershipFile }, onChange),
+    );
+    // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
+    notifier.report(loop.state());
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
@@ -204,7 +221,7 @@ export class Daemon {
     return { messages, heartbeats, carriers };
   }
 
-  private effectHost(components: Components): EffectHost {
+  private effectHost(components: Components, notifyChanged: () => void): EffectHost {
     const {
       store,
       messages,
@@ -250,11 +267,12 @@ export class Daemon {
         if (reboot) rebootMachine(reboot, this.logger);
       },
       setRoute: (peer, links) => messages.route(peer, links),
+      probeMachine: (addresses, onResponse) => probeMachine(addresses, config.port, onResponse),
       announceAddresses: () => executor.notify("announceAddresses"),
       setAddressLifetime: (resource, seconds) => components.lifetimes.set(resource, seconds),
       storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),
       runAlert: (run) => executor.notify("alert", run),
-      notifyChanged: () => ipc.changed(),
+      notifyChanged,
       trace: (event) => logTrace(this.logger, event),
       exit: (reason, final) => void this.close().then(() => this.callbacks.onExit(reason, final)),
       fatal: (error) => this.callbacks.onFatal(error),

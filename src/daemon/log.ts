@@ -1,10 +1,12 @@
 /**
- * The daemon's log: JSON lines on standard error, written asynchronously.
+ * The daemon's log: JSON lines on standard error, or text if that is the systemd journal, written asynchronously.
  *
  * A slow or absent reader must not block a cluster node, so lines are buffered up to a limit and then dropped. Events
  * that anyone on the network can trigger go through `RateLimitedLog`.
  */
+
 import { type DestinationStream, type Logger, pino } from "pino";
+import { isJournal, toJournalLines } from "./system/journald.js";
 
 export type { Logger } from "pino";
 
@@ -27,7 +29,8 @@ export function openLog(level: string, base: Readonly<Record<string, string>>): 
   const destination = pino.destination({ dest: 2, sync: false, maxLength: MAX_WAITING_BYTES });
   // A closed standard error must not stop the node.
   destination.on("error", () => undefined);
-  return { logger: createLogger(level, base, destination), flush: () => flushQuietly(destination) };
+  const output = isJournal(2) ? { write: (line: string) => destination.write(toJournalLines(line)) } : destination;
+  return { logger: createLogger(level, base, output), flush: () => flushQuietly(destination) };
 }
 
 export function createLogger(

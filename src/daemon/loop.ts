@@ -62,6 +62,8 @@ export interface EffectHost {
   readonly setMembership: (membership: MembershipConfig) => void;
   readonly setRoute: (peer: NodeName, links: readonly number[]) => void;
   readonly announceAddresses: () => void;
+  /** Calls `onResponse` if the machine responds at one of the addresses. */
+  readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
   readonly setAddressLifetime: (resource: ResourceId, seconds: number) => void;
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;
@@ -234,6 +236,9 @@ export class Loop {
         break;
       case "route":
         host.setRoute(effect.peer, effect.links);
+        break;
+      case "probe-machine":
+        host.probeMachine(effect.addresses, () => this.input({ kind: "machine-responded", peer: effect.peer }));
         break;
       case "network-healed":
         host.announceAddresses();

@@ -21,6 +21,7 @@ import {
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
 import { setRealtimePriority } from "./system/priority.js";
+import { catchesSignal, isRunning } from "./system/process-status.js";
 import { witnessKey } from "./witness/tls.js";
 
 const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
@@ -29,10 +30,13 @@ interface Options {
   readonly check?: boolean;
   readonly witnessKey?: boolean;
   readonly stop?: boolean;
+  readonly restart?: boolean;
   readonly crash?: boolean;
 }
 
 const STOP_POLL_MS = 50;
+/** Also named by RestartKillSignal in the unit file. */
+const RESTART_SIGNAL = "SIGUSR2";
 
 const PROGRAM = "quorated";
 
@@ -43,22 +47,36 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     .option("--check", "Validate the configuration and the cluster key, then exit.")
     .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
     .option("--stop", "Stop the running daemon and wait until it has moved its resources away.")
+    .option(
+      "--restart",
+      "Make the running daemon announce a restart, and wait until it has exited. Does not start the next one.",
+    )
     .option("--crash", "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.");
   return runProgram<Options>(command, argv, async (options) => {
     const settings = await readSettings(options.config);
     if (options.check) process.stdout.write(`${options.config}: valid; this machine is ${settings.self}\n`);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
-    else if (options.stop) await stopRunningDaemon(settings.config, "SIGTERM");
-    else if (options.crash) await stopRunningDaemon(settings.config, "SIGKILL");
+    else if (options.stop) await stopRunningDaemon(settings.config, () => "SIGTERM");
+    else if (options.restart) await stopRunningDaemon(settings.config, chooseRestartSignal);
+    else if (options.crash) await stopRunningDaemon(settings.config, () => "SIGKILL");
     else await run(settings);
   });
 }
 
-async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
+async function stopRunningDaemon(
+  { stateDir }: QuorateConfig,
+  chooseSignal: (pid: number) => NodeJS.Signals,
+): Promise<void> {
   const pid = await findLockHolder(stateDir);
   if (pid === undefined) return;
-  process.kill(pid, signal);
-  while ((await findLockHolder(stateDir)) === pid) await delay(STOP_POLL_MS);
+  process.kill(pid, chooseSignal(pid));
+  // The lock is released earlier, while a service manager would still consider the daemon running.
+  while (isRunning(pid)) await delay(STOP_POLL_MS);
+}
+
+/** A version without announced restarts would die of the signal, so it is stopped cleanly instead. */
+function chooseRestartSignal(pid: number): NodeJS.Signals {
+  return catchesSignal(pid, RESTART_SIGNAL) ? RESTART_SIGNAL : "SIGTERM";
 }
 
 function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
@@ -98,16 +116,20 @@ async function run(settings: DaemonSettings): Promise<void> {
     // The unit has Restart=on-failure, so only a requested stop may exit with 0.
     process.exit(final ? ExitCode.doNotRespawn : stopRequested ? ExitCode.ok : ExitCode.restart);
   };
-  const daemon = await Daemon.start(settings, log.logger, { onExit, onFatal }).catch((error: Error) => {
-    throw toStartupError(settings.config, error);
-  });
+  const starting = Daemon.start(settings, log.logger, { onExit, onFatal });
+  // A signal during startup must not kill the daemon: its predecessor may have left resources running.
+  const whenStarted = (action: (daemon: Daemon) => void) => void starting.then(action, () => undefined);
   const stop = () => {
     stopRequested = true;
-    daemon.shutDown();
+    whenStarted((daemon) => daemon.shutDown());
   };
+  process.on(RESTART_SIGNAL, () => whenStarted((daemon) => daemon.restart()));
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, stop);
   // Keep running if the terminal closes.
   process.on("SIGHUP", () => undefined);
+  await starting.catch((error: Error) => {
+    throw toStartupError(settings.config, error);
+  });
 }
 
 function toStartupError(config: QuorateConfig, error: Error): StartupError {

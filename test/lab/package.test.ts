@@ -9,8 +9,11 @@ import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** A mock systemctl that logs its arguments and reports every unit as active. */
-const SYSTEMCTL = '#!/bin/sh\necho "$*" >>/run/systemctl.log\n';
+/** A mock systemctl that logs its arguments, reports every unit as active, and can start the daemon. */
+const SYSTEMCTL = `#!/bin/sh
+echo "$*" >>/run/systemctl.log
+[ "$1" != start ] || setsid -f $(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/quorated.service) >/dev/null 2>&1
+`;
 /**
  * Lists the files to compare before and after. Excludes backups of the account files, such as `/etc/shadow-`, and does
  * not descend into /var/lib, where apt keeps state.
@@ -65,9 +68,10 @@ async function testLifecycle(machine: Machine, baseTree: string): Promise<void> 
   );
   await sh("PATH=/usr/local/bin:$PATH dpkg --install /tmp/quorate.deb");
   const calls = (await sh("cat /run/systemctl.log; rm -r /run/systemd /usr/local/bin/systemctl")).trim().split("\n");
-  assert.ok(calls.includes("kill --kill-whom=main --signal=KILL quorated.service"), calls.join("; "));
-  assert.ok(!calls.some((line) => /stop|restart quorated/.test(line)), calls.join("; "));
-  assert.equal(await runningDaemon(machine), daemon, "the upgrade leaves the restart to systemd");
+  assert.ok(calls.includes("start quorated.service"), calls.join("; "));
+  assert.ok(!calls.some((line) => /kill|stop/.test(line)), calls.join("; "));
+  assert.match(await sh("cat /run/quorate/quorated.log"), /exiting: announced restart/);
+  assert.notEqual(await runningDaemon(machine), daemon);
 
   await sh("apt-get remove -qy quorate");
   assert.equal(await runningDaemon(machine), "");

@@ -98,7 +98,7 @@ function projectStatus({ status, revision }: ClusterState, projection: Projectio
 function projectNode(node: NodeStatus, configuration: Configuration, projection: Projection): NodeStatus {
   const attributes = Object.entries(node.attributes).filter(([name]) => !name.startsWith("#digests-"));
   return {
-    ...pick(node, "state", "incarnation", "epoch", "wasQuorate", "awaited", "watchdogMs"),
+    ...pick(node, "state", "incarnation", "epoch", "wasQuorate", "awaited", "restartTimeoutMs", "watchdogMs"),
     attributes: projection.attributes(Object.fromEntries(attributes), configuration),
     operations: mapValues(node.operations, (record) => projectOperation(record, projection)),
   };
@@ -169,7 +169,7 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
     case "repair":
       return { ...pick(event, "kind", "resource", "what", "how", "tookMs"), why: output(event.why) };
     case "awaited":
-      return pick(event, "kind", "peer", "forMs");
+      return pick(event, "kind", "peer", "forMs", "announced");
     case "scheduler":
       return { kind: "scheduler", ...(event.error !== undefined && { error: output(event.error) }) };
     case "fault":

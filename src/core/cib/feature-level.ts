@@ -14,8 +14,17 @@ export interface Feature {
   readonly path: readonly string[];
 }
 
+/** The level from which a node understands announced restarts (core/node/restart.ts). */
+export const ANNOUNCED_RESTART_LEVEL = 2;
+
 /** The features added since level 1, in ascending order of level. */
-const FEATURES: readonly Feature[] = [];
+const FEATURES: readonly Feature[] = [
+  {
+    level: ANNOUNCED_RESTART_LEVEL,
+    name: "daemon-restart-timeout",
+    path: ["configuration", "properties", "daemon-restart-timeout"],
+  },
+];
 
 /** The level of a build that has these features. */
 export function supportedLevel(features: readonly Feature[] = FEATURES): number {

@@ -73,6 +73,8 @@ export interface NodeStatus {
   readonly requestIds?: readonly string[];
   /** Set while a lost node's daemon is given time to restart before the node is fenced (restart-grace.ts). */
   readonly awaited?: RestartGrace;
+  /** How long peers wait for the daemon. Set from its announcement of a restart until it rejoins or the wait ends. */
+  readonly restartTimeoutMs?: Millis;
   /** The timeout of the node's watchdog (core/fencing/watchdog.ts). 0 if watchdog fencing cannot rely on it. */
   readonly watchdogMs?: Millis;
   /** Attributes that last until the node restarts: `fail-count-RSC#OP_INTERVAL`, `shutdown`... */

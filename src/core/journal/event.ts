@@ -105,7 +105,7 @@ export type JournalEvent =
       readonly tookMs: Millis;
     }
   /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
-  | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis }
+  | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
   | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string }
   /** The entry's node has requested to shut down. */

@@ -16,6 +16,10 @@
  * If the views share no member, a witness was involved. The witness grants its votes to one view at a time. An address
  * lease that depends on those votes never outlasts them, and the witness does not grant them again before they expire.
  *
+ * Extended leases let addresses outlive an announced restart. The argument is the same with `EXTENDED_LEASE_MS` as the
+ * length, if the acknowledged heartbeat asked for an extension. A node keeps asking for as long as it may have such an
+ * address, and a restarted daemon assumes that its predecessor both took and granted an extension.
+ *
  * Assumptions: monotonic clock rates differ by less than 1 %, and a lifetime is set at most `MARGIN_MS` after it was
  * computed. If a freeze delays a renewal for longer, the old holder can regain the address until its daemon runs again
  * and removes it. A paused virtual machine may keep the address for its remaining lifetime after it resumes. With
@@ -39,6 +43,19 @@ const ACK_AGE_MS: Millis = 200;
  */
 export function leaseMs(tokenMs: Millis): Millis {
   return Math.max(SECOND + MARGIN_MS + ACK_AGE_MS, SECOND + tokenMs, 2 * tokenMs);
+}
+
+/** A constant, because a restarted daemon must know it. At most the default dc-deadtime, so it delays no cold start. */
+export const EXTENDED_LEASE_MS: Millis = 20_000;
+
+/** How much longer an extended lease lasts than a normal one. */
+export function leaseExtensionMs(tokenMs: Millis): Millis {
+  return Math.max(0, EXTENDED_LEASE_MS - leaseMs(tokenMs));
+}
+
+/** The arrival time of a normal heartbeat whose lease ends no earlier than that of an extending one at `arrivedAt`. */
+export function equivalentHeartbeatAt(arrivedAt: Millis, tokenMs: Millis): Millis {
+  return arrivedAt + CLOCK_DRIFT_FACTOR * leaseExtensionMs(tokenMs);
 }
 
 /** The kernel lifetime, in whole seconds, for an address that must be gone by `until`. 0 means do not renew. */

@@ -60,6 +60,8 @@ export interface HeartbeatAcks {
   readonly numbers: readonly number[];
   /** If quorum depends on witness votes: the time until they expire. Sent only by the DC. */
   readonly quorateMs?: Millis;
+  /** The sender may hold an extended address lease, or is about to take one (lease/lease.ts). */
+  readonly extendedLease?: boolean;
 }
 
 /** A period in which a node's daemon was not scheduled to run. */

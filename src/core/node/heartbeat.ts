@@ -5,7 +5,7 @@ import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
 import type { StepContext } from "./context/step-context.js";
-import { usesLeases } from "./executor/address-leases.js";
+import { needsExtendedLease, usesLeases } from "./executor/address-leases.js";
 import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
@@ -22,11 +22,15 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
     downLinks,
     revision: newestRevision(state).version,
     stall: worstStall(state, context.now.mono),
-    acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, isWatchdogArmed(state)) : undefined,
+    acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, leaseFlags(context)) : undefined,
     faults: faults?.length ? faults : undefined,
     peerInfo: localPeerInfo(context),
   });
   context.emit({ kind: "heartbeat", to, heartbeat });
+}
+
+function leaseFlags(context: StepContext) {
+  return { watchdogArmed: isWatchdogArmed(context.state), ...(needsExtendedLease(context) && { extendedLease: true }) };
 }
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */

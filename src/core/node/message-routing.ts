@@ -38,6 +38,7 @@ import { onRecoveryAcknowledged, persistRecovery } from "./replication/state-rec
 import { applyStatusChanges, installSnapshot } from "./replication/status-replica.js";
 import { handleDcRequest, handleQueuedRequests } from "./requests/dispatch.js";
 import { relayResponse } from "./requests/forwarding.js";
+import { handleRestartGranted, handleRestartRequest } from "./restart.js";
 import { completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
 import { driveMembership } from "./view-changes.js";
 
@@ -111,6 +112,9 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
       return;
     case "grant-shutdown":
       if (from === message.view.node && context.state.stopping) completeShutdown(context);
+      return;
+    case "grant-restart":
+      if (from === message.view.node) handleRestartGranted(context);
       return;
     default:
       if (context.state.dc) handleMessageToDc(context, from, message);
@@ -198,6 +202,7 @@ type MessageToDc = Extract<
       | "request"
       | "unreadable-request"
       | "request-shutdown"
+      | "request-restart"
       | "watchdog-armed";
   }
 >;
@@ -232,6 +237,9 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       return;
     case "request-shutdown":
       prepareShutdown(context, from);
+      return;
+    case "request-restart":
+      handleRestartRequest(context, from, message.timeoutMs);
       return;
     case "watchdog-armed":
       handleWatchdogArmed(context, from, message.watchdogMs);
@@ -295,7 +303,8 @@ function onAllAcknowledged(context: StepContext, continuation: Continuation, err
       completeWatchdogRelease(context, continuation.node);
       return;
     case "grant-shutdown":
-      context.send([continuation.node], { kind: "grant-shutdown", view: context.dc.view.id });
+    case "grant-restart":
+      context.send([continuation.node], { kind: continuation.kind, view: context.dc.view.id });
       return;
     default:
       assertNever(continuation);

@@ -15,6 +15,7 @@ import { updateQuorum } from "./quorum/quorum-status.js";
 import { releaseCommittedMembers } from "./quorum/uncommitted-members.js";
 import { driveWitnessClient } from "./quorum/witness-client.js";
 import { restoreVotes } from "./replication/state-recovery.js";
+import { advanceRestart, grantNextRestart } from "./restart.js";
 import { driveMembership } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
@@ -52,6 +53,8 @@ export function reconcile(context: StepContext): void {
       updateLeaseStatus(context);
     }
     if (context.state.dc) advanceTransition(context);
+    if (context.state.dc?.phase === "ready") grantNextRestart(context);
+    advanceRestart(context);
     if (context.inbox.length + context.persistedEpochs.length + context.evictions.length > 0) continue;
     untrackedLoopState(context).settled = !context.hasChanged;
     return;

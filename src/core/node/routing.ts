@@ -24,6 +24,7 @@ import { handleOperationFinished, runDueMonitors, triggerMonitor } from "./execu
 import { handleFenceAgentResult } from "./fencer/agent-runs.js";
 import { handleDeviceQueryResult, queryDevice } from "./fencer/device-queries.js";
 import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
+import { handleMachineResponse } from "./fencer/machine-probe.js";
 import { checkHeartbeatAfterExit, handleConnectionClosed } from "./fencer/restart-grace.js";
 import { handleWatchdogOpened } from "./fencer/watchdog.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
@@ -45,6 +46,7 @@ import { onRecoveryPersisted } from "./replication/state-recovery.js";
 import { forwardToDc } from "./requests/forwarding.js";
 import { guardRequest } from "./requests/guard.js";
 import { handleMoveChecked } from "./requests/resources.js";
+import { beginRestart } from "./restart.js";
 import { beginShutdown, exitIfOutdated, grantNextShutdown } from "./shutdown.js";
 import { clusterState } from "./snapshot.js";
 import { driveMembership, updateExclusions } from "./view-changes.js";
@@ -125,6 +127,12 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       return;
     case "shutdown":
       beginShutdown(context);
+      return;
+    case "restart":
+      beginRestart(context);
+      return;
+    case "machine-responded":
+      handleMachineResponse(context, input.peer);
       return;
     default:
       assertNever(input);

@@ -1,17 +1,35 @@
-/** State of a clean shutdown. */
+/** State of a clean shutdown or an announced restart. */
+import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import type { ViewId } from "../model/view-id.js";
 
 export interface ShutdownSlice {
   readonly stopping: boolean;
   /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */
   readonly outdated: string | undefined;
+  readonly restart: RestartProgress | undefined;
+}
+
+/** An announcement and its grant are valid only in `view`. `grantedAt` is monotonic time. */
+interface RestartProgress {
+  readonly view?: ViewId;
+  readonly grantedAt?: number;
+}
+
+interface RestartRequest {
+  readonly node: NodeName;
+  readonly timeoutMs: Millis;
+  /** Monotonic time. */
+  readonly receivedAt: number;
 }
 
 export interface ShutdownDcSlice {
   /** Nodes that requested shutdown before the view was ready. */
   readonly earlyShutdownRequests: readonly NodeName[];
+  /** Restarts that have not been granted yet, oldest first. */
+  readonly restartRequests: readonly RestartRequest[];
 }
 
-export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { stopping: false, outdated: undefined };
+export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { stopping: false, outdated: undefined, restart: undefined };
 
-export const INITIAL_SHUTDOWN_DC_STATE: ShutdownDcSlice = { earlyShutdownRequests: [] };
+export const INITIAL_SHUTDOWN_DC_STATE: ShutdownDcSlice = { earlyShutdownRequests: [], restartRequests: [] };

@@ -138,7 +138,8 @@ function grantShutdown(context: StepContext, node: NodeName): void {
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
   );
   if (granted || !currentStatus || currentStatus.state === "left") return;
-  const status: NodeStatus = { ...currentStatus, state: "left", attributes: {}, operations: {} };
+  const { restartTimeoutMs: _restart, ...previous } = currentStatus;
+  const status: NodeStatus = { ...previous, state: "left", attributes: {}, operations: {} };
   // Clearing the node's history loses the record of its outgoing migrations, so their targets are probed again.
   const migrations = unconfirmedFromSource(context.state.status.nodes, currentStatus).flatMap(reprobeChanges);
   changeStatus(context, [{ kind: "node", node, status }, ...migrations], { kind: "grant-shutdown", node });

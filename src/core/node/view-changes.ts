@@ -6,7 +6,7 @@ import { assertNever } from "../model/invariant.js";
 import type { StepContext } from "./context/step-context.js";
 import { republishHandoverData } from "./executor/handover-data.js";
 import { retireFencer } from "./fencer/dispatch.js";
-import { clearPeerExits } from "./fencer/restart-grace.js";
+import { clearPeerExits, recordAnnouncedExits } from "./fencer/restart-grace.js";
 import { sendHeartbeat } from "./heartbeat.js";
 import { becomeDc, resignAsDc } from "./join/dc.js";
 import { reportToDc } from "./join/member.js";
@@ -61,6 +61,7 @@ function applyMembershipEffect(context: StepContext, effect: MembershipEffect): 
 function enterView(context: StepContext, view: View): void {
   addInFlightRevisions(context);
   clearPeerExits(context, view);
+  recordAnnouncedExits(context, view);
   if (view.id.node === context.self) becomeDc(context, view);
   else retireFencer(context);
   reportToDc(context, view);

@@ -69,7 +69,11 @@ export type NodeInput =
   | { readonly kind: "key-generated"; readonly key: ClusterKey }
   | { readonly kind: "witness-key-updated"; readonly correlationId: number; readonly stored: boolean }
   /** Requests a clean shutdown: move all resources away, leave the cluster, then `exit`. */
-  | { readonly kind: "shutdown" };
+  | { readonly kind: "shutdown" }
+  /** Requests an announced restart: tell the cluster, then `exit` with the resources still running. */
+  | { readonly kind: "restart" }
+  /** The peer's machine has answered a `probe-machine`. */
+  | { readonly kind: "machine-responded"; readonly peer: NodeName };
 
 export type NodeEffect =
   /** Sends the heartbeat on every link. */
@@ -93,6 +97,8 @@ export type NodeEffect =
   | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
   /** Selects the links for messages to `peer`, best first. All links are used initially, and while none works. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
+  /** Checks whether the peer's machine is up, even without a daemon. Answered by `machine-responded`, or not at all. */
+  | { readonly kind: "probe-machine"; readonly peer: NodeName; readonly addresses: readonly string[] }
   /** Connectivity has been restored: announce all local resource addresses again. */
   | { readonly kind: "network-healed" }
   /**
@@ -114,7 +120,7 @@ export type NodeEffect =
   /** Exits the daemon, after a shutdown request or because continuing would be unsafe. */
   | {
       readonly kind: "exit";
-      readonly code: "shutdown" | "fenced" | "outdated" | "new-incarnation" | "membership-lease-lost";
+      readonly code: "shutdown" | "restart" | "fenced" | "outdated" | "new-incarnation" | "membership-lease-lost";
       readonly reason: string;
       /** The daemon must not be restarted until an administrator has investigated. */
       readonly final?: true;

@@ -117,7 +117,10 @@ export type PeerMessage =
     }
   | { readonly kind: "response"; readonly view: ViewId; readonly id: number; readonly response: Response }
   | { readonly kind: "request-shutdown"; readonly view: ViewId }
-  | { readonly kind: "grant-shutdown"; readonly view: ViewId };
+  | { readonly kind: "grant-shutdown"; readonly view: ViewId }
+  /** Announces a restart of the sender's daemon, for which the peers should wait up to `timeoutMs` (node/restart.ts). */
+  | { readonly kind: "request-restart"; readonly view: ViewId; readonly timeoutMs: Millis }
+  | { readonly kind: "grant-restart"; readonly view: ViewId };
 
 /** The state that a member reports to the DC of a new view. */
 export interface MemberReport {
@@ -144,7 +147,7 @@ export interface MemberReport {
 
 export interface LastSeen {
   readonly node: NodeName;
-  /** Whole milliseconds before the report was sent. */
+  /** Whole milliseconds before the report was sent. Negative if the node's lease is extended (lease/lease.ts). */
   readonly agoMs: Millis;
 }
 

@@ -173,7 +173,8 @@ export class Invariants {
     throw new Violation("S4: acted after a stall", { node, view: formatViewId(view), operation });
   }
 
-  sends(node: NodeName, message: PeerMessage): void {
+  /** `isRestarting`: the DC has recorded the node's announced restart, so it may leave with resources running. */
+  sends(node: NodeName, message: PeerMessage, isRestarting = false): void {
     const stalledIn = this.#stalledIn.get(node);
     if (stalledIn && "view" in message && sameViewId(message.view, stalledIn)) {
       throw new Violation("S4: acted after a stall", { node, view: formatViewId(stalledIn), message: message.kind });
@@ -194,7 +195,7 @@ export class Invariants {
         const mayKeepRunning = (resource: ResourceId) =>
           this.#multiInstance.has(resource) || this.#unmanaged.has(resource);
         const active = [...this.truth.active(node)].filter((resource) => !mayKeepRunning(resource));
-        if (active.length === 0 || this.#maintenance) return;
+        if (active.length === 0 || this.#maintenance || isRestarting) return;
         throw new Violation("a node left with resources still active", { node, active });
       }
       default: {

@@ -60,7 +60,7 @@ function eventFields(event: JournalEvent): TraceFields {
     case "scheduler":
       return { failed: event.error !== undefined };
     case "awaited":
-      return { peer: event.peer, forMs: event.forMs };
+      return { peer: event.peer, forMs: event.forMs, announced: event.announced };
     case "repair":
       return { resource: event.resource, cause: storedText(event.what), result: event.how, why: storedText(event.why) };
     case "stopping":

@@ -14,6 +14,7 @@
  *   crash NODE... | boot NODE...              cut or restore power
  *   kill NODE... | restart NODE...            kill or start the daemon only
  *   shutdown NODE...                          stop the daemon cleanly
+ *   upgrade NODE... down=5s|forever           announce a restart; the next daemon starts this long after the exit
  *   freeze NODE... | thaw NODE...             pause or resume the daemon
  *   slow-loop NODE lag=300ms                  delay each input; lag=0s ends this
  *   hang NODE disk|executor|messages          until `release NODE COMPONENT`, or until the daemon exits
@@ -143,6 +144,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     withoutOutput(() =>
       scenario.world.slowDown(requireArgument(positional, 0), requireDuration(requireNamed(named, "lag"))),
     ),
+  upgrade: (scenario, { positional, named }) => {
+    const down = requireNamed(named, "down");
+    const downMs = down === "forever" ? Number.POSITIVE_INFINITY : requireDuration(down);
+    return forEachNode(positional, (node) => scenario.world.upgrade(node, downMs));
+  },
   shutdown: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.shutdown(node)),
   partition: (scenario, { positional }) => partition(scenario, positional),
   heal: (scenario) => withoutOutput(() => scenario.world.heal()),

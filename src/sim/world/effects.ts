@@ -45,7 +45,8 @@ export class Effects<State> {
         return;
       }
       case "send": {
-        this.world.invariants.sends(daemon.node, effect.message);
+        const isRestarting = effect.message.kind === "leave" && this.#hasAnnouncedRestart(daemon);
+        this.world.invariants.sends(daemon.node, effect.message, isRestarting);
         const message = transmit(peerMessageCodec, effect.message);
         for (const to of effect.to) this.#sendMessage(daemon, to, message);
         return;
@@ -98,6 +99,9 @@ export class Effects<State> {
       case "lease":
         machine.resources.lease(effect.resource, effect.seconds);
         return;
+      case "probe-machine":
+        this.#probeMachine(daemon, effect.peer);
+        return;
       case "reboot":
         this.lifecycle.fence(machine, "reboot", "self");
         return;
@@ -126,6 +130,20 @@ export class Effects<State> {
           diagnosis: "TCP does not answer",
         };
         this.loop.deliver(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
+      });
+    }
+  }
+
+  #hasAnnouncedRestart({ node, state }: Daemon<State>): boolean {
+    return this.world.core.clusterState(state).status.nodes[node]?.restartTimeoutMs !== undefined;
+  }
+
+  #probeMachine(daemon: Daemon<State>, peer: NodeName): void {
+    const { network } = this.world;
+    const respond = () => this.loop.deliver(daemon, { kind: "machine-responded", peer });
+    for (let link = 0; link < network.linkCount; link++) {
+      network.datagram(daemon.node, peer, link, () => {
+        if (this.world.machine(peer).powered) network.datagram(peer, daemon.node, link, respond);
       });
     }
   }

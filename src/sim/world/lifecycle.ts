@@ -6,9 +6,6 @@ import type { DaemonLoop } from "./daemon-loop.js";
 import type { Daemon, Machine } from "./machine.js";
 import type { WorldState } from "./state.js";
 
-/** The service manager restarts a daemon this long after an unexpected exit. */
-const RESTART_DELAY_MS = 1000;
-
 export class Lifecycle<State> {
   constructor(
     private readonly world: WorldState<State>,
@@ -67,8 +64,8 @@ export class Lifecycle<State> {
     this.world.recordInfo(daemon.node, "world.daemon-exited", { cause: code }, `daemon exited: ${reason}`);
     this.#removeDaemon(machine, "exited");
     this.#killAgents(machine);
-    if (daemon.shutdownRequested || final) return;
-    this.#schedule(machine, RESTART_DELAY_MS, () => {
+    if (daemon.shutdownRequested || final || daemon.restartDelayMs === Number.POSITIVE_INFINITY) return;
+    this.#schedule(machine, daemon.restartDelayMs, () => {
       if (!machine.daemon) this.startDaemon(machine);
     });
   }

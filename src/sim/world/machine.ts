@@ -34,6 +34,8 @@ export class Daemon<State> implements Endpoint {
   timerDue = false;
   /** A shutdown was requested, so the service manager does not restart the daemon. */
   shutdownRequested = false;
+  /** How long after an exit the service manager starts the next daemon. Infinity if that fails to start. */
+  restartDelayMs = 1000;
   /** When the timer fires, in world time. */
   timerAt: Millis = Number.POSITIVE_INFINITY;
   /** Pending client requests by id. */

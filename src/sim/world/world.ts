@@ -113,6 +113,14 @@ export class World<State> extends WorldState<State> {
     this.#loop.deliverAfter(0, daemon, { kind: "shutdown" });
   }
 
+  /** Requests an announced restart. The next daemon starts `downMs` after this one has exited. */
+  upgrade(node: NodeName, downMs: Millis): void {
+    const daemon = this.daemon(node);
+    daemon.restartDelayMs = downMs;
+    this.markActivity();
+    this.#loop.deliverAfter(0, daemon, { kind: "restart" });
+  }
+
   freeze(node: NodeName): void {
     this.daemon(node).frozen = true;
   }

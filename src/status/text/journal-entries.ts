@@ -203,7 +203,9 @@ function diskText({ what: subject, condition, detail }: EventOf<"disk">): string
   return `the ${subject} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
 }
 
-function restartGraceText({ peer, forMs: graceMs }: EventOf<"awaited">): string {
+function restartGraceText({ peer, forMs: graceMs, announced }: EventOf<"awaited">): string {
+  if (announced)
+    return `quorated on ${peer} is restarting as announced; waiting up to ${formatElapsed(graceMs)} for it`;
   return `quorated on ${peer} exited but the machine is up; waiting ${formatElapsed(graceMs)} for it to restart`;
 }
 

@@ -102,18 +102,19 @@ function stateStyle(stateText: string): Style {
 /** Explains why the resources of an unclean node have not been recovered yet. Returns nothing for other nodes. */
 export function uncleanNodeLines(node: NodeView, model: BaseStatusModel, depth: number): Line[] {
   if (node.unclean === undefined || !isLive(model)) return [];
-  if (node.awaited) return [item(depth, styled(restartGraceText(node.awaited, model), "warning"))];
+  if (node.awaited) return [item(depth, styled(restartGraceText(node.name, node.awaited, model), "warning"))];
   const reason = styled(`waiting for fencing: ${node.unclean}`, "bad");
   return [item(depth, reason), item(depth, fencingProgress(node.name, model))];
 }
 
 /** Clamps durations to zero, because they compare the DC's clock with the local one. */
-function restartGraceText({ since, until }: RestartGrace, { now, view }: StatusModel): string {
+function restartGraceText(node: NodeName, { since, until }: RestartGrace, { now, view, state }: StatusModel): string {
   const seconds = (ms: number) => `${(Math.max(0, ms) / 1000).toFixed(1)} s`;
   const consequence = view.settings.options["stonith-enabled"]
     ? "the node will be fenced"
     : "its resources will be recovered";
-  return `daemon exited ${seconds(now - since)} ago; unless it restarts within ${seconds(until - since)} of the exit, ${consequence}`;
+  const reason = state.status.nodes[node]?.restartTimeoutMs === undefined ? "" : " for an announced restart";
+  return `daemon exited ${seconds(now - since)} ago${reason}; unless it restarts within ${seconds(until - since)} of the exit, ${consequence}`;
 }
 
 function fencingProgress(node: NodeName, { state, view, now }: StatusModel): Span {

@@ -33,7 +33,13 @@ export const heartbeat = record<Heartbeat>({
   stall: optional(stall),
   faults: optionalItems(list(nodeFault)),
   acks: optional(
-    record<HeartbeatAcks>({ watchdogArmed: flag, quorate: flag, numbers: list(count), quorateMs: optional(number) }),
+    record<HeartbeatAcks>({
+      watchdogArmed: flag,
+      quorate: flag,
+      numbers: list(count),
+      quorateMs: optional(number),
+      extendedLease: optional(flag),
+    }),
   ),
   downLinks: list(record<DownLinks>({ node: name, links: list(count) })),
   peerInfo: optional(

@@ -83,7 +83,7 @@ const event = union<JournalEvent>({
   link: { peer: text, link: count, up: flag },
   fault: { peer: text, message: text },
   scheduler: { error: optional(text) },
-  awaited: { peer: text, forMs: number },
+  awaited: { peer: text, forMs: number, announced: optional(flag) },
   repair: {
     resource: text,
     what: text,

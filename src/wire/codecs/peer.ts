@@ -99,6 +99,8 @@ const sentMessage = union<SentMessage>({
   response: { view: viewId, id: count, response },
   "request-shutdown": { view: viewId },
   "grant-shutdown": { view: viewId },
+  "request-restart": { view: viewId, timeoutMs: number },
+  "grant-restart": { view: viewId },
 });
 
 const revisionHeader = record<{ version: RevisionVersion }>({ version: revisionVersion });

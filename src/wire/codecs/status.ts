@@ -56,6 +56,7 @@ export const nodeStatus = record<NodeStatus>({
   requestIds: optionalItems(list(text)),
   awaited: optional(record<RestartGrace>({ since: number, until: number })),
   watchdogMs: optional(number),
+  restartTimeoutMs: optional(number),
   attributes: stringMap,
   operations: dictionary(operationRecord),
 });

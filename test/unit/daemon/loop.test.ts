@@ -42,6 +42,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     setRoute: noop,
     runAlert: () => undefined,
     announceAddresses: noop,
+    probeMachine: () => undefined,
     setAddressLifetime: noop,
     storeHandoverData: noop,
     controlWatchdog: noop,

@@ -670,6 +670,8 @@ export const peerMessage = oneOf<SentMessage>({
   response: fc.record({ view: viewId, id: count, response }),
   "request-shutdown": fc.record({ view: viewId }),
   "grant-shutdown": fc.record({ view: viewId }),
+  "request-restart": fc.record({ view: viewId, timeoutMs: number }),
+  "grant-restart": fc.record({ view: viewId }),
 });
 
 export const peerFrame = oneOf<PeerFrame>({

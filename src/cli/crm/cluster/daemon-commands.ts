@@ -10,7 +10,7 @@ import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
 import { readLocalHealth } from "./machine-facts.js";
-import { isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
+import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
 
@@ -25,11 +25,8 @@ export const DAEMON_COMMANDS: Commands = {
   stop: serviceCommand("stop", "Move all resources off the given nodes (default: this node) and stop quorated.", stop),
   restart: serviceCommand(
     "restart",
-    "Stop and start quorated on the given nodes (default: this node).",
-    async (call) => {
-      await stop(call);
-      await start(call);
-    },
+    "Restart quorated on the given nodes (default: this node), leaving the resources running.",
+    restart,
   ),
   enable: serviceCommand("enable", "Start quorated at boot.", (_call, service) => service.enable(true)),
   disable: serviceCommand("disable", "Do not start quorated at boot.", (_call, service) => service.enable(false)),
@@ -114,4 +111,12 @@ async function stop({ session }: Invocation, service = localService()): Promise<
   if (await isDaemonReachable()) session.info("moving resources off this node");
   await service.stop();
   session.info("stopped quorated");
+}
+
+async function restart({ session }: Invocation, service: Service): Promise<void> {
+  if (await isDaemonReachable()) session.info("announcing the restart to the cluster");
+  await exitDaemonForRestart();
+  await service.start();
+  await waitUntilMember(session);
+  session.info(`restarted quorated ${service.description}`);
 }

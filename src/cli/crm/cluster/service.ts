@@ -97,6 +97,14 @@ const BACKGROUND_SERVICE: Service = {
   },
 };
 
+/**
+ * Resolves once the daemon has announced a restart and exited. There is no timeout. Rejects, with the daemon still
+ * running, if the installed version cannot load or rejects this node's configuration.
+ */
+export function exitDaemonForRestart(): Promise<void> {
+  return checkExit(execFileAsync(process.execPath, [QUORATED, "--restart"]));
+}
+
 /** Kills the daemon as if it had crashed. Its supervisor may restart it. */
 export function crashDaemon(): Promise<void> {
   return checkExit(execFileAsync(process.execPath, [QUORATED, "--crash"]));

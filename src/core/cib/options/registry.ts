@@ -197,6 +197,13 @@ export const CLUSTER_PROPERTIES = [
     "Maximum number of live migrations that run at the same time on one node; -1 means no limit.",
   ),
   option("cluster-name", TEXT, "", "Name of the cluster, for use by administrators, rules and agents."),
+  option(
+    "daemon-restart-timeout",
+    DURATION,
+    "90s",
+    "How long to wait for a daemon after an announced restart, as in an upgrade, before its node is fenced. With 0, a restart moves the resources away first.",
+    { ignoresRules: true },
+  ),
   option("dc-deadtime", DURATION, "20s", "How long to wait at startup for the other nodes to join.", {
     ignoresRules: true,
   }),

@@ -86,6 +86,7 @@ function copyNodeState(state: NodeState): Mutable<NodeState> {
     keys: state.keys,
     stopping: state.stopping,
     outdated: state.outdated,
+    restart: state.restart,
     fenced: state.fenced,
     nextCorrelationId: state.nextCorrelationId,
     settled: state.settled,
@@ -142,5 +143,6 @@ function copyDcState(state: DcState): Mutable<DcState> {
     dampenedAttributes: state.dampenedAttributes,
     queue: state.queue,
     earlyShutdownRequests: state.earlyShutdownRequests,
+    restartRequests: state.restartRequests,
   };
 }

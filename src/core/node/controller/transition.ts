@@ -30,6 +30,7 @@ import {
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { driveFencer } from "../fencer/dispatch.js";
+import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";
 import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
 import { appendEntry } from "../journal/replication.js";
 import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
@@ -100,6 +101,8 @@ function startSchedulerRun(context: StepContext, reason: string): void {
   setControllerState(context, { rescheduleReason: undefined });
   recordUncommittedMembers(context);
   const input = currentSchedulerInput(context);
+  // no-quorum-policy is suspended. The end of the wait, or the next view, runs the scheduler again.
+  if (!input.quorate && awaitsRestartForQuorum(context)) return;
   const waitMs = remainingDeadtimeMs(context, input);
   if (waitMs > 0) {
     setControllerState(context, { recheckAt: context.now.mono + waitMs });

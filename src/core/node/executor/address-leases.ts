@@ -9,10 +9,11 @@
  */
 
 import type { Revision } from "../../cib/revision.js";
-import type { NodeStatus } from "../../cib/status.js";
-import { leaseMs, lifetimeUntil } from "../../lease/lease.js";
+import type { NodeStatus, OperationRecord } from "../../cib/status.js";
+import { EXTENDED_LEASE_MS, leaseExtensionMs, leaseMs, lifetimeUntil } from "../../lease/lease.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { newestRevision } from "../context/queries.js";
@@ -34,8 +35,47 @@ export function usesLeases({ leases }: Pick<NodeState, "leases">): boolean {
 export function updateLeases(context: StepContext): void {
   refreshLeasedResources(context);
   if (!usesLeases(context.state)) return;
+  updateExtension(context);
   const holdUntil = mayHoldUntil(context);
   for (const resource of context.state.leases.leased) updateLease(context, resource, holdUntil);
+}
+
+/** All members extend their leases before a restart, because the others may be without quorum until it is over. */
+function updateExtension(context: StepContext): void {
+  const { status, stopping, leases } = context.state;
+  const isWanted =
+    !stopping &&
+    Object.values(status.nodes).some((node) => node.state === "member" && node.restartTimeoutMs !== undefined);
+  if (isWanted !== (leases.extendingSince !== undefined))
+    setLeaseState(context, { extendingSince: isWanted ? context.now.mono : undefined });
+}
+
+/** True if this node's heartbeats must say that it wants an extended lease, or may still have one. */
+export function needsExtendedLease(context: StepContext): boolean {
+  const { leased, extendingSince } = context.state.leases;
+  const mayBeExtended = (resource: ResourceId) => isExtended(context, resource) || mayBeInherited(context, resource);
+  return leased.length > 0 && (extendingSince !== undefined || leased.some(mayBeExtended));
+}
+
+/** The leased addresses that this node holds without an extension. */
+export function unextendedAddresses(context: StepContext): readonly ResourceId[] {
+  return Object.keys(context.state.leases.held).filter((resource) => !isExtended(context, resource));
+}
+
+function isExtended({ state, now }: StepContext, resource: ResourceId): boolean {
+  return (state.leases.held[resource]?.endsAt ?? now.mono) > now.mono + leaseMs(state.settings.tokenMs);
+}
+
+/** An address keeps the lifetime that the previous daemon gave it, until this one renews it or finds it inactive. */
+function mayBeInherited({ state, self, now }: StepContext, resource: ResourceId): boolean {
+  if (now.mono > state.startedAt + EXTENDED_LEASE_MS || state.leases.held[resource]) return false;
+  if (state.execution.active[resource]) return true;
+  const records = Object.values(state.status.nodes[self]?.operations ?? {});
+  return !records.some((record) => record.resource === resource && provesInactive(record));
+}
+
+function provesInactive({ outcome, operation, rc }: OperationRecord): boolean {
+  return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
 }
 
 function refreshLeasedResources(context: StepContext): void {
@@ -73,7 +113,11 @@ function findLeasedResources(context: StepContext, { configuration }: Revision):
 function mayHoldUntil(context: StepContext): number {
   const view = actingView(context.state.membership);
   if (!view || context.state.fenced) return Number.NEGATIVE_INFINITY;
-  return Math.min(membershipLeaseStart(context, view) + leaseMs(context.state.settings.tokenMs), quorateUntil(context));
+  const { tokenMs } = context.state.settings;
+  const start = membershipLeaseStart(context, view);
+  const isExtensionGranted = start > (context.state.leases.extendingSince ?? Number.POSITIVE_INFINITY);
+  const lengthMs = leaseMs(tokenMs) + (isExtensionGranted ? leaseExtensionMs(tokenMs) : 0);
+  return Math.min(start + lengthMs, quorateUntil(context));
 }
 
 function updateLease(context: StepContext, resource: ResourceId, holdUntil: number): void {

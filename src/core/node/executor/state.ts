@@ -59,6 +59,8 @@ export interface LeaseState {
   readonly held: Readonly<Record<ResourceId, { readonly renewedAt: number; readonly endsAt: number }>>;
   /** Addresses that expired while assigned to this node. They are restored when it regains its membership lease. */
   readonly expired: readonly ResourceId[];
+  /** Monotonic time since which heartbeats ask for an extended lease, because a member is about to restart. */
+  readonly extendingSince: number | undefined;
 }
 
 /** The data written by this node's agents, unless another node has published newer data for the resource. */
@@ -67,6 +69,6 @@ type HandoverData = Readonly<Record<ResourceId, string>>;
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
   forcedOperations: {},
-  leases: { leased: [], revision: undefined, held: {}, expired: [] },
+  leases: { leased: [], revision: undefined, held: {}, expired: [], extendingSince: undefined },
   handoverData: {},
 };

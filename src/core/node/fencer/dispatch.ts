@@ -184,7 +184,12 @@ export function markFenced(context: StepContext, node: NodeName, incarnation: nu
   const changes: StatusChange[] = [{ kind: "one-shot-requests", oneShotRequests: remaining }];
   if (!nodeStatus || nodeStatus.incarnation === incarnation) {
     context.evictions.push({ node, incarnation });
-    const { awaited: _awaited, watchdogMs: _watchdog, ...previous } = nodeStatus ?? NEW_NODE_STATUS;
+    const {
+      awaited: _awaited,
+      restartTimeoutMs: _restart,
+      watchdogMs: _watchdog,
+      ...previous
+    } = nodeStatus ?? NEW_NODE_STATUS;
     const status: NodeStatus = { ...previous, state: "fenced", attributes: {}, operations: {} };
     changes.push({ kind: "node", node, status });
     if (nodeStatus)

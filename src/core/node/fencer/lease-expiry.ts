@@ -10,13 +10,14 @@
  */
 
 import type { LeaseStatus } from "../../cib/status.js";
-import { leaseExpiredAt } from "../../lease/lease.js";
+import { equivalentHeartbeatAt, leaseExpiredAt } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { LastSeen } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { usesLeases } from "../executor/address-leases.js";
+import { leaseExtendedAt } from "../quorum/membership-lease.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFencerDcState } from "./writer.js";
 
@@ -32,7 +33,8 @@ export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[
   const { membership, startedAt } = state;
   return membership.roster.others.map((node) => {
     const seenAt = Math.max(startedAt, membership.lastHeartbeatAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
-    return { node, agoMs: Math.max(0, Math.floor(now.mono - seenAt)) };
+    const extendedAt = equivalentHeartbeatAt(leaseExtendedAt(state, node), state.settings.tokenMs);
+    return { node, agoMs: Math.floor(now.mono - Math.max(seenAt, extendedAt)) };
   });
 }
 

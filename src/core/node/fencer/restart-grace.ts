@@ -1,5 +1,5 @@
 /**
- * Gives a crashed daemon a grace period to restart before its node is fenced.
+ * Gives a daemon that has crashed, or has announced a restart, a grace period to restart before its node is fenced.
  *
  * When a daemon crashes or is killed, the kernel closes its connections at once. A power failure, a frozen machine or
  * an unplugged cable closes nothing. So if a peer closes its last connection, its daemon has exited and its resources
@@ -14,6 +14,9 @@
  * - If another member of its last view, or of a later one, is lost without closing its connections, there is no grace
  *   period: that member's resources cannot be recovered while any node is unclean. An administrator's request to fence
  *   the node also overrides the grace period.
+ * - After an announced restart (node/restart.ts), the grace period starts when the node drops out of the view and lasts
+ *   for its `restartTimeoutMs`. The loss of another member does not end it, but the loss of the machine does
+ *   (machine-probe.ts).
  *
  * Never: safety depends on a detected exit. It only delays fencing and recovery, so forging one gains only a delay, and
  * not even that while heartbeats continue.
@@ -23,15 +26,18 @@
 import type { NodeStatus, RestartGrace } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { silenceMs } from "../../membership/state.js";
-import type { Member, View } from "../../membership/view.js";
+import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { PeerExitReport } from "../../protocol/peer-messages.js";
+import { evaluateQuorum } from "../../quorum/quorum.js";
+import { currentMembershipConfig } from "../context/queries.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { isMachineDown, probeMachine } from "./machine-probe.js";
 import type { PeerExit } from "./state.js";
 import { setFencerDcState, setFencerState } from "./writer.js";
 
@@ -81,6 +87,17 @@ export function clearPeerExits(context: StepContext, view: View): void {
   const hasRejoined = (node: NodeName, { incarnation }: PeerExit) =>
     view.members.some((member) => member.node === node && member.incarnation > incarnation);
   filterPeerExits(context, (node, exit) => Object.hasOwn(context.state.nodeIds, node) && !hasRejoined(node, exit));
+}
+
+/** Records the exit of each node that has announced a restart and is missing from the new view. */
+export function recordAnnouncedExits(context: StepContext, view: View): void {
+  const { mono } = context.now;
+  for (const [node, { state, incarnation, restartTimeoutMs }] of Object.entries(context.state.status.nodes)) {
+    const isMissing = state === "member" && !memberNames(view).includes(node);
+    const isKnown = (context.state.peerExits[node]?.incarnation ?? -1) >= incarnation;
+    if (restartTimeoutMs !== undefined && isMissing && !isKnown)
+      recordPeerExit(context, node, { incarnation, at: mono, since: mono });
+  }
 }
 
 /**
@@ -136,6 +153,7 @@ export function updateGracePeriods(context: StepContext): void {
   const { status } = context.state;
   if (context.dc.graceEndsAt === Number.POSITIVE_INFINITY && !hasPeerExits(context.state)) return;
   const gracePeriods = findGracePeriods(context, status.nodes);
+  for (const { node, announced } of gracePeriods) if (announced) probeMachine(context, node);
   const graceEnds = earliestEnd(gracePeriods);
   if (graceEnds !== context.dc.graceEndsAt) setFencerDcState(context, { graceEndsAt: graceEnds });
   const changes = sortedKeys(status.nodes).flatMap((node) => awaitedChanges(context, node, gracePeriods));
@@ -149,8 +167,20 @@ export function graceDeadline(dc: DcState): number {
   return dc.phase === "ready" ? dc.graceEndsAt : Number.POSITIVE_INFINITY;
 }
 
+/** True if the view would be quorate with the nodes whose announced restart it is waiting for. */
+export function awaitsRestartForQuorum({ state, dc }: StepContext): boolean {
+  const restarting = Object.entries(state.status.nodes).flatMap(([node, { awaited, restartTimeoutMs }]) =>
+    awaited && restartTimeoutMs !== undefined ? [node] : [],
+  );
+  if (restarting.length === 0) return false;
+  const members = [...memberNames(dc.view), ...restarting];
+  const { allSeen } = state.membership;
+  return evaluateQuorum({ members, config: currentMembershipConfig(state), allSeen, witnessVotes: 0 }).quorate;
+}
+
 interface GracePeriod {
   readonly node: NodeName;
+  readonly announced: boolean;
   /** Monotonic times. */
   readonly since: number;
   readonly until: number;
@@ -164,9 +194,13 @@ function findGracePeriods(context: StepContext, nodes: NodeStatuses): readonly G
   const lastSilentLossEpoch = Math.max(...lostWithoutExit.map(epochOf));
   return lost.flatMap((node) => {
     const exit = context.state.peerExits[node];
-    if (!exit || lostWithoutExit.includes(node) || epochOf(node) <= lastSilentLossEpoch) return [];
-    const until = gracePeriodEnd(context, exit);
-    return until > context.now.mono ? { node, since: exit.since, until } : [];
+    if (!exit) return [];
+    const timeoutMs = nodes[node]?.restartTimeoutMs;
+    const announced = timeoutMs !== undefined;
+    const isSilentLoss = lostWithoutExit.includes(node) || epochOf(node) <= lastSilentLossEpoch;
+    if (isMachineDown(exit) || (isSilentLoss && !announced)) return [];
+    const until = Math.max(gracePeriodEnd(context, exit), exit.since + (timeoutMs ?? 0));
+    return until > context.now.mono ? { node, announced, since: exit.since, until } : [];
   });
 }
 
@@ -198,7 +232,10 @@ function toRestartGrace(
 }
 
 function withAwaited({ awaited: _awaited, ...status }: NodeStatus, awaited: RestartGrace | undefined): NodeStatus {
-  return awaited ? { ...status, awaited } : status;
+  if (awaited) return { ...status, awaited };
+  // An announcement ends with its grace period, so that a later DC does not start to wait again.
+  const { restartTimeoutMs: _timeout, ...unannounced } = status;
+  return unannounced;
 }
 
 type NodeChange = Extract<StatusChange, { kind: "node" }>;
@@ -220,6 +257,11 @@ function abortForGraceChange(context: StepContext, node: NodeName, gracePeriods:
     context.abortTransition(cause("awaiting-restart", [node], `waiting for quorated on ${node} to restart`));
   } else if (context.state.status.nodes[node]?.state === "lost") {
     const exit = context.state.peerExits[node];
+    if (exit && isMachineDown(exit)) {
+      const text = `${node} stopped responding while quorated was restarting`;
+      context.abortTransition(cause("restart-machine-down", [node], text));
+      return;
+    }
     const isLate = exit !== undefined && gracePeriodEnd(context, exit) <= context.now.mono;
     const text = isLate ? `quorated on ${node} did not restart in time` : `no longer waiting for ${node} to restart`;
     context.abortTransition(cause(isLate ? "restart-timeout" : "restart-wait-ended", [node], text));
@@ -233,13 +275,14 @@ function logGracePeriod(
   alreadyJournaled: boolean,
 ): void {
   const { mono } = context.now;
-  const { since, until } = gracePeriods.find((grace) => grace.node === node) ?? { since: mono, until: mono };
-  if (!alreadyJournaled) appendEntry(context, { kind: "awaited", peer: node, forMs: Math.round(until - mono) });
+  const { since = mono, until = mono, announced } = gracePeriods.find((grace) => grace.node === node) ?? {};
+  const forMs = Math.round(until - mono);
+  if (!alreadyJournaled) appendEntry(context, { kind: "awaited", peer: node, forMs, ...(announced && { announced }) });
   const formatSeconds = (ms: Millis) => `${(ms / 1000).toFixed(1)} s`;
-  const fields = { node, downMs: Math.round(mono - since), remainingMs: Math.round(until - mono) };
-  const text = `quorated on ${node} exited ${formatSeconds(mono - since)} ago, but the machine is still up`;
+  const fields = { node, downMs: Math.round(mono - since), remainingMs: forMs };
+  const text = `quorated on ${node} exited ${formatSeconds(mono - since)} ago, ${announced ? "as announced" : "but the machine is still up"}`;
   context.trace(
-    "warn",
+    announced ? "info" : "warn",
     "dc.awaiting-restart",
     fields,
     `${text}: waiting ${formatSeconds(until - mono)} for it to restart`,

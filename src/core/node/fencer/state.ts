@@ -96,6 +96,9 @@ export interface PeerExit {
   readonly since: number;
   /** The incarnation of a newer daemon on that node from which a heartbeat has arrived. */
   readonly newIncarnation?: number;
+  /** When the DC last probed the machine, and how often since its last response (machine-probe.ts). */
+  readonly probedAt?: number;
+  readonly unansweredProbes?: number;
 }
 
 type PeerExits = Readonly<Record<NodeName, PeerExit>>;

@@ -184,11 +184,19 @@ function synchronise(context: StepContext, status: ClusterStatus, reprobes: read
 function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatus[]): ClusterStatus["nodes"] {
   const names = sortedKeys(effectiveMembershipConfig(context.state).nodes);
   return Object.fromEntries(
-    names.map((node) => [
-      node,
-      context.dc.reports[node]?.nodeStatus ?? statusOfNonMember(lastKnownStatus(replicas, node)),
-    ]),
+    names.map((node) => {
+      const reported = context.dc.reports[node]?.nodeStatus;
+      const lastKnown = lastKnownStatus(replicas, node);
+      return [node, reported ? statusOfMember(reported, lastKnown) : statusOfNonMember(lastKnown)];
+    }),
   );
+}
+
+/** Transient attributes, such as promotion scores, survive an announced restart. Their loss would move resources. */
+function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined): NodeStatus {
+  if (lastKnown?.restartTimeoutMs === undefined || lastKnown.incarnation === reported.incarnation) return reported;
+  const { shutdown: _shutdown, ...kept } = lastKnown.attributes;
+  return { ...reported, attributes: { ...kept, ...reported.attributes } };
 }
 
 function mergeReplicas(

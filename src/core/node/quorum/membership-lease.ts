@@ -29,7 +29,11 @@ const SEND_TIME_RETENTION_TOKENS = 3;
 /**
  * Records the send time of the heartbeat with this sequence number, and returns the acknowledgements that it carries.
  */
-export function buildHeartbeatAcks(context: StepContext, sequence: number, watchdogArmed: boolean): HeartbeatAcks {
+export function buildHeartbeatAcks(
+  context: StepContext,
+  sequence: number,
+  flags: Pick<HeartbeatAcks, "watchdogArmed" | "extendedLease">,
+): HeartbeatAcks {
   const { heartbeatAcks, membership, settings } = context.state;
   const keepSince = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
   updateAcks(context, {
@@ -41,7 +45,7 @@ export function buildHeartbeatAcks(context: StepContext, sequence: number, watch
   });
   const quorateMs = witnessLeaseRemainingMs(context);
   return {
-    watchdogArmed,
+    ...flags,
     quorate: isQuorate(context.state),
     numbers: ackedSequences,
     ...(quorateMs === undefined ? {} : { quorateMs }),
@@ -64,11 +68,24 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
     view: heartbeat.inView ? heartbeat.view : undefined,
     quorate: acks?.quorate ?? false,
     quorateMs: acks?.quorateMs,
+    leaseExtendedAt: acks?.extendedLease ? context.now.mono : remainingExtension(context.state, from, heartbeat),
     acknowledgedSentAt: acknowledgedSendTime(context.state, heartbeat),
   };
   const updated = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
   if (previous && isSameAckState(previous, peer)) untrackedQuorumState(context).heartbeatAcks = updated;
   else setQuorumState(context, { heartbeatAcks: updated });
+}
+
+/** Monotonic time from which the peer may hold an extended lease. An earlier daemon on this node may have granted one. */
+export function leaseExtendedAt({ heartbeatAcks, startedAt }: NodeState, peer: NodeName): number {
+  return heartbeatAcks.peers[peer]?.leaseExtendedAt ?? startedAt;
+}
+
+/** A heartbeat without an extension ends an earlier one, provided that it was sent after this daemon started. */
+function remainingExtension(state: NodeState, from: NodeName, { reachable }: Heartbeat): number {
+  const { self, incarnation } = state.settings;
+  const isRecent = reachable.some((member) => member.node === self && member.incarnation === incarnation);
+  return isRecent ? Number.NEGATIVE_INFINITY : leaseExtendedAt(state, from);
 }
 
 /** Whether at most the lease times differ. That needs no reconciliation before this node's next heartbeat. */

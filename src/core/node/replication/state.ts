@@ -128,4 +128,4 @@ export type Continuation =
       readonly error: string;
     }
   | { readonly kind: "watchdog-released"; readonly node: NodeName }
-  | { readonly kind: "grant-shutdown"; readonly node: NodeName };
+  | { readonly kind: "grant-shutdown" | "grant-restart"; readonly node: NodeName };

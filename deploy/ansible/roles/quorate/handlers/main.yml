@@ -8,7 +8,7 @@
   when: quorate_before.rc == 0
   listen: Restart the node
 
-- name: Move resources away and restart the daemon
+- name: Restart the daemon, leaving the resources running
   ansible.builtin.command: crm cluster restart
   changed_when: true
   when: quorate_before.rc == 0
