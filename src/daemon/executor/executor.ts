@@ -41,6 +41,7 @@ import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environm
 import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
 import { RunTraces } from "./run-traces.js";
+import { SpareRunSpace } from "./spare-run-space.js";
 import { SystemdExecutor } from "./systemd-unit.js";
 import { AgentThrottle } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
@@ -80,6 +81,7 @@ export interface ExecutorPaths {
 
 export class Executor {
   private readonly directories: Omit<AgentDirectories, "sbin">;
+  private readonly spareSpace: SpareRunSpace;
   private readonly sbin: AgentSbin;
   private readonly tools: ToolProcess | undefined;
   private readonly processes: ProcessWatch;
@@ -115,7 +117,9 @@ export class Executor {
       removed: callbacks.addressGone,
       linkUp: (resource) => this.announce(resource),
     });
-    this.createDirectories();
+    const { temporary, watch, handoverData } = this.directories;
+    this.spareSpace = new SpareRunSpace(join(runDirectory, "spare"), [temporary, watch, handoverData], callbacks.warn);
+    this.prepareDirectories();
     this.sbin = new AgentSbin(join(runDirectory, "sbin"));
     setLauncherLockFile(join(runDirectory, "launcher.lock"));
   }
@@ -155,12 +159,14 @@ export class Executor {
     terminateRunningAgents();
   }
 
-  private createDirectories(): void {
-    // Services that third-party agents start as other users read their files from HA_RSCTMP.
-    mkdirSync(this.directories.temporary, { recursive: true, mode: 0o755 });
-    for (const directory of [this.directories.watch, this.directories.persistent, this.directories.handoverData]) {
-      mkdirSync(directory, { recursive: true, mode: 0o700 });
-    }
+  private prepareDirectories(): void {
+    const { temporary, watch, handoverData, persistent } = this.directories;
+    this.bestEffort("create the agents' directories", () => {
+      // Services that third-party agents start as other users read their files from HA_RSCTMP.
+      mkdirSync(temporary, { recursive: true, mode: 0o755 });
+      for (const directory of [watch, handoverData, persistent]) mkdirSync(directory, { recursive: true, mode: 0o700 });
+    });
+    this.bestEffort("make room for the agents' files", () => this.spareSpace.ensureWritable());
   }
 
   /** Housekeeping must not fail an operation: a failed stop gets the node fenced. */
@@ -217,7 +223,7 @@ export class Executor {
     const path = ocfAgentPath(spec.agent);
     if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} is not a valid agent name`);
     if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} is not a valid resource id`);
-    this.bestEffort("recreate the agents' directories", () => this.createDirectories());
+    this.prepareDirectories();
     const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
     if (!environment.ok) return notRun(environment.reason);
     this.tools?.ensureListening();

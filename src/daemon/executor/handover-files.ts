@@ -2,7 +2,7 @@
  * Per-resource files (QUORATE_HANDOVER_DATA) through which an agent passes data to the next node that runs the
  * resource. See core/node/executor/handover-data.ts. Most agents do not use them.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResourceId } from "../../core/model/names.js";
 
@@ -12,9 +12,7 @@ const MAX_LENGTH = 100_000;
 export class HandoverFiles {
   private readonly lastContent = new Map<ResourceId, string>();
 
-  constructor(private readonly directory: string) {
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-  }
+  constructor(private readonly directory: string) {}
 
   /** Returns the file's content if it has changed since the last read or write. */
   readIfChanged(resource: ResourceId): string | undefined {

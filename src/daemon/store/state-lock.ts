@@ -3,10 +3,10 @@
  *
  * Node.js has no flock(2), so the lock is a file with the holder's pid, process start time and boot id. A lock is stale
  * if that process has exited, its pid was reused, or the machine has rebooted. No manual cleanup is needed after a
- * crash.
+ * crash. On a full disk the lock is a symbolic link instead, whose short target needs no data block.
  */
 import { randomUUID } from "node:crypto";
-import { link, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { link, readFile, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import { processStartTime } from "../system/process-start-time.js";
@@ -58,7 +58,7 @@ export async function findLockHolder(directory: string): Promise<number | undefi
 /** Returns undefined if the lock file does not exist. */
 async function readLock(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, "utf8");
+    return await readlink(path).then(fromLinkTarget, () => readFile(path, "utf8"));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;
@@ -70,9 +70,12 @@ async function readLock(path: string): Promise<string | undefined> {
 /** Writes a temporary file and links it into place, so that a partly written lock is never visible. */
 async function create(path: string, content: string): Promise<boolean> {
   const temporary = `${path}.${randomUUID()}`;
-  await writeFile(temporary, content, { mode: 0o600, flag: "wx" });
   try {
-    await link(temporary, path);
+    await writeFile(temporary, content, { mode: 0o600, flag: "wx" }).then(
+      () => link(temporary, path),
+      (error: NodeJS.ErrnoException) =>
+        error.code === "ENOSPC" ? symlink(toLinkTarget(content), path) : Promise.reject(error),
+    );
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
@@ -80,6 +83,17 @@ async function create(path: string, content: string): Promise<boolean> {
   } finally {
     await rm(temporary, { force: true });
   }
+}
+
+/** ext4 stores targets of less than 60 bytes in the inode. */
+function toLinkTarget(content: string): string {
+  const { pid, startTime, bootId } = holderSchema.parse(JSON.parse(content));
+  return `${pid} ${startTime} ${bootId}`;
+}
+
+function fromLinkTarget(target: string): string {
+  const [pid, startTime, bootId] = target.split(" ");
+  return JSON.stringify({ pid: Number(pid), startTime, bootId });
 }
 
 /**
@@ -94,12 +108,12 @@ async function removeStaleLock(path: string, staleContent: string): Promise<void
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return;
     throw error;
   }
-  if ((await readFile(temporary, "utf8")) !== staleContent) await link(temporary, path);
+  if ((await readLock(temporary)) !== staleContent) await link(temporary, path);
   await rm(temporary, { force: true });
 }
 
 async function release(path: string, content: string): Promise<void> {
-  const holder = await readFile(path, "utf8").catch(() => "");
+  const holder = await readLock(path).catch(() => "");
   if (holder === content) await rm(path, { force: true });
 }
 
