@@ -1,93 +1,159 @@
 # shellcheck shell=sh
-# Keeps a persistent copy of a server's last good configuration.
+# Keeps a server running when its configuration file is half-edited, invalid or unusable on this node.
 #
-# A half-edited or invalid file must not break the next failover. The configuration file is compared with the copy:
-#   unchanged   already validated; nothing to do
+# There are two copies, each a single file:
+#   active      what the server has loaded. In the state directory.
+#   last good   the newest active copy that has served. Persistent, and never written by start.
+# A start that fails with the configuration file is repeated with the last good copy.
+#
+# The monitor compares the configuration file with the active copy:
+#   unchanged   nothing to do
 #   changed     validated and reloaded once two consecutive monitors see the same content
-#   invalid     the server keeps using the copy, even across restarts; monitor reports degraded
-#   rejected    valid, but the reload failed; treated as invalid, and not retried until the file changes
+#   invalid     the server keeps the active copy; monitor reports degraded
+#   rejected    valid, but the start or reload failed; treated as invalid, and not retried until the file changes
 #
-# The agent has the parameters conf and watch_conf, and defines three functions:
-#   render_configuration   prints the whole configuration; fails if it cannot be read
-#   check_configuration    validates it; on failure sets $error_message
-#   reload_server          activates it; on failure sets $error_message and leaves the old one active
+# The agent has the parameters conf and watch_conf, and defines these functions. On failure, the last three set
+# $error_message and return 1.
+#   render_configuration       prints the whole configuration; fails if it cannot be read
+#   check_configuration FILE   validates FILE
+#   launch_server FILE         starts the server from FILE
+#   reload_server              activates the configuration, or leaves the old one active
 #
 # Variables are shared with the agent and the other libraries:
 # shellcheck disable=SC2034,SC2154
 
-# Sets the paths of the last good copy, the candidate being examined, the change seen by the previous monitor, and the
-# configuration whose reload failed.
+# Also sets the paths of the candidate being examined, the change seen by the previous monitor, and the configuration
+# that was rejected.
 set_conf_paths() {
-  active_conf=${QUORATE_KEEP:-$ocf_state_dir}/${0##*/}-$ocf_instance.conf
-  candidate_conf=$active_conf.edited pending_conf=$active_conf.pending rejected_conf=$active_conf.refused
+  good_conf=${QUORATE_KEEP:-$ocf_state_dir}/${0##*/}-$ocf_instance.conf
+  active_conf=$ocf_state_dir/${0##*/}-$ocf_instance.active
+  candidate_conf=$active_conf.edited pending_conf=$active_conf.pending rejected_conf=$active_conf.rejected
+  fallback_file=${active_conf%.active}.fallback
 }
 
-# render_into FILE: creates FILE with mode 600, because a configuration may contain passwords.
-render_into() {
-  (umask 077 && render_configuration >"$1") 2>/dev/null
+# A server has no active copy if that could not be written, or if an earlier version of the agent started it.
+find_active_copy() {
+  [ ! -e "$active_conf" ] && [ -s "$good_conf" ] || return 0
+  if grep -qaF -e "$good_conf" "/proc/$pid/cmdline" 2>/dev/null; then
+    active_conf=$good_conf
+  else
+    write_copy "$active_conf" cat "$good_conf" || :
+  fi
+}
+
+require_configuration() {
+  [ -s "$good_conf" ] || require_file conf "$OCF_RESKEY_conf"
+}
+
+# write_copy FILE COMMAND...: writes COMMAND's output to FILE, or else removes FILE. The mode is 600, because a
+# configuration may contain passwords.
+write_copy() {
+  (umask 077 && copy=$1 && shift && "$@" >"$copy") 2>/dev/null && return 0
+  rm -f "$1" 2>/dev/null
+  return 1
 }
 
 files_equal() {
   cmp -s "$1" "$2"
 }
 
-conf_is_unchanged() {
-  [ -f "$OCF_RESKEY_conf" ] && files_equal "$OCF_RESKEY_conf" "$active_conf"
+conf_equals() {
+  [ -e "$1" ] && render_configuration 2>/dev/null | cmp -s - "$1"
 }
 
-# Called before a start. Sets $fallback to true if the file is invalid and the last good copy must be used.
-choose_configuration() {
-  set_conf_paths
-  fallback=false
-  # Fast path: start time adds to every outage.
-  ! conf_is_unchanged || return 0
-  [ -d "${active_conf%/*}" ] || mkdir -p "${active_conf%/*}" 2>/dev/null
-  rm -f "$pending_conf" "$rejected_conf"
-  render_into "$candidate_conf" ||
-    fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
-  if files_equal "$candidate_conf" "$active_conf"; then
-    rm -f "$candidate_conf"
-  elif candidate_is_valid; then
-    mv -f "$candidate_conf" "$active_conf"
-  elif [ -s "$active_conf" ]; then
-    fallback=true
-    log_message "$error_message; starting with the last good configuration, $active_conf"
-    mv -f "$candidate_conf" "$pending_conf"
+# --- start
+
+# start_with_fallback FILE: starts the server from FILE, which is the configuration file or $active_conf, or else from
+# the last good copy. Nothing is validated beforehand: the server does that itself, and start time adds to every outage.
+start_with_fallback() {
+  rm -f "$pending_conf" "$rejected_conf" "$fallback_file" 2>/dev/null
+  if write_copy "$active_conf" render_configuration; then launch_server "$1"; else launch_server "$OCF_RESKEY_conf"; fi &&
+    return 0
+  start_error=$error_message
+  if check_configuration "$OCF_RESKEY_conf"; then
+    failed_conf=$rejected_conf
+    ports_are_free "$OCF_RESKEY_conf" || start_error=$error_message
+    start_error="$server_name failed to start with $OCF_RESKEY_conf: $start_error"
   else
-    rm -f "$candidate_conf"
-    fail "$OCF_ERR_GENERIC" "$error_message"
+    failed_conf=$pending_conf start_error=$error_message
   fi
+  { [ -s "$good_conf" ] && ! files_equal "$active_conf" "$good_conf"; } || fail "$OCF_ERR_GENERIC" "$start_error"
+  start_last_good
+}
+
+start_last_good() {
+  server_start_needed || return 0
+  mv -f "$active_conf" "$failed_conf" 2>/dev/null
+  write_copy "$active_conf" cat "$good_conf" || active_conf=$good_conf
+  if ! launch_server "$active_conf"; then
+    # Neither configuration is to blame.
+    rm -f "$failed_conf"
+    fail "$OCF_ERR_GENERIC" "$start_error; the last good configuration failed too"
+  fi
+  set_exit_reason "$start_error; starting with the last good configuration, $good_conf"
+  try_save_state fallback "$start_error; using the last good configuration, $good_conf"
+  [ "$failed_conf" != "$rejected_conf" ] || try_save_state rejection "$start_error"
+}
+
+# --- the last good copy
+
+has_unsaved_configuration() {
+  [ -s "$active_conf" ] && ! files_equal "$active_conf" "$good_conf"
+}
+
+# Call only when the server has been seen to serve. The old copy survives a full disk and a power failure.
+save_last_good() {
+  [ -d "${good_conf%/*}" ] || mkdir -p "${good_conf%/*}" 2>/dev/null
+  write_copy "$good_conf.new" cat "$active_conf" && sync "$good_conf.new" && mv -f "$good_conf.new" "$good_conf" &&
+    return 0
+  log_message "cannot save the last good configuration as $good_conf: check the free space"
+}
+
+# --- changes
+
+# Called by monitor. Reloads a changed configuration, or adds a warning if it cannot be activated.
+watch_configuration() {
+  ! is_probe || return 0
+  if [ "$OCF_RESKEY_watch_conf" = true ] && [ -s "$active_conf" ]; then
+    reload_if_changed || add_warning "$error_message; still using the last good configuration"
+  elif load_state fallback; then
+    add_warning "$state_value"
+  fi
+}
+
+reload_if_changed() {
+  # The common case, which writes no files.
+  [ -e "$pending_conf" ] || [ -e "$rejected_conf" ] || ! conf_equals "$active_conf" || return 0
+  write_candidate || return 1
+  if files_equal "$candidate_conf" "$active_conf"; then
+    forget_changes
+  elif files_equal "$candidate_conf" "$rejected_conf" && load_state rejection; then
+    error_message=$state_value
+    return 1
+  elif ! files_equal "$candidate_conf" "$pending_conf"; then
+    mv -f "$candidate_conf" "$pending_conf"
+    log_message "$OCF_RESKEY_conf has changed: the next monitor will reload it"
+  else
+    candidate_is_valid && apply_configuration && log_message "$OCF_RESKEY_conf has changed: reloaded it"
+  fi
+}
+
+write_candidate() {
+  write_copy "$candidate_conf" render_configuration && return 0
+  error_message="cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
+  return 1
+}
+
+forget_changes() {
+  rm -f "$candidate_conf" "$pending_conf" "$rejected_conf" "$active_conf.previous" "$fallback_file"
 }
 
 # Validates the configuration. Also fails if the file has changed since it was copied to $candidate_conf.
 candidate_is_valid() {
-  check_configuration || return 1
-  render_configuration 2>/dev/null | cmp -s - "$candidate_conf" && return 0
+  check_configuration "$OCF_RESKEY_conf" || return 1
+  conf_equals "$candidate_conf" && return 0
   error_message="$OCF_RESKEY_conf changed while it was being checked: try again"
   return 1
-}
-
-# Called by monitor. Reloads a changed configuration, or sets $degraded to the reason why it cannot be activated.
-watch_configuration() {
-  set_conf_paths
-  degraded=
-  [ "$OCF_RESKEY_watch_conf" = true ] && [ -s "$active_conf" ] && ! is_probe || return 0
-  # The common case, which writes no files.
-  [ -e "$pending_conf" ] || [ -e "$rejected_conf" ] || ! conf_is_unchanged || return 0
-  if ! render_into "$candidate_conf"; then
-    degraded="cannot read $OCF_RESKEY_conf: still using $active_conf"
-  elif files_equal "$candidate_conf" "$active_conf"; then
-    rm -f "$candidate_conf" "$pending_conf" "$rejected_conf"
-  elif files_equal "$candidate_conf" "$rejected_conf" && load_state refusal; then
-    degraded=$state_value
-  elif ! files_equal "$candidate_conf" "$pending_conf"; then
-    mv -f "$candidate_conf" "$pending_conf"
-    log_message "$OCF_RESKEY_conf has changed: the next monitor will reload it"
-  elif candidate_is_valid && apply_configuration; then
-    log_message "$OCF_RESKEY_conf has changed: reloaded it"
-  else
-    degraded="$error_message; still using the last good configuration, $active_conf"
-  fi
 }
 
 # Activates $candidate_conf. On failure, restores the previous $active_conf and returns 1.
@@ -95,23 +161,26 @@ apply_configuration() {
   mv -f "$active_conf" "$active_conf.previous" 2>/dev/null
   mv -f "$candidate_conf" "$active_conf"
   if reload_server; then
-    rm -f "$active_conf.previous" "$pending_conf" "$rejected_conf"
+    forget_changes
     return 0
   fi
   mv -f "$active_conf" "$rejected_conf"
   mv -f "$active_conf.previous" "$active_conf" 2>/dev/null
-  save_state refusal "$error_message; still using the last good configuration, $active_conf"
+  try_save_state rejection "$error_message"
   return 1
 }
 
 # The reload action. Reloads even an unchanged file, because certificates may have changed. Errors are reported as
 # degraded: the cluster would recover from a failed reload with a restart, which closes connections.
 reload_configuration() {
-  set_conf_paths
-  render_into "$candidate_conf" ||
-    fail "$OCF_ERR_GENERIC" "cannot read $OCF_RESKEY_conf, or cannot write $candidate_conf"
-  candidate_is_valid && apply_configuration && return 0
+  ! server_runs || find_active_copy
+  write_candidate && candidate_is_valid && apply_configuration && return 0
   [ ! -f "$candidate_conf" ] || mv -f "$candidate_conf" "$pending_conf"
   server_runs || fail "$OCF_NOT_RUNNING" "$error_message"
   fail "$OCF_DEGRADED" "$error_message; the previous configuration is still active"
+}
+
+# print_configuration FILE: prints the configuration file with its includes, or one of the copies.
+print_configuration() {
+  if [ "$1" = "$OCF_RESKEY_conf" ]; then render_configuration; else cat "$1"; fi 2>/dev/null
 }

@@ -2,16 +2,21 @@
 #
 # Include patterns are expanded by the shell, so a pattern with other shell metacharacters causes exit code 1. Relative
 # paths start at FILE's directory. An include of a missing file is left in place for nginx to report.
+#
+# So that nginx can run from the result, paths relative to FILE become absolute, and the `pid` directive is dropped.
 
 BEGIN {
+  FILE_DIRECTIVE = "(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|" \
+    "session_ticket_key|stapling_file)|auth_basic_user_file)[ \t]+[\"']?"
   directory = conf
   sub(/\/[^\/]*$/, "", directory)
   copy(conf, 0)
 }
 
-function copy(file, depth,   line) {
+function copy(file, depth,   line, status) {
   if (depth > 20) exit 1
-  while ((getline line < file) > 0) print_line(line, depth)
+  while ((status = getline line < file) > 0) print_line(line, depth)
+  if (status < 0) exit 1
   close(file)
 }
 
@@ -25,13 +30,23 @@ function print_line(line, depth,   before, pattern) {
       print before pattern line
       return
     }
-    print before
+    print relocate(before)
     sub(/^[;{}]?[ \t]*include[ \t]+/, "", pattern)
     sub(/[ \t]*;$/, "", pattern)
     gsub(/["']/, "", pattern)
     include(pattern, depth)
   }
-  print line
+  print relocate(line)
+}
+
+function relocate(line,   done) {
+  sub(/^[ \t]*pid[ \t]+[^;]+;/, "", line)
+  while (match(line, FILE_DIRECTIVE)) {
+    done = done substr(line, 1, RSTART + RLENGTH - 1)
+    line = substr(line, RSTART + RLENGTH)
+    if (line !~ /^([\/$]|[a-z]+:)/) done = done directory "/"
+  }
+  return done line
 }
 
 function include(pattern, depth,   list, file, found) {

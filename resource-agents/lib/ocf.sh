@@ -61,6 +61,17 @@ fail() {
   exit "$1"
 }
 
+# add_warning TEXT, exit_with_warnings: collect the problems that do not keep a resource from working, and report them.
+warnings=
+add_warning() {
+  warnings="${warnings:+$warnings; }$1"
+}
+
+exit_with_warnings() {
+  [ -z "$warnings" ] || fail "$OCF_DEGRADED" "$warnings"
+  exit "$OCF_SUCCESS"
+}
+
 # fail_configured MESSAGE: the parameters are invalid on every node. Such a resource cannot have started, so stop
 # succeeds: a failed stop would get the node fenced for a typo.
 fail_configured() {
@@ -279,6 +290,11 @@ save_state() {
     fail "$OCF_ERR_PERM" "cannot write to $ocf_state_dir: make it writable, or set HA_RSCTMP to another directory"
 }
 
+# try_save_state KEY VALUE: for values that the resource can run without.
+try_save_state() {
+  replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2" || log_message "cannot write to $ocf_state_dir"
+}
+
 load_state() {
   state_value=
   { read -r state_value <"$ocf_state_dir/${0##*/}-$ocf_instance.$1"; } 2>/dev/null
@@ -331,7 +347,7 @@ set_promotion_score() {
 publish_attributes() {
   in_cluster && have_command attrd_updater || return 0
   attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
-  cat >"$attribute_file.new" && mv -f "$attribute_file.new" "$attribute_file.want"
+  cat >"$attribute_file.new" && mv -f "$attribute_file.new" "$attribute_file.want" || return 0
   ! is_probe || rm -f "$attribute_file.have"
   cmp -s "$attribute_file.want" "$attribute_file.have" || start_publisher
 }
@@ -340,7 +356,8 @@ publish_attributes() {
 clear_attributes() {
   attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
   [ -s "$attribute_file.want" ] || return 0
-  : >"$attribute_file.want"
+  # Not `:`, a special built-in, whose failed redirection would end the agent.
+  true >"$attribute_file.want" || return 0
   start_publisher
 }
 

@@ -9,8 +9,7 @@
 #   suspended  the main process is stopped by a signal
 #
 # The agent sets $server_name (the executable's name) and $server_pid_file, and defines server_error, a filter that
-# extracts the error from the server's output. It must have the parameters pidfile and drain_timeout, and url if it
-# calls check_url.
+# extracts the error from the server's output. It must have the parameters pidfile and drain_timeout.
 #
 # Variables are shared with the agent and the other libraries:
 # shellcheck disable=SC2034,SC2154
@@ -42,18 +41,34 @@ process_name_of() {
   printf '%s' "$base"
 }
 
-# server_start COMMAND...: runs COMMAND, which must daemonise. Fails the action if the server does not come up.
+# server_start COMMAND...: runs COMMAND, which must daemonise. If the server does not come up, sets $error_message and
+# returns 1.
 server_start() {
+  # HAProxy would start without its pid file, and then run unmanaged.
+  pid_file_is_writable ||
+    fail "$OCF_ERR_GENERIC" "cannot write the pid file $server_pid_file: check the free space, or set the parameter pidfile"
   server_output=$ocf_state_dir/$server_name-$ocf_instance.out
-  [ ! -e "$server_pid_file" ] || remove_file "$server_pid_file"
   # Error messages quote lines of the configuration.
-  create_private "$server_output"
-  "$@" </dev/null >"$server_output" 2>&1 ||
-    fail "$OCF_ERR_GENERIC" "$server_name failed to start: $(server_error <"$server_output")"
-  wait_until 1000 server_is_up ||
-    fail "$OCF_ERR_GENERIC" \
-      "$server_name started, but $server_pid_file has no running pid after 10 s: $(server_error <"$server_output")"
+  create_private "$server_output" 2>/dev/null && [ -w "$server_output" ] || server_output=/dev/null
+  if ! "$@" </dev/null >"$server_output" 2>&1; then
+    error_message=$(server_error <"$server_output")
+    return 1
+  fi
+  limit_to_operation_timeout 5
+  if ! wait_until $((cs + 100)) server_is_up; then
+    error_message="$server_pid_file has no running pid, check the server's log: $(server_error <"$server_output")"
+    return 1
+  fi
   write_watch_file "$pid"
+}
+
+# Also removes a stale pid file.
+pid_file_is_writable() {
+  if is_own_file "$server_pid_file"; then
+    echo >"$server_pid_file"
+  else
+    "$safe_file" replace "$server_pid_file" ''
+  fi 2>/dev/null && remove_file "$server_pid_file"
 }
 
 server_is_up() {
@@ -99,6 +114,7 @@ server_monitor() {
 
 # server_stop SIGNAL: requests a graceful stop with SIGNAL, sends SIGTERM after drain_timeout and SIGKILL 2 s later.
 server_stop() {
+  save_before_stop
   read_server_state
   # A suspended worker cannot finish its connections, so there is nothing to wait for.
   if [ "$server_state" = running ] && no_suspended_worker; then
@@ -200,41 +216,6 @@ limit_old_workers() {
     kill -s TERM "$1" 2>/dev/null
     shift
   done
-}
-
-# read_check_level DEFAULT: sets $level to the monitor depth, OCF_CHECK_LEVEL.
-read_check_level() {
-  level=${OCF_CHECK_LEVEL:-$1}
-  is_integer "$level" || fail_configured "OCF_CHECK_LEVEL: '$level' is not 0, 10 or 20"
-}
-
-# http_responds URL [any]: true if URL responds within a second with a status below 400, or with any status.
-http_responds() {
-  status=$(http_status "$1") || return 1
-  [ -n "${2:-}" ] || [ "$status" -lt 400 ]
-}
-
-http_status() {
-  if have_command curl; then
-    curl -s -m 1 -o /dev/null -w '%{http_code}' "$1"
-  else
-    timeout 1 node -e 'require(process.argv[1].split(":")[0]).get(process.argv[1], (r) => { console.log(r.statusCode); process.exit() })
-      .on("error", () => process.exit(1))' "$1"
-  fi 2>/dev/null
-}
-
-# Monitors the url parameter, if set. Level 10 accepts any response; level 20, the default, needs a status below 400.
-check_url() {
-  [ -n "$OCF_RESKEY_url" ] || return 0
-  read_check_level 20
-  if [ "$level" -ge 20 ]; then
-    http_responds "$OCF_RESKEY_url" ||
-      fail "$OCF_ERR_GENERIC" \
-        "$server_name (pid $pid) is running, but $OCF_RESKEY_url did not respond within 1 s with a status below 400"
-  elif [ "$level" -ge 10 ]; then
-    http_responds "$OCF_RESKEY_url" any ||
-      fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is running, but $OCF_RESKEY_url did not respond within 1 s"
-  fi
 }
 
 # wait_for_backend COMMAND...: waits up to backend_wait for COMMAND to succeed. A timeout does not fail the start: that

@@ -13,6 +13,7 @@ import { httpGet } from "./http-client.js";
 import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
 
 const BACKEND_PORT = 18070;
+const DEGRADED = 190;
 
 /** A proxy with one backend server. The pseudo-parameter `level` sets OCF_CHECK_LEVEL. */
 class ProxyUnderTest extends ServerUnderTest {
@@ -79,7 +80,7 @@ await inLab(import.meta.url, () => {
       const url = { url: subject.url };
       await subject.run("start", { ...url, backend_wait: "0" });
       await eventually("the proxy knows that it has no backend", async () => (await httpStatus(subject)) !== 200);
-      assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 0, 20: 1 });
+      assert.deepEqual(await codesByLevel(subject, url), { none: DEGRADED, 0: 0, 10: 0, 20: DEGRADED });
       await subject.startBackend();
       await eventually("the backend is used", async () => (await httpStatus(subject)) === 200);
       assert.deepEqual(await codesByLevel(subject, url), { none: 0, 0: 0, 10: 0, 20: 0 });
@@ -87,6 +88,18 @@ await inLab(import.meta.url, () => {
       assert.deepEqual(await codesByLevel(subject, url), { none: 1, 0: 0, 10: 1, 20: 1 });
       const { rc, reason } = await subject.run("monitor", { ...url, level: "close" });
       assert.deepEqual([rc, reason.includes("OCF_CHECK_LEVEL")], [6, true]);
+    });
+
+    proxyTest(kind, "a backend that hangs degrades the proxy, and a proxy that hangs fails", async (subject) => {
+      await subject.startBackend();
+      writeFileSync(subject.conf, readFileSync(subject.conf, "utf8").replace(/.*stats socket.*\n/, ""));
+      await subject.run("start", { backend_wait: "0" });
+      const url = { url: `${subject.url}never` };
+      const { rc, reason } = await subject.run("monitor", url);
+      assert.equal(rc, DEGRADED);
+      assert.match(reason, /did not respond within 1 s: check the backends/);
+      for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
+      assert.equal((await subject.run("monitor", url)).rc, 1);
     });
 
     proxyTest(kind, "the oldest workers beyond max_old_workers are terminated", async (subject) => {

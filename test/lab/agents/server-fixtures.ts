@@ -103,7 +103,8 @@ export class ServerUnderTest extends AgentUnderTest {
 
   override environment(params: Readonly<Record<string, string>> = {}): Record<string, string> {
     const url = this.kind.healthCheck === "url" ? { url: this.url } : undefined;
-    return super.environment({ conf: this.conf, ...url, ...params });
+    const environment = super.environment({ conf: this.conf, ...url, ...params });
+    return { ...environment, QUORATE_KEEP: join(this.directory, "keep") };
   }
 
   configure(body: string): void {

@@ -99,7 +99,7 @@ await inLab(import.meta.url, () => {
       const pid = await start(subject);
       subject.breakConfiguration();
       const { rc, reason } = await subject.run("reload");
-      assert.equal(rc, kind.watchesConfiguration ? DEGRADED : 1);
+      assert.equal(rc, DEGRADED);
       assert.match(reason, /bogus|unexpected end of file/);
       assert.equal(await httpGet(subject.url), "first");
       assert.equal(subject.watchedPid(), pid);

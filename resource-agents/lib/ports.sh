@@ -1,0 +1,77 @@
+# shellcheck shell=sh
+# Finds other processes that listen on a server's TCP ports.
+#
+# A successful start does not rule them out: with SO_REUSEPORT, which HAProxy sets by default, the kernel silently
+# divides the connections among all listeners (socket(7)).
+#
+# The agent defines list_listeners, a filter that prints the `ADDRESS:PORT` or `PORT` of each listener in a
+# configuration. Listeners that depend on a condition are left out.
+#
+# Variables are shared with the agent and the other libraries:
+# shellcheck disable=SC2034,SC2154
+
+# ports_are_free FILE: false, with $error_message, if another process listens where the configuration FILE would.
+ports_are_free() {
+  wanted=$(print_configuration "$1" | list_listeners)
+  [ -n "$(ss -Hltn 2>/dev/null | match_listeners candidates)" ] || return 0
+  find_foreign_listener configured || return 0
+  error_message="$foreign_address is already in use by $foreign_process"
+  return 1
+}
+
+# False, with $error_message, if another process takes connections from the running server.
+ports_are_exclusive() {
+  # Finding a socket's owner reads every descriptor of every process. So do it only for sockets that overlap, and only
+  # once if they turn out to be harmless.
+  overlapping=$(ss -Hltne 2>/dev/null | match_listeners overlapping)
+  [ -n "$overlapping" ] || return 0
+  ! load_state sockets || [ "$state_value" != "$overlapping" ] || return 0
+  if find_foreign_listener running; then
+    error_message="$server_name shares $foreign_address with $foreign_process"
+    return 1
+  fi
+  try_save_state sockets "$overlapping"
+}
+
+match_listeners() {
+  WANTED=${wanted:-} awk -v mode="$1" -v own="${2:-}" -f "${self%/*}/lib/listeners.awk"
+}
+
+# find_foreign_listener MODE: sets $foreign_address and $foreign_process, or returns 1.
+find_foreign_listener() {
+  own_pids=
+  add_own_pids
+  sockets=$(ss -Hltnp 2>/dev/null)
+  # Workers may have started or exited meanwhile.
+  add_own_pids
+  foreign=$(printf '%s\n' "$sockets" | match_listeners "$1" "$own_pids")
+  [ -n "$foreign" ] || return 1
+  foreign_address=${foreign% *}
+  describe_process "${foreign#* }"
+}
+
+add_own_pids() {
+  case $server_state in
+    running | suspended)
+      find_children "$pid"
+      own_pids="$own_pids $pid$children"
+      ;;
+  esac
+}
+
+# describe_process PID: sets $foreign_process to the name of the process and the command that stops it.
+describe_process() {
+  foreign_process="another process: find it with 'ss -ltnp'"
+  read_process "$1" || return 0
+  owner=$1 owner_name=$process_name owner_parent=$process_parent
+  # A main process would replace its worker.
+  ! read_process "$owner_parent" || [ "$process_name" != "$owner_name" ] || owner=$owner_parent
+  owner_unit=$(sed -n 's|.*/system\.slice/\(.*\.slice/\)\{0,1\}\([^/]*\.service\)$|\2|p' "/proc/$owner/cgroup" | head -n 1)
+  case $owner,$owner_unit in
+    1,*) foreign_process="a socket unit: find it with 'systemctl list-sockets', and disable it" ;;
+    *, | *,quorated.service | *,ssh.service | *,cron.service)
+      foreign_process="$owner_name (pid $owner): stop it with 'kill $owner'"
+      ;;
+    *) foreign_process="$owner_name (pid $owner): run 'systemctl disable --now $owner_unit'" ;;
+  esac
+}
