@@ -53,8 +53,12 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
 /** Refuses a move that is impossible, or that the next scheduler run would undo unless a constraint is added. */
 function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined {
   const id = move.resource;
-  const run = runScheduler({ ...input, oneShotRequests: [...input.oneShotRequests, move] });
-  const movedInput = { ...applyGraph(run.input, run.graph).input, oneShotRequests: input.oneShotRequests };
+  // As in `addOneShotRequest`, the request replaces an earlier move of the resource.
+  const oneShotRequests = input.oneShotRequests.filter((other) => other.kind !== "move" || other.resource !== id);
+  let run = runScheduler({ ...input, oneShotRequests: [...oneShotRequests, move] });
+  if (run.model.instances.some(({ fixed }) => fixed?.kind === "draining"))
+    run = runScheduler(applyGraph(run.input, run.graph).input);
+  const movedInput = { ...applyGraph(run.input, run.graph).input, oneShotRequests };
   const nodesAfterMove = activeNodes(movedInput, id);
   if (
     move.to !== undefined

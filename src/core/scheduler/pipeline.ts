@@ -2,6 +2,7 @@
 import { compile } from "./compile/compile.js";
 import type { Model } from "./compile/model.js";
 import { diff } from "./diff/diff.js";
+import { holdWhileDraining } from "./diff/draining.js";
 import { fixImmovable } from "./diff/immovable.js";
 import type { Plan } from "./diff/plan.js";
 import { collectWarnings } from "./explain/warnings.js";
@@ -46,7 +47,7 @@ export function runScheduler(input: ScheduleInput, replacements: Partial<Stages>
     return { model, solution, plan: stages.diff(model, solution) };
   };
   const first = planFor(stages.compile(input, settings, stages.observe(input, settings)));
-  const revised = fixImmovable(first.model, first.plan);
+  const revised = fixImmovable(first.model, first.plan) ?? holdWhileDraining(first.model, first.plan);
   const { model, solution, plan } = revised ? planFor(revised) : first;
   const proposed = stages.sequence(model, plan);
   const blocked = plan.steps.flat().flatMap((step) => (step.blocked ? step.instance : []));

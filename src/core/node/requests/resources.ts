@@ -2,7 +2,7 @@
 
 import { allResources } from "../../cib/configuration.js";
 import { isFailedOperation } from "../../cib/operation-result.js";
-import { lastFailureKey, type NodeStatus } from "../../cib/status.js";
+import { lastFailureKey, type NodeStatus, type OperationRecord } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
@@ -10,7 +10,7 @@ import type { Refusal } from "../../model/refusal.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { OneShotMove } from "../../planner/scheduler-job.js";
 import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
-import { checkedView } from "../../scheduler/checked-view.js";
+import { checkedView, tryView } from "../../scheduler/checked-view.js";
 import { activeNodeNames, instanceViews } from "../../scheduler/current.js";
 import type { ResourceView } from "../../scheduler/view.js";
 import { failCountAttributes } from "../../transition/clear-history.js";
@@ -105,8 +105,9 @@ export function clearResourceHistory(
   if (resource !== undefined && ids?.length === 0) return resourceNotFound(resource);
   const nodes = node === undefined ? sortedKeys(context.state.status.nodes) : [node];
   const operation = request.kind === "cleanup" ? request.operation : undefined;
+  const draining = drainingResources(context);
   const changes = nodes.flatMap((name) =>
-    historyClearingChanges(context, name, ids, request.kind === "refresh", operation),
+    historyClearingChanges(context, name, { ids, draining }, request.kind === "refresh", operation),
   );
   const scope = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
@@ -115,10 +116,17 @@ export function clearResourceHistory(
   return undefined;
 }
 
+/** The resources that have migrated and still need their stop on the source. */
+function drainingResources(context: StepContext): readonly ResourceId[] {
+  const instances = tryView(currentSchedulerInput(context))?.observation.instances ?? [];
+  return instances.filter(({ danglingSources }) => danglingSources.length > 0).map(({ historyId }) => historyId);
+}
+
+/** Keeps pending records, and those of a draining migration: probes would find that resource active on two nodes. */
 function historyClearingChanges(
   context: StepContext,
   node: NodeName,
-  ids: readonly ResourceId[] | undefined,
+  { ids, draining }: { readonly ids: readonly ResourceId[] | undefined; readonly draining: readonly ResourceId[] },
   includeHealthy: boolean,
   operation: string | undefined,
 ): readonly StatusChange[] {
@@ -133,9 +141,14 @@ function historyClearingChanges(
   );
   const keys = records
     .filter(([, record]) => isSelected(record.resource) && (includeHealthy || failed.has(record.resource)))
+    .filter(([, record]) => !draining.includes(record.resource) || !isSuccessfulMigration(record))
     .map(([key]) => key);
   const attributes = failCountAttributes(status.attributes, isSelected, operation);
   return clearingChanges(node, { attributes, operations: keys });
+}
+
+function isSuccessfulMigration(record: OperationRecord): boolean {
+  return record.operation.startsWith("migrate_") && !isFailedOperation(record);
 }
 
 /** Injects a failed monitor result. Later successful monitors do not erase the recorded failure. */

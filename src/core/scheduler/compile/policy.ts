@@ -65,8 +65,10 @@ export function multipleActivePolicy(
   // A resource that does not wait for fencing is expected to run elsewhere while its old node is still unclean.
   const awaitsFencing = resource.requires === "fencing" || resource.requires === "unfencing";
   // Quorate rule: a pending stop counts as done, so that the outcome does not depend on when its result arrives.
-  const counted = active.filter(({ node, pending }) =>
-    observation.nodes[node]?.unclean ? awaitsFencing : pending !== "stop",
+  // Quorate rule: a failed stop on the source of a migration is no reason to restart the instance on the target.
+  const counted = active.filter(
+    ({ node, pending, departed }) =>
+      !departed && (observation.nodes[node]?.unclean ? awaitsFencing : pending !== "stop"),
   );
   return counted.length > 1 ? resource.multipleActive : undefined;
 }

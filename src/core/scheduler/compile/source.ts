@@ -48,6 +48,8 @@ export type Source =
   | { readonly kind: "immovable"; readonly order: Source; readonly waitsFor: number | undefined }
   /** A live migration is in flight. */
   | { readonly kind: "migrating" }
+  /** The next move waits until the source of an earlier live migration has stopped. */
+  | { readonly kind: "draining" }
   | { readonly kind: "orphan" }
   /** An operator asked to move `resource`. */
   | { readonly kind: "move"; readonly resource: ResourceId };

@@ -12,6 +12,11 @@ export function fixImmovable(model: Model, { steps }: Plan): Model | undefined {
   const byResource = groupBy(steps.flat(), ({ instance }) => at(model.problem.variables, instance).resource);
   if (![...byResource.values()].some(isStranded)) return undefined;
   const sources = steps.map((instanceSteps) => findImmovableReason(model, instanceSteps));
+  return withFixed(model, sources);
+}
+
+/** Fixes the instances that have a source. Undefined if none has. */
+export function withFixed(model: Model, sources: readonly (Source | undefined)[]): Model | undefined {
   if (!sources.some(Boolean)) return undefined;
   const instances = model.instances.map((each, index) => ({ ...each, fixed: each.fixed ?? sources[index] }));
   const variables = model.problem.variables.map((each, index) => (sources[index] ? { ...each, fixed: true } : each));

@@ -30,9 +30,10 @@ const UNFINISHED_MIGRATION: StepCause = { kind: "unfinished-migration" };
 /** The steps of one instance in execution order. None of them is marked as blocked yet. */
 export function lifeCycleSteps(goal: InstanceGoal): LifeCycleStep[] {
   const { model, instance } = goal;
-  if (at(model.instances, instance.index).fixed) return [];
+  const { fixed } = at(model.instances, instance.index);
+  if (fixed && fixed.kind !== "draining") return [];
   const dangling = instance.danglingSources.map((node) => buildStep(goal, "stop", node, { kind: "migration-cleanup" }));
-  return [...dangling, ...(migrationSteps(goal) ?? ordinarySteps(goal))];
+  return fixed ? dangling : [...dangling, ...(migrationSteps(goal) ?? ordinarySteps(goal))];
 }
 
 function buildStep(
@@ -64,7 +65,7 @@ function migrationSteps(goal: InstanceGoal): LifeCycleStep[] | undefined {
 }
 
 /** Quorate rule: a changed definition rules out a migration, which would record it as applied without applying it. */
-function isFitToMigrate(model: Model, { node, role, failure, pending, drift }: Activity): boolean {
+export function isFitToMigrate(model: Model, { node, role, failure, pending, drift }: Activity): boolean {
   const { presence, unclean } = at(model.observation.nodes, node);
   const isSteady = pending === undefined || pending.startsWith("migrate_");
   return presence === "online" && !unclean && role === "Started" && !failure && isSteady && drift !== "restart";

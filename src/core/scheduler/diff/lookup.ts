@@ -3,6 +3,7 @@ import type { OrderAction } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import type { Activity, ObservedInstance } from "../observe/observation.js";
+import { connectedComponents } from "../solve/graphs.js";
 import type { LifeCycleStep, StepOperation } from "./plan.js";
 
 /** The steps of each instance, by instance index. */
@@ -54,4 +55,17 @@ export function isMigrating(steps: StepsByInstance, instance: number): boolean {
 /** The step with which an activation begins: `migrate_to` for a live migration, otherwise the step itself. */
 export function firstActivationStep(steps: StepsByInstance, step: LifeCycleStep): LifeCycleStep {
   return step.operation === "migrate_from" ? (findSteps(steps, [step.instance], "migrate_to")[0] ?? step) : step;
+}
+
+/** Partitions the instances into the sets that clones, orders and colocations connect. */
+export function relatedInstances({ observation: { instances }, clones, orders, problem }: Model): number[][] {
+  const links = [
+    ...clones.map(({ replicas }) => replicas.flat()),
+    ...orders.map(({ first, then }) => [...first.instances, ...then.instances]),
+    ...problem.relations.map((each) =>
+      "primary" in each ? [...each.primary.variables, ...each.dependent.variables] : [],
+    ),
+  ];
+  const linked = links.map((link) => link.map((index) => at(instances, index)));
+  return connectedComponents(instances, linked).map((component) => component.map(({ index }) => index));
 }

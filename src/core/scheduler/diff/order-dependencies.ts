@@ -122,7 +122,7 @@ function groupRestartRules(model: Model, steps: StepsByInstance, order: Instance
  */
 function isStuck(model: Model, order: InstanceOrder, side: OrderSide, index: number): boolean {
   const { fixed } = at(model.instances, index);
-  if (!fixed) return false;
+  if (!fixed || fixed.kind === "draining") return false;
   const { active, blocked } = instanceAt(model, index);
   return active.some((activity) => {
     if (!isOnSide(side, activity) || (side.action === "demote" && activity.role !== "Promoted")) return false;

@@ -177,6 +177,8 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
       return describeUnmanaged(context, instance);
     case "migrating":
       return { text: `a live migration of ${name} is in progress` };
+    case "draining":
+      return { text: `${name} moves only after the source of the previous live migration has stopped` };
     case "orphan":
       return {
         text: context.model.settings.resourcesById.has(name.replace(/:\d+$/, ""))

@@ -5,7 +5,7 @@ import { describeFailure, describeNode, describeRestriction } from "./sources.js
 /** Whether an active instance is blocked for a reason that the transition summary should report. */
 export function isStuck(context: ExplainContext, instance: number): boolean {
   const fixed = context.model.instances[instance]?.fixed;
-  if (!fixed) return false;
+  if (!fixed || fixed.kind === "draining") return false;
   return context.observed(instance).active.some(({ node, failure }) => {
     if (failure || context.model.observation.nodes[node]?.unclean) return true;
     // A missing fence device holds every resource, so only those that would have to leave their node count.

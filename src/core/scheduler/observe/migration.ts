@@ -4,12 +4,16 @@
  * A migration is `migrate_to` on the source, `migrate_from` on the target, then `stop` on the source. An agent may move
  * the service in either of the first two steps (Pacemaker Explained, "Migrating Resources"), so from the beginning of
  * the first until the end of the second the resource may be active on both nodes.
+ *
+ * The last step can take long, because a proxy drains its connections, and meanwhile either node can lose its history
+ * to a daemon restart. So the records of one node must suffice to show that only the cleanup remains (`isCleaningUp`).
  */
 import { isProbe } from "../../cib/operation-result.js";
 import type { OperationHistory } from "../input.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { LocalStatus } from "./local-status.js";
 import type { Activity, ObservedInstance } from "./observation.js";
+import { classifyResult } from "./results.js";
 
 type InstanceLocation = Pick<ObservedInstance, "active" | "migration" | "danglingSources">;
 
@@ -30,10 +34,11 @@ export function locateInstance(
   let result: InstanceLocation = { active, migration: undefined, danglingSources: [] };
   for (const source of statuses) {
     const { departure } = source.state;
-    if (!departure) {
-      if (statuses.some((target) => isCleaningUp(source, target, globalCallIds))) result = afterArrival(result, source);
+    if (statuses.some((target) => isCleaningUp(resource, source, target, globalCallIds))) {
+      result = afterArrival(result, source);
       continue;
     }
+    if (!departure) continue;
     const target = statuses.find((other) => other !== source && other.report.node.name === departure.migrateTarget);
     const progress = target ? migrationProgress(source, target, departure, globalCallIds) : "unknown";
     result =
@@ -44,13 +49,32 @@ export function locateInstance(
   return result;
 }
 
-/** Whether the source's pending stop ends a migration. In a CIB, that stop replaces the record of `migrate_to`. */
-function isCleaningUp({ state, report }: LocalStatus, target: LocalStatus, globalCallIds: boolean): boolean {
-  const { last: arrival, failure } = target.state;
-  if (state.pending?.operation !== "stop" || !target.activity || failure) return false;
-  if (arrival?.operation !== "migrate_from" || arrival.migrateSource !== report.node.name) return false;
-  return target.report !== report && !(state.last && happenedAfter(state.last, arrival, globalCallIds));
+/** Whether the instance has arrived on `target`, although the records of one node no longer show the migration. */
+function isCleaningUp(
+  resource: PrimitiveSettings,
+  source: LocalStatus,
+  target: LocalStatus,
+  globalCallIds: boolean,
+): boolean {
+  const { last: arrival, failure, pending: pendingOnTarget } = target.state;
+  if (source === target || !source.activity || !target.activity || failure || !arrival) return false;
+  const { departure, last, pending } = source.state;
+  const isStopping = pending?.operation === "stop" || source.activity.failure?.record.operation === "stop";
+  if (departure) {
+    // The target has lost its history, and a probe has found the instance there.
+    const hasLeft = classifyResult(departure) === "success" && departure.migrateTarget === target.report.node.name;
+    return hasLeft && isStopping && isProbe(arrival) && !pendingOnTarget;
+  }
+  if (arrival.operation !== "migrate_from" || arrival.migrateSource !== source.report.node.name) return false;
+  // In a CIB, the pending stop replaces the record of `migrate_to`.
+  if (!last || !happenedAfter(last, arrival, globalCallIds)) return pending?.operation === "stop";
+  // Quorate rule: what a probe finds on the source, with no start since the migration, is the old instance.
+  const mayStopOne = resource.multipleActive !== "block" && resource.multipleActive !== "stop_only";
+  const wasStarted = source.report.history?.operations.some(({ operation }) => ACTIVATIONS.includes(operation));
+  return globalCallIds && mayStopOne && !wasStarted && !pendingOnTarget;
 }
+
+const ACTIVATIONS: readonly string[] = ["start", "migrate_from"];
 
 function migrationProgress(
   source: LocalStatus,
@@ -75,9 +99,17 @@ function happenedAfter(record: OperationHistory, departure: OperationHistory, gl
   return elapsed === 0 ? !isProbe(record) : elapsed > 0;
 }
 
-/** The source only has to clean up. If that stop has failed, the resource still counts as active there. */
+/**
+ * The source only has to clean up. After a failure that a stop cannot recover from, the resource still counts as active
+ * there, but not as a second instance.
+ */
 function afterArrival(location: InstanceLocation, { activity, report }: LocalStatus): InstanceLocation {
-  if (!activity || activity.failure) return location;
+  if (!activity) return location;
+  const { failure } = activity;
+  if (failure && !(isProbe(failure.record) && failure.recovery === "restart")) {
+    const active = location.active.map((each) => (each === activity ? { ...each, departed: true as const } : each));
+    return { ...location, active };
+  }
   const dangling = report.node.presence === "online" && !report.node.maintenance ? [activity.node] : [];
   return {
     ...location,

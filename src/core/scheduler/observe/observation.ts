@@ -122,6 +122,8 @@ export interface Activity {
   readonly failureIgnored: boolean;
   /** How to apply a definition that has changed since the start, if the instance stays on this node. */
   readonly drift: "restart" | "reload" | undefined;
+  /** The instance has migrated away, and the cleanup on this node has failed. */
+  readonly departed?: true;
   /** The agent it was started with, which must also stop it. */
   readonly agent: AgentName;
 }

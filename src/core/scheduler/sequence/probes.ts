@@ -4,9 +4,9 @@
  */
 import { at, groupBy } from "../../model/collections.js";
 import type { Model } from "../compile/model.js";
-import { isActivation } from "../diff/lookup.js";
+import { activityOn, instanceAt, isActivation, relatedInstances } from "../diff/lookup.js";
 import type { LifeCycleStep } from "../diff/plan.js";
-import { connectedComponents } from "../solve/graphs.js";
+import { classifyResult } from "../observe/results.js";
 import type { TransitionBuilder } from "./transition.js";
 
 /** A start waits for the probes on all nodes (Pacemaker Explained, "Monitoring Resources for Failure"). */
@@ -36,22 +36,23 @@ export function orderOwnProbes(transition: TransitionBuilder): void {
 export function orderRelatedProbes(transition: TransitionBuilder): void {
   const { model, plan, steps } = transition;
   if (plan.probes.length === 0) return;
-  const isRecovery = ({ cause, implied }: LifeCycleStep) => implied || cause.kind === "failure";
+  const isRecovery = (step: LifeCycleStep) =>
+    step.implied || (step.cause.kind === "failure" && !mayHaveArrived(model, step));
   for (const instances of relatedInstances(model)) {
     if (instances.some((instance) => at(steps, instance).some(isRecovery))) continue;
-    transition.prefer(transition.probesOf(instances), transition.executedSteps(instances));
+    const waiting = transition.executedSteps(instances).filter((step) => !mayHaveArrived(model, step));
+    transition.prefer(transition.probesOf(instances), waiting);
   }
 }
 
-/** Partitions the instances into the sets that clones, orders and colocations connect. */
-function relatedInstances({ observation: { instances }, clones, orders, problem }: Model): number[][] {
-  const links = [
-    ...clones.map(({ replicas }) => replicas.flat()),
-    ...orders.map(({ first, then }) => [...first.instances, ...then.instances]),
-    ...problem.relations.map((each) =>
-      "primary" in each ? [...each.primary.variables, ...each.dependent.variables] : [],
-    ),
-  ];
-  const linked = links.map((link) => link.map((index) => at(instances, index)));
-  return connectedComponents(instances, linked).map((component) => component.map(({ index }) => index));
+/**
+ * Whether the step recovers a migration whose target has yet to be probed. The source stops in either case, but the
+ * probe may show that the migration has succeeded, and that dependents need no restart.
+ */
+function mayHaveArrived(model: Model, { instance, cause }: LifeCycleStep): boolean {
+  if (cause.kind !== "failure") return false;
+  const observed = instanceAt(model, instance);
+  const record = activityOn(observed, cause.node)?.failure?.record;
+  const hasLeft = record?.operation === "migrate_to" && classifyResult(record) === "success";
+  return hasLeft && observed.unprobed.length + observed.probing.length > 0;
 }

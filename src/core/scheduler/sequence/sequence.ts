@@ -2,7 +2,7 @@
 import { at, groupBy } from "../../model/collections.js";
 import type { Model, OrderSide } from "../compile/model.js";
 import { awaitedFencing, isAbandoned, needsUnfencing } from "../diff/fencing.js";
-import { findStepsOnSide, firstActivationStep, instanceAt, isActivation } from "../diff/lookup.js";
+import { findStepsOnSide, firstActivationStep, instanceAt, isActivation, isMigrating } from "../diff/lookup.js";
 import type { LifeCycleStep, Plan, Probe } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
 import { monitorAction } from "./actions.js";
@@ -133,7 +133,11 @@ function addMonitors(transition: TransitionBuilder): void {
       continue;
     }
     const probes = transition.probesOf([monitor.instance]).filter(({ node }) => node === monitor.node);
-    graph.require(transition.vertices([...probes, ...steps]), [vertex]);
+    // The target of a migration serves, and needs monitoring, while the source is still stopping.
+    const isServing =
+      isMigrating(plan.steps, monitor.instance) || steps.every(({ cause }) => cause.kind === "migration-cleanup");
+    const awaited = isServing ? steps.filter(({ node }) => node === monitor.node) : steps;
+    graph.require(transition.vertices([...probes, ...awaited]), [vertex]);
     graph.require(
       steps.flatMap((step) => notified.get(step) ?? []),
       [vertex],

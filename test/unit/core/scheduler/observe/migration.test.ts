@@ -41,7 +41,8 @@ for (const [name, ordering] of Object.entries(ORDERINGS)) {
     expectAfterStart("a:migrate_to a:stop", "b:stop b:start");
     expectAfterStart("a:migrate_to b:monitor=7/7", "a:stop b:start");
     expectAfterStart("a:migrate_to b:migrate_from", "a:fence", { nodes: { a: LOST } });
-    expectAfterStart("a:migrate_to b:migrate_from", "a:stop b:stop a:start", { prefer: "a" });
+    // The way back waits for the cleanup, so that it can be a live migration too.
+    expectAfterStart("a:migrate_to b:migrate_from", "a:stop", { prefer: "a" });
   });
 
   describe(`a failed migration is stopped on both nodes, ${name}`, () => {
