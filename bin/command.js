@@ -41,6 +41,7 @@ const COMMANDS = {
   // Parts of the daemon, started through tool.js.
   "executor-worker": { module: "dist/src/daemon/executor/executor-worker.js", name: "runExecutorWorker" },
   "tool-server": { module: "dist/src/cli/tools/tool-server.js", name: "serveTools" },
+  "vip-handover": { module: "dist/src/daemon/handover/main.js", name: "vipHandover" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
 };

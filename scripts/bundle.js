@@ -14,6 +14,7 @@ const BUNDLED = [
   "quorated",
   "executor-worker",
   "tool-server",
+  "vip-handover",
   "ipc-worker",
   "store-worker",
   "crm",

@@ -9,6 +9,7 @@ const CORE = [
   "quorum",
   "witness",
   "lease",
+  "handover",
   "fencing",
   "scheduler",
   "transition",

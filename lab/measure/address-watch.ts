@@ -3,7 +3,7 @@
  *
  * A sample is not atomic: the address could move between reading one machine and the next. A conflict therefore counts
  * only if both holders still have the address on a second read. An address kept on the loopback interface for
- * established connections (resource-agents/lib/handover.sh) does not count, because neighbours cannot reach it.
+ * established connections (docs/internals/handover.md) does not count, because neighbours cannot reach it.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

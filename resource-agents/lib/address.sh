@@ -107,17 +107,20 @@ find_nic_and_prefix() {
       "no active interface is in the network of $address: bring the interface up, or set nic and cidr_netmask"
 }
 
-# Sets $longest_prefix (-1 if no network matches) and $device. The kernel creates a route for each local network.
+# Sets $longest_prefix (-1 if no network matches) and $device. A local network is a route without a gateway, whether the
+# kernel, a DHCP client or a router advertisement created it. Routes such as `unreachable` start with their type.
 find_narrowest_network() {
   longest_prefix=-1
-  while read -r network _ name _; do
-    case $network in
-      */*)
-        [ "${network#*/}" -le "$longest_prefix" ] || longest_prefix=${network#*/} device=$name
+  while read -r network route; do
+    case $network,$route in
+      *,via\ * | *\ via\ *) ;;
+      */*,*)
+        route=${route#*dev }
+        [ "${network#*/}" -le "$longest_prefix" ] || longest_prefix=${network#*/} device=${route%% *}
         ;;
     esac
   done <<END
-$(ip "-$family" route show table main match "$address" proto kernel ${nic:+dev "$nic"} 2>/dev/null)
+$(ip -o "-$family" route show table main match "$address" ${nic:+dev "$nic"} 2>/dev/null)
 END
 }
 
@@ -218,7 +221,7 @@ remove_from() {
   rest=${1#*/}
   case $family$rest in
     4*SECONDARY* | 6*) ;;
-    *) keep_secondaries ;;
+    *) keep_secondaries "$interface" ;;
   esac
   ip_output=$(ip "-$family" addr del "$address/${rest%%/*}" dev "$interface" 2>&1) && return 0
   find_holders
@@ -227,10 +230,12 @@ remove_from() {
   esac
 }
 
-# Without promote_secondaries, removing a primary address also removes all other addresses in its network.
+# keep_secondaries NIC: without promote_secondaries, removing a primary address also removes all other addresses in its
+# network. Returns 1 if the setting cannot be enabled.
 keep_secondaries() {
-  setting=/proc/sys/net/ipv4/conf/$interface/promote_secondaries
+  setting=/proc/sys/net/ipv4/conf/$1/promote_secondaries
   { read -r promote_enabled <"$setting" && [ "$promote_enabled" = 1 ]; } 2>/dev/null && return 0
-  { echo 1 >"$setting"; } 2>/dev/null ||
-    log_message "cannot set $setting: removing $address may also remove other addresses from $interface"
+  { echo 1 >"$setting"; } 2>/dev/null && return 0
+  log_message "cannot set $setting: removing $address may also remove other addresses from $1"
+  return 1
 }

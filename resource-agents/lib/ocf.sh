@@ -12,7 +12,6 @@
 #   not in OCF     agent_announce (run by quorated when the network recovers)
 #                  agent_ready (could the resource start on this node? No side effects. Exits with 0 if so, with
 #                  OCF_DEGRADED and an exit reason to warn, and with any other code and an exit reason if not)
-#                  agent_drain (started in the background by the agent itself)
 #
 # The meta-data action prints the parameter table. Every other action validates against it and fills in defaults, so
 # each OCF_RESKEY_name is then either empty or of the declared type. Descriptions go into the XML unescaped: write &lt;
@@ -402,7 +401,7 @@ ocf_main() {
       ;;
     start | stop | monitor | validate-all) ;;
     reload | reload-agent) have_command agent_reload || exit_unimplemented "$ocf_action" ;;
-    promote | demote | notify | migrate_to | migrate_from | announce | drain | ready)
+    promote | demote | notify | migrate_to | migrate_from | announce | ready)
       have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action"
       ;;
     *) exit_unimplemented "$ocf_action" ;;
@@ -428,7 +427,7 @@ ocf_main() {
       agent_validate
       agent_reload
       ;;
-    migrate_to | migrate_from | announce | drain)
+    migrate_to | migrate_from | announce)
       agent_validate
       make_state_dir
       "agent_$ocf_action"

@@ -119,8 +119,11 @@ server_stop() {
   # A suspended worker cannot finish its connections, so there is nothing to wait for.
   if [ "$server_state" = running ] && no_suspended_worker; then
     wait_until 100 main_handles_signal "$1"
-    limit_to_operation_timeout "$OCF_RESKEY_drain_timeout"
-    if ! soft_stop "$1" "$cs"; then
+    find_stop_timeout
+    if soft_stop "$1" "$cs"; then
+      now
+      [ -z "$drained_filter" ] || wait_until "$((stop_deadline - now))" responses_sent
+    else
       log_message "$server_name still has connections at the end of the drain timeout: closing them"
       kill -s TERM "$pid" 2>/dev/null
       wait_until 200 server_gone
@@ -133,6 +136,24 @@ server_stop() {
         "processes of group $pid of $server_name survived SIGKILL: inspect them with 'ps -eo pid,pgid,stat,wchan,args'"
   fi
   remove_file "$server_pid_file" || :
+}
+
+# Sets $cs to the time for a graceful stop. If the node shuts down while it drains an address that has moved away, that
+# is the whole operation timeout, and $drained_filter selects those connections in ss (docs/internals/handover.md).
+find_stop_timeout() {
+  drained_filter=$({ ip -4 route show table 5405; ip -6 route show table 5405; } 2>/dev/null |
+    awk '{ printf "%ssrc %s", (NR > 1 ? " or " : ""), ($2 ~ /:/ ? "[" $2 "]" : $2) }')
+  if [ -n "$drained_filter" ] && in_cluster && attrd_updater --name shutdown --query >/dev/null 2>&1; then
+    limit_to_operation_timeout "${OCF_RESKEY_CRM_meta_timeout:-20000}ms"
+  else
+    drained_filter=
+    limit_to_operation_timeout "$OCF_RESKEY_drain_timeout"
+  fi
+}
+
+# The kernel keeps sending after the server has closed a socket, but not after a reboot.
+responses_sent() {
+  [ -z "$(ss -Htn state fin-wait-1 state last-ack state closing "$drained_filter" 2>/dev/null)" ]
 }
 
 # soft_stop SIGNAL CENTISECONDS: returns 1 on timeout. The signal is repeated every second, because HAProxy's main
@@ -229,7 +250,7 @@ wait_for_backend() {
 # --- live migration
 
 # Migration starts the server on the target before stopping it on the source, so that connections survive the move of
-# its address (lib/handover.sh). The stop that follows drains the open connections.
+# its address (docs/internals/handover.md). The stop that follows drains the open connections.
 agent_migrate_to() {
   :
 }

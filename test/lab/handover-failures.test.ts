@@ -117,6 +117,24 @@ await inLab(import.meta.url, () => {
     },
   );
 
+  testMove(
+    "if the old holder's firewall drops forwarded packets, it resets the connections",
+    async ({ source, target, held }) => {
+      const targetMac = (await target.machine.runOrFail(["ip", "-brief", "link", "show", "eth0"])).split(/\s+/)[2];
+      const filter = `ether saddr ${targetMac} ip daddr ${SITE_ADDRESS} drop`;
+      await source.machine.runOrFail([
+        "nft",
+        `table ip filter { chain in { type filter hook input priority 0; ${filter}; }; }`,
+      ]);
+      await setDrainTimeout(300);
+      await moveTo(target);
+      await waitUntilAllClosed(held);
+      await waitForJournalEntry(/vip moved without connection handover.*do not arrive on the old holder/);
+      await source.machine.runOrFail(["nft", "flush ruleset"]);
+      await setDrainTimeout(1);
+    },
+  );
+
   testMove("a holder that cannot remove the address is fenced first", async ({ source }) => {
     await failAndRejoin(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
     await waitForJournalEntry(/stop vip .*Cannot open netlink socket/);
@@ -148,7 +166,7 @@ await inLab(import.meta.url, () => {
     await moveTo(move.target);
     await waitForConnectionCount();
     for (const node of [move.source, move.target]) {
-      const drainers = () => node.machine.processes().filter(({ command }) => /vip drain/.test(command));
+      const drainers = () => node.machine.processes().filter(({ command }) => /vip-handover drain/.test(command));
       await eventually(`${node.name} drains`, () => drainers().length > 0);
       for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
       await failAndRejoin(node, killDaemon);
@@ -175,5 +193,11 @@ async function mock(machine: Machine, program: string, script: string): Promise<
 }
 
 async function isClean(machine: Machine): Promise<boolean> {
-  return (await machine.runOrFail(["sh", "-c", `nft list tables && ip address show dev lo to ${SITE_ADDRESS}`])) === "";
+  return (
+    (await machine.runOrFail([
+      "sh",
+      "-c",
+      `nft list tables && ip address show dev lo to ${SITE_ADDRESS} && ip rule show priority 1`,
+    ])) === ""
+  );
 }

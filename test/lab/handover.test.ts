@@ -64,6 +64,22 @@ await inLab(import.meta.url, () => {
     assert.deepEqual([...firstConnections.closedConnections, ...secondConnections.closedConnections], []);
   });
 
+  test("without its nftables rules, the old holder still leaves the address to the new one", { skip }, async () => {
+    const { machine } = cluster.node(otherNode(await holder()));
+    const mac = (await machine.runOrFail(["ip", "-brief", "link", "show", "eth0"])).split(/\s+/)[2] ?? "";
+    await machine.runOrFail(["nft", "flush ruleset"]);
+    const answers = await client.runOrFail(["arping", "-b", "-c", "1", "-I", "eth0", SITE_ADDRESS]);
+    assert.ok(!answers.toLowerCase().includes(mac), answers);
+    for (const host of HOSTS) {
+      assert.match(await machine.runOrFail(["ip", "route", "get", host]), /dev eth0/);
+      assert.equal(
+        await machine.runOrFail(["curl", "-gsS", "-m", "30", host.includes(":") ? `[${host}]` : host]),
+        "here",
+      );
+    }
+    assert.equal(await secondConnections.countResponding(30_000), CONNECTION_COUNT);
+  });
+
   test("when the old holder dies, only the connections that it still served are reset", {
     skip,
   }, async () => {

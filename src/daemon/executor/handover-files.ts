@@ -6,8 +6,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ResourceId } from "../../core/model/names.js";
 
-/** Longer data is truncated. */
-const MAX_LENGTH = 100_000;
+/** Longer data is truncated. The largest offer of the vip agent (core/handover/offer.ts) fits. */
+const MAX_LENGTH = 5_000_000;
 
 export class HandoverFiles {
   private readonly lastContent = new Map<ResourceId, string>();

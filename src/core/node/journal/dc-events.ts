@@ -7,6 +7,7 @@
 
 import type { Edit } from "../../cib/editing/edits.js";
 import type { FencingRecord, OperationRecord } from "../../cib/status.js";
+import { fallbackComment } from "../../handover/reports.js";
 import type { EntryId, JournalEntry } from "../../journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent } from "../../journal/event.js";
 import { DENIED_LIMITS, PERMITTED_LIMITS, truncate, truncateCommand } from "../../journal/truncation.js";
@@ -208,8 +209,10 @@ function describeRequest(request: Request): CommandSummary {
     }
     case "force-operation":
       return { ...base, resource: request.resource, names: [request.operation] };
-    case "set-status-attributes":
-      return { ...base, node: request.node, names: [...Object.keys(request.set), ...request.remove] };
+    case "set-status-attributes": {
+      const names = [...Object.keys(request.set), ...request.remove];
+      return { ...base, node: request.node, names, comment: fallbackComment(request.set) };
+    }
     default:
       return base;
   }

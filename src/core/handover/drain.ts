@@ -1,0 +1,198 @@
+/**
+ * Supervises a drain on both sides: verifies the path, restores rules after a firewall reload, and ends the drain.
+ *
+ * `poll` compares the saved state with the kernel, so it also recovers from a crash at any point of any step.
+ */
+import type { Millis } from "../model/duration.js";
+import { abortHold } from "./move.js";
+import { forwardingWord, holdingWord, reportedRound, sentWord } from "./reports.js";
+import {
+  type Address,
+  addressOf,
+  type Connection,
+  type DrainId,
+  type Effect,
+  type Forward,
+  type HandoverState,
+  type Hold,
+  isRemote,
+  SETTLE_MS,
+  type Step,
+  without,
+} from "./state.js";
+
+export const POLL_INTERVAL_MS: Millis = 1000;
+/** How long the other side may take for its first report. A busy node can be slow. */
+const FIRST_REPORT_MS: Millis = 30_000;
+/** How long its report may then be missing, as it is while its daemon restarts. */
+const MISSING_REPORT_MS: Millis = 10_000;
+/** A path that carries nothing for this long is verified again. */
+const QUIET_MS: Millis = 5000;
+/** One lost packet does not prove that a path is broken. */
+const PROOF_PACKETS = 2;
+/** A next hop is also unresolved for a moment during its first resolution. */
+const UNREACHABLE_MS: Millis = 2000;
+
+export interface Observation {
+  /** The other nodes' words (reports.ts), or undefined if the cluster cannot be queried. Read before `packets`. */
+  readonly reports: readonly string[] | undefined;
+  /** Packets forwarded (new holder) or received (old holder). No entry means that the nftables rules are gone. */
+  readonly packets: Readonly<Record<DrainId, number>>;
+  /** The addresses that are on a network interface. */
+  readonly active: readonly Address[];
+  /** The connections that this node serves, on the held addresses and on those whose forwarding rules are gone. */
+  readonly connections: readonly Connection[];
+  /** The addresses from which a local program is trying to connect to another host. */
+  readonly connecting: readonly Address[];
+  /** The holds whose routes are not as `add-routes` left them. */
+  readonly misrouted: readonly DrainId[];
+  /** The forwards whose next hop does not answer ARP or NDP. */
+  readonly unresolved: readonly DrainId[];
+}
+
+/** What one poll passes to the next. Losing it only restarts the timeouts. */
+export type PollMemory = Readonly<Record<DrainId, Progress>>;
+
+interface Progress {
+  readonly reportDeadline: Millis;
+  readonly packets: number;
+  /** Old holder: when a packet last arrived. New holder: when the next hop last answered. */
+  readonly aliveAt: Millis;
+  /** New holder only: the old holder's round, and `packets` when it was first seen. */
+  readonly round: number;
+  readonly baseline: number;
+}
+
+export interface Poll extends Step {
+  readonly memory: PollMemory;
+  /** This node's words. */
+  readonly report: readonly string[];
+  readonly heldConnections: number;
+}
+
+/** The result for one hold or forward. Without `next`, it has ended. */
+interface Outcome<T> {
+  readonly next?: T;
+  readonly progress?: Progress;
+  readonly words?: readonly string[];
+  readonly effects: readonly Effect[];
+}
+
+export function poll(previous: HandoverState, memory: PollMemory, seen: Observation, now: Millis): Poll {
+  const progressOf = (id: DrainId): Progress =>
+    memory[id] ?? { reportDeadline: now + FIRST_REPORT_MS, packets: 0, aliveAt: now, round: 0, baseline: 0 };
+  const holds = previous.holds.map((hold) => pollHold(hold, progressOf(hold.id), seen, now));
+  const forwards = previous.forwards.map((forward) => pollForward(forward, progressOf(forward.id), seen, now));
+  const expired = previous.waits.filter(({ deadline }) => now >= deadline);
+  const state = {
+    holds: holds.flatMap(({ next }) => next ?? []),
+    forwards: forwards.flatMap(({ next }) => next ?? []),
+    waits: without(previous.waits, expired),
+  };
+
+  const outcomes = [...holds, ...forwards];
+  const before = [...previous.holds, ...previous.forwards];
+  const changed = expired.length > 0 || outcomes.some(({ next }, index) => next !== before[index]);
+  const all = outcomes.flatMap(({ effects }) => effects);
+  const loads = all.filter(({ kind }) => kind === "load-relay" || kind === "load-forwards");
+  const effects: Effect[] = [
+    ...without(all, loads),
+    ...expired.map(({ id }): Effect => ({ kind: "remove-rules", id })),
+    ...(changed ? [{ kind: "save", state } as const] : []),
+    // A reload resets the counter, so the new round must be saved first.
+    ...loads,
+  ];
+  const held = new Set(state.holds.map(({ address }) => address));
+  return {
+    state,
+    effects,
+    memory: Object.fromEntries(
+      outcomes.flatMap(({ next, progress }) => (next && progress ? [[next.id, progress]] : [])),
+    ),
+    report: outcomes.flatMap(({ words }) => words ?? []),
+    heldConnections: seen.connections.filter((connection) => held.has(addressOf(connection))).length,
+  };
+}
+
+function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): Outcome<Hold> {
+  const { id, address } = hold;
+  const connections = seen.connections.filter((connection) => addressOf(connection) === address);
+  // The address has moved back or the move was interrupted, so the connections are ordinary ones again.
+  if (seen.active.includes(address)) return { effects: [{ kind: "remove-hold", hold }] };
+  if (now >= hold.deadline) return { effects: abortHold(hold) };
+  if (connections.length === 0 && now >= hold.since + SETTLE_MS) return { effects: abortHold(hold) };
+
+  const reportDeadline = extendDeadline(last, seen.reports?.includes(forwardingWord(id)), now);
+  const needsForwarding = connections.some(isRemote);
+  const problem =
+    localProblem(hold, seen) ?? (needsForwarding ? pathProblem(hold, seen, now >= reportDeadline) : undefined);
+  if (problem) return { effects: [...abortHold(hold), { kind: "fall-back", reason: problem }] };
+
+  const packets = seen.packets[id] ?? 0;
+  const aliveAt = packets === last.packets ? last.aliveAt : now;
+  const flushed = seen.packets[id] === undefined;
+  const quiet = packets > hold.baseline && now >= aliveAt + QUIET_MS;
+  const next = flushed || quiet ? { ...hold, round: hold.round + 1, baseline: packets } : hold;
+  return {
+    next,
+    progress: { ...last, reportDeadline, packets, aliveAt },
+    words: needsForwarding ? [holdingWord(id, next.round)] : [],
+    effects: flushed ? [{ kind: "load-relay", holds: [next] }] : [],
+  };
+}
+
+function localProblem({ id, address }: Hold, seen: Observation): string | undefined {
+  if (seen.misrouted.includes(id)) return `the routing rules for ${address} were changed on the old holder`;
+  // The replies go to the new holder, so such a server would answer its remaining clients with errors.
+  if (seen.connecting.includes(address)) return `a server on the old holder opens connections from ${address}`;
+  return undefined;
+}
+
+function pathProblem(
+  { id, address, round, baseline }: Hold,
+  seen: Observation,
+  abandoned: boolean,
+): string | undefined {
+  if (abandoned) return `no node forwards the connections to ${address}`;
+  if (seen.reports?.includes(sentWord(id, round)) && seen.packets[id] === baseline)
+    return `packets forwarded for ${address} do not arrive on the old holder: check its firewall and the switch's anti-spoofing filters`;
+  return undefined;
+}
+
+function pollForward(forward: Forward, last: Progress, seen: Observation, now: Millis): Outcome<Forward> {
+  const { id, address, node, nextHop } = forward;
+  const removal: Effect = { kind: "remove-rules", id };
+  const active = seen.active.includes(address);
+  const flushed = seen.packets[id] === undefined;
+  if (!active && (flushed || now >= forward.keepUntil)) return { effects: [removal] };
+
+  const round = seen.reports && reportedRound(seen.reports, id);
+  const reportDeadline = extendDeadline(last, seen.reports && round !== undefined, now);
+  const aliveAt = seen.unresolved.includes(id) ? last.aliveAt : now;
+  const unreachable = now >= aliveAt + UNREACHABLE_MS;
+  if (unreachable || now >= Math.min(forward.deadline, reportDeadline)) {
+    const effects: Effect[] = [removal];
+    if (active) effects.push({ kind: "tickle", connections: forward.connections });
+    if (active && unreachable) effects.push({ kind: "fall-back", reason: `${node} does not answer at ${nextHop}` });
+    return { effects };
+  }
+
+  const packets = seen.packets[id] ?? 0;
+  const isNewRound = round !== undefined && round !== last.round;
+  const baseline = isNewRound || flushed ? packets : last.baseline;
+  const progress = { reportDeadline, packets, aliveAt, round: round ?? last.round, baseline };
+  // Clients may have reused the ports of closed connections for new ones to this node.
+  const next = flushed ? { ...forward, connections: without(forward.connections, seen.connections) } : forward;
+  return {
+    next,
+    progress,
+    words: [forwardingWord(id), ...(packets >= baseline + PROOF_PACKETS ? [sentWord(id, progress.round)] : [])],
+    effects: flushed ? [{ kind: "load-forwards", forwards: [next], waits: [] }] : [],
+  };
+}
+
+/** `reported` is undefined while this node's daemon is down, which says nothing about the other side. */
+function extendDeadline({ reportDeadline }: Progress, reported: boolean | undefined, now: Millis): Millis {
+  if (reported === undefined) return Math.max(reportDeadline, now + MISSING_REPORT_MS);
+  return reported ? now + MISSING_REPORT_MS : reportDeadline;
+}

@@ -1,0 +1,29 @@
+/**
+ * What the nodes tell each other during a drain, as words in a node attribute. Each change costs a journal entry and a
+ * scheduler run, so the words describe states and contain no packet counts.
+ */
+import type { DrainId } from "./state.js";
+
+/** The old holder has connections, and wants round `round` of the path verification. */
+export const holdingWord = (id: DrainId, round: number) => `hold:${id}:${round}`;
+/** The new holder forwards the connections. */
+export const forwardingWord = (id: DrainId) => `forward:${id}`;
+/** The new holder has forwarded packets since it learned of the round. */
+export const sentWord = (id: DrainId, round: number) => `sent:${id}:${round}`;
+
+export function reportedRound(words: readonly string[], id: DrainId): number | undefined {
+  const word = words.find((each) => each.startsWith(`hold:${id}:`));
+  return word === undefined ? undefined : Number(word.split(":")[2]);
+}
+
+/** The prefix of the node attribute through which a drain, which is not an operation, writes to the journal. */
+export const FALLBACK_ATTRIBUTE = "handover-fallback.";
+
+export function fallbackMessage(reason: string): string {
+  return `moved without connection handover (plain move): ${reason}`;
+}
+
+/** The journal comment for a change of node attributes: empty, unless it reports a fallback. */
+export function fallbackComment(attributes: Readonly<Record<string, string>>): string {
+  return Object.entries(attributes).find(([name]) => name.startsWith(FALLBACK_ATTRIBUTE))?.[1] ?? "";
+}

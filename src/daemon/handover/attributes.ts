@@ -1,0 +1,60 @@
+/** Reads and writes the node attributes of a drain, with `attrd_updater`. See core/handover/reports.ts. */
+import { FALLBACK_ATTRIBUTE, fallbackMessage } from "../../core/handover/reports.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { spawnCommand, tryRun } from "./commands.js";
+
+const EXIT_NO_SUCH_ATTRIBUTE = 105;
+/** Each change of the connection count runs the scheduler. */
+const COUNT_INTERVAL_MS: Millis = 5000;
+
+export class DrainAttributes {
+  /** This node's report as the cluster has it, or undefined if the last query failed. */
+  private ownReport: string | undefined;
+  private published: { readonly count: number; readonly at: Millis } | undefined;
+
+  constructor(
+    private readonly resource: ResourceId,
+    private readonly self: NodeName,
+  ) {}
+
+  /** Returns the other nodes' words, or undefined if the cluster cannot be queried. */
+  query(): readonly string[] | undefined {
+    const { status, stdout } = spawnCommand([
+      "attrd_updater",
+      "--name",
+      `handover.${this.resource}`,
+      "--query",
+      "--all",
+    ]);
+    this.ownReport = undefined;
+    if (status !== 0 && status !== EXIT_NO_SUCH_ATTRIBUTE) return undefined;
+    const reports = [...stdout.matchAll(/host="([^"]*)" value="([^"]*)"/g)];
+    this.ownReport = reports.find(([, host]) => host === this.self)?.[2] ?? "";
+    return reports.flatMap(([, host, value = ""]) => (host === this.self ? [] : value.split(",")));
+  }
+
+  /** Call after `query`. Returns true if the cluster has the values. */
+  publish(words: readonly string[], count: number, now: Millis): boolean {
+    if (this.ownReport === undefined) return false;
+    const report = words.join(",");
+    const { published } = this;
+    // A restarted daemon has lost both attributes.
+    const lost = this.ownReport === "" && report !== "";
+    const due = !published || (count !== published.count && (count === 0 || now >= published.at + COUNT_INTERVAL_MS));
+    if (report !== this.ownReport && !this.set("handover.", report)) return false;
+    if (!lost && !due) return true;
+    this.published = this.set("held-connections.", count > 0 ? String(count) : "") ? { count, at: now } : undefined;
+    return this.published !== undefined;
+  }
+
+  /** The journal records the change, so the attribute itself is not kept. */
+  reportFallback(reason: string): void {
+    if (this.set(FALLBACK_ATTRIBUTE, `${this.resource} ${fallbackMessage(reason)}`)) this.set(FALLBACK_ATTRIBUTE, "");
+  }
+
+  private set(prefix: string, value: string): boolean {
+    const change = value === "" ? ["--delete"] : ["--update", value];
+    return tryRun(["attrd_updater", "--name", prefix + this.resource, ...change]) !== undefined;
+  }
+}
