@@ -33,6 +33,7 @@ const NODE = [
   "executor",
   "fencer",
   "controller",
+  "readiness",
   "config",
   "join",
   "requests",

@@ -41,12 +41,13 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.clearFencingHistory = null;
         Request.prototype.changeCredentials = null;
         Request.prototype.getJoinTokens = null;
+        Request.prototype.checkReadiness = null;
         Request.prototype.attempt = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -109,6 +110,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.ChangeCredentials.encode(message.changeCredentials, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.getJoinTokens != null && $Object.hasOwnProperty.call(message, "getJoinTokens"))
                 $root.quorate.GetJoinTokens.encode(message.getJoinTokens, writer.uint32(330).fork(), _depth + 1).ldelim();
+            if (message.checkReadiness != null && $Object.hasOwnProperty.call(message, "checkReadiness"))
+                $root.quorate.CheckReadiness.encode(message.checkReadiness, writer.uint32(482).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -296,6 +299,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "getJoinTokens";
                         continue;
                     }
+                case 60: {
+                        if (wireType !== 2)
+                            break;
+                        message.checkReadiness = $root.quorate.CheckReadiness.decode(reader, reader.size(), $undefined, _depth + 1, message.checkReadiness);
+                        message.kind = "checkReadiness";
+                        continue;
+                    }
                 case 15: {
                         if (wireType !== 2)
                             break;
@@ -421,6 +431,72 @@ export const quorate = $root.quorate = (() => {
         };
 
         return RequestAttempt;
+    })();
+
+    quorate.CheckReadiness = (function() {
+
+        const CheckReadiness = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        CheckReadiness.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        CheckReadiness.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.CheckReadiness();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                reader.skipType(tag & 7, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CheckReadiness;
     })();
 
     quorate.ConfirmConfiguration = (function() {
@@ -16584,6 +16660,7 @@ export const quorate = $root.quorate = (() => {
         OperationRecord.prototype.restartNames = null;
         OperationRecord.prototype.migrateSource = null;
         OperationRecord.prototype.migrateTarget = null;
+        OperationRecord.prototype.notReady = null;
 
         let $oneOfFields;
 
@@ -16608,6 +16685,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(OperationRecord.prototype, "_migrateTarget", {
             get: $util.oneOfGetter($oneOfFields = ["migrateTarget"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(OperationRecord.prototype, "_notReady", {
+            get: $util.oneOfGetter($oneOfFields = ["notReady"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -16652,6 +16735,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(130).string(message.migrateSource);
             if (message.migrateTarget != null && $Object.hasOwnProperty.call(message, "migrateTarget"))
                 writer.uint32(138).string(message.migrateTarget);
+            if (message.notReady != null && $Object.hasOwnProperty.call(message, "notReady"))
+                writer.uint32(200).bool(message.notReady);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -16825,6 +16910,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.migrateTarget = reader.stringVerify();
                         message._migrateTarget = "migrateTarget";
+                        continue;
+                    }
+                case 25: {
+                        if (wireType !== 0)
+                            break;
+                        message.notReady = reader.bool();
+                        message._notReady = "notReady";
                         continue;
                     }
                 }
@@ -24795,11 +24887,13 @@ export const quorate = $root.quorate = (() => {
         PeerMessage.prototype.handoverData = null;
         PeerMessage.prototype.requestRestart = null;
         PeerMessage.prototype.grantRestart = null;
+        PeerMessage.prototype.readiness = null;
+        PeerMessage.prototype.checkReadiness = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(PeerMessage.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData", "requestRestart", "grantRestart"]),
+            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData", "requestRestart", "grantRestart", "readiness", "checkReadiness"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -24880,6 +24974,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.RequestRestart.encode(message.requestRestart, writer.uint32(402).fork(), _depth + 1).ldelim();
             if (message.grantRestart != null && $Object.hasOwnProperty.call(message, "grantRestart"))
                 $root.quorate.ViewOnly.encode(message.grantRestart, writer.uint32(410).fork(), _depth + 1).ldelim();
+            if (message.readiness != null && $Object.hasOwnProperty.call(message, "readiness"))
+                $root.quorate.Readiness.encode(message.readiness, writer.uint32(482).fork(), _depth + 1).ldelim();
+            if (message.checkReadiness != null && $Object.hasOwnProperty.call(message, "checkReadiness"))
+                $root.quorate.ReadinessRound.encode(message.checkReadiness, writer.uint32(490).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -25158,6 +25256,20 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "grantRestart";
                         continue;
                     }
+                case 60: {
+                        if (wireType !== 2)
+                            break;
+                        message.readiness = $root.quorate.Readiness.decode(reader, reader.size(), $undefined, _depth + 1, message.readiness);
+                        message.kind = "readiness";
+                        continue;
+                    }
+                case 61: {
+                        if (wireType !== 2)
+                            break;
+                        message.checkReadiness = $root.quorate.ReadinessRound.decode(reader, reader.size(), $undefined, _depth + 1, message.checkReadiness);
+                        message.kind = "checkReadiness";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -25358,6 +25470,201 @@ export const quorate = $root.quorate = (() => {
         };
 
         return WatchdogArmed;
+    })();
+
+    quorate.Readiness = (function() {
+
+        const Readiness = function (properties) {
+            this.attributes = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Readiness.prototype.view = null;
+        Readiness.prototype.attributes = $util.emptyArray;
+        Readiness.prototype.round = 0;
+
+        Readiness.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.attributes != null && message.attributes.length)
+                for (let i = 0; i < message.attributes.length; ++i)
+                    $root.quorate.StringEntry.encode(message.attributes[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.round != null && $Object.hasOwnProperty.call(message, "round") && !$Object.is(message.round, 0))
+                writer.uint32(25).double(message.round);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Readiness.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Readiness();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.attributes && message.attributes.length))
+                            message.attributes = [];
+                        message.attributes.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.round = value;
+                        else
+                            delete message.round;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Readiness;
+    })();
+
+    quorate.ReadinessRound = (function() {
+
+        const ReadinessRound = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ReadinessRound.prototype.view = null;
+        ReadinessRound.prototype.round = 0;
+
+        ReadinessRound.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.round != null && $Object.hasOwnProperty.call(message, "round") && !$Object.is(message.round, 0))
+                writer.uint32(17).double(message.round);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ReadinessRound.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ReadinessRound();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.round = value;
+                        else
+                            delete message.round;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ReadinessRound;
     })();
 
     quorate.HandoverData = (function() {

@@ -14,27 +14,37 @@ const TIME_LIMIT_MS = 5000;
 
 interface CacheEntry {
   readonly modified: number;
-  readonly names: Promise<readonly string[] | undefined>;
+  readonly metadata: Promise<AgentMetadata | undefined>;
 }
 
 export class RestartParameters {
   private readonly cache = new Map<string, CacheEntry>();
 
   /** Undefined if the agent cannot be reloaded or has no metadata. Never rejects. */
-  lookUp(agent: AgentName): Promise<readonly string[] | undefined> {
+  async lookUp(agent: AgentName): Promise<readonly string[] | undefined> {
+    const metadata = await this.cached(agent);
+    return metadata && restartNames(metadata);
+  }
+
+  /** The metadata itself. No operation waits for this, so a failed read is repeated. Never rejects. */
+  async metadata(agent: AgentName): Promise<AgentMetadata | undefined> {
+    return (await this.cached(agent)) ?? readMetadata(agent);
+  }
+
+  private cached(agent: AgentName): Promise<AgentMetadata | undefined> {
     const name = formatAgent(agent);
     const modified = modifiedAt(agent);
     const cached = this.cache.get(name);
-    if (cached?.modified === modified) return cached.names;
-    const names = readRestartNames(agent);
-    this.cache.set(name, { modified, names });
-    return names;
+    if (cached?.modified === modified) return cached.metadata;
+    const metadata = readMetadata(agent);
+    this.cache.set(name, { modified, metadata });
+    return metadata;
   }
 }
 
-async function readRestartNames(agent: AgentName): Promise<readonly string[] | undefined> {
+async function readMetadata(agent: AgentName): Promise<AgentMetadata | undefined> {
   const result = await readAgentMetadata(agent, TIME_LIMIT_MS);
-  return result.kind === "metadata" ? restartNames(result.metadata) : undefined;
+  return result.kind === "metadata" ? result.metadata : undefined;
 }
 
 function restartNames({ actions, parameters }: AgentMetadata): readonly string[] | undefined {

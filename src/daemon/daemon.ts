@@ -214,8 +214,11 @@ export class Daemon {
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
     );
-    const carriers = new CarrierWatch(self, nodes, (linksWithoutCarrier) =>
-      loop.input({ kind: "carrier", linksWithoutCarrier }),
+    const carriers = new CarrierWatch(
+      self,
+      nodes,
+      (linksWithoutCarrier) => loop.input({ kind: "carrier", linksWithoutCarrier }),
+      () => loop.input({ kind: "network-changed" }),
     );
     this.closers.unshift(() => carriers.close());
     return { messages, heartbeats, carriers };
@@ -241,6 +244,7 @@ export class Daemon {
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
       runOperation: (operation) => executor.runOperation(operation),
+      checkReadiness: (operation) => executor.checkReadiness(operation),
       runFenceAgent: (run) => executor.runFenceAgent(run),
       runScheduler: (job) => store.runScheduler(job),
       reply: (id, response) => ipc.reply(id, response),

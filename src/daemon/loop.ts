@@ -12,6 +12,7 @@ import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
 import type { MembershipConfig, WitnessOptions } from "../core/cib/membership-config.js";
+import type { OperationSpec } from "../core/cib/operation-spec.js";
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revision.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { JournalEntry } from "../core/journal/entry.js";
@@ -31,6 +32,7 @@ import type {
   NodeSettings,
   OperationResult,
   OperationRun,
+  ReadinessResult,
   WatchdogAction,
   WitnessKeyUpdate,
   WitnessQueryOutcome,
@@ -52,6 +54,7 @@ export interface EffectHost {
   /** Resolves with an error message, or undefined on success. Never rejects. */
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
+  readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
   readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
@@ -200,6 +203,11 @@ export class Loop {
       case "run-operation":
         this.inputWhenDone(host.runOperation(effect.operation), (result) => {
           return { kind: "operation-finished", correlationId: effect.correlationId, result };
+        });
+        break;
+      case "check-readiness":
+        this.inputWhenDone(host.checkReadiness(effect.operation), (result) => {
+          return { kind: "readiness-checked", correlationId: effect.correlationId, result };
         });
         break;
       case "run-fence-agent":

@@ -18,6 +18,7 @@ import { assessClusterFencing } from "./fencing-readiness.js";
 import { failedActions, failureBans } from "./history.js";
 import { failedLinks, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
+import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
 import { pluralize, printable, type Subject } from "./text/lines.js";
 
 export interface Health {
@@ -135,11 +136,12 @@ function recoveryWarnings(model: StatusModel): HealthProblem[] {
   ];
 }
 
-/** Reports fencing or a witness that might not work when needed. */
+/** Reports a standby, fencing or a witness that might not work when needed. */
 function readinessWarnings(model: StatusModel): HealthProblem[] {
   const fencing = assessClusterFencing(model);
   const witness = witnessWarning(model.state);
   return [
+    ...takeoverProblems(model.view).map((problem) => nodeProblem(describeTakeoverProblem(problem), problem.node)),
     ...(fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)]),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];

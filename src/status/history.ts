@@ -1,5 +1,7 @@
 /** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
+
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
+import { readinessProblem } from "../core/cib/readiness.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
 import { describeExitCode, OcfRc } from "../core/model/ocf.js";
@@ -75,6 +77,11 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
   const failed = sortedKeys(nodes).flatMap((node) =>
     finishedRecords(nodes[node]?.operations ?? {})
       .filter((record) => isFailedOperation(record) || isDegraded(record))
+      // A missing precondition needs no cleanup, so its failures are shown only while it lasts.
+      .filter(
+        ({ notReady, resource }) =>
+          !notReady || readinessProblem(nodes[node]?.attributes ?? {}, resource.replace(/:\d+$/, "")),
+      )
       .map((record) => ({ node, record })),
   );
   const shown = failed.filter(

@@ -24,6 +24,7 @@ import { checkHealth } from "./health.js";
 import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { voteCounts } from "./membership.js";
 import type { StatusModel } from "./model.js";
+import { takeoverProblems } from "./readiness.js";
 
 export function statusJson(model: StatusModel) {
   const { state, view } = model;
@@ -43,6 +44,7 @@ export function statusJson(model: StatusModel) {
     cliConstraints: activeCliConstraints(model),
     bans: negativeConstraints(model),
     failureBans: failureBans(model).map(failureBanJson),
+    readiness: takeoverProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
     fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: isoTime(record.time) })),
   };

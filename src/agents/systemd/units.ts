@@ -23,6 +23,8 @@ export interface UnitState {
   readonly active: string;
   /** SubState: `running`, `start-pre`, `auto-restart`... */
   readonly sub: string;
+  /** UnitFileState: `enabled`, `disabled`, `static`, `masked`... */
+  readonly fileState: string;
   readonly hasJob: boolean;
   /** The unit's files have changed since systemd read them. */
   readonly needsReload: boolean;
@@ -74,6 +76,7 @@ export class SystemdUnits {
       load: text("LoadState"),
       active: text("ActiveState"),
       sub: text("SubState"),
+      fileState: text("UnitFileState"),
       hasJob: Number(job) !== 0,
       needsReload: properties.NeedDaemonReload === true,
     };

@@ -14,6 +14,7 @@ import { checkHealth } from "../../status/health.js";
 import { failureBans, nodeHistory } from "../../status/history.js";
 import { voteCounts } from "../../status/membership.js";
 import type { StatusModel } from "../../status/model.js";
+import { takeoverProblems } from "../../status/readiness.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 
@@ -101,6 +102,15 @@ const METRICS: readonly Metric[] = [
       groupByResource(status).map(([resource, instances]) => [
         { resource },
         instances.every((instance) => instance.managed),
+      ]),
+  },
+  {
+    name: "readiness_problem",
+    help: "Always 1, while a readiness check reports a problem. Unless the state is warning, the node cannot take over the service",
+    samples: ({ view }) =>
+      takeoverProblems(view).map(({ node, service, resource, state, reason }) => [
+        { node, service, resource, state, reason },
+        1,
       ]),
   },
   {

@@ -24,6 +24,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "get-state":
     case "get-history":
     case "get-journal":
+    case "check-readiness":
       return "read";
     case "move": {
       const { resource, to, from = "" } = request;

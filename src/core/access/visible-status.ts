@@ -1,5 +1,7 @@
 /** Removes resources that the reader may not see from the status. They would otherwise be displayed as orphans. */
+
 import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { readinessAttributeResource } from "../cib/readiness.js";
 import type { ClusterStatus, NodeStatus } from "../cib/status.js";
 import type { ResourceId } from "../model/names.js";
 
@@ -22,6 +24,10 @@ function visibleNode(node: NodeStatus, hidden: ReadonlySet<ResourceId>): NodeSta
     ...node,
     // Strip the instance number of a clone instance.
     operations: Object.fromEntries(operations.filter(([, { resource }]) => !hidden.has(resource.replace(/:\d+$/, "")))),
-    attributes: Object.fromEntries(attributes.filter(([name]) => !hidden.has(failureAttributeResource(name) ?? ""))),
+    attributes: Object.fromEntries(
+      attributes.filter(
+        ([name]) => !hidden.has(failureAttributeResource(name) ?? readinessAttributeResource(name) ?? ""),
+      ),
+    ),
   };
 }

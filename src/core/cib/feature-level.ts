@@ -24,6 +24,7 @@ const FEATURES: readonly Feature[] = [
     name: "daemon-restart-timeout",
     path: ["configuration", "properties", "daemon-restart-timeout"],
   },
+  { level: 3, name: "readiness-check-interval", path: ["configuration", "properties", "readiness-check-interval"] },
 ];
 
 /** The level of a build that has these features. */

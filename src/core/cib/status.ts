@@ -122,6 +122,8 @@ export interface OperationRecord {
   /** Set for `migrate_to` and `migrate_from`. */
   readonly migrateSource?: NodeName;
   readonly migrateTarget?: NodeName;
+  /** The operation failed for want of a precondition (cib/readiness.ts), so it causes no fail count and no ban. */
+  readonly notReady?: boolean;
 }
 
 export type FencingAction = "reboot" | "off" | "on";

@@ -23,3 +23,8 @@ export function memoize<T extends object, U extends object>(compute: (argument: 
     return result;
   };
 }
+
+/** Ignores inherited properties, for keys that users choose. */
+export function getOwn<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
+  return Object.hasOwn(record, key) ? record[key] : undefined;
+}

@@ -30,6 +30,8 @@ import { fetchJournal, handleJournalMessage } from "./journal/replication.js";
 import { rejectRequest, rejectRevision } from "./peers/compatibility.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
+import { handleReadinessReport } from "./readiness/dc.js";
+import { handleCheckRequest } from "./readiness/report.js";
 import { acknowledge, recordAcknowledgement } from "./replication/broadcast.js";
 import { onRevisionTransferred, syncHistory } from "./replication/history-sync.js";
 import { writeRevision } from "./replication/revision-store.js";
@@ -109,6 +111,9 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
       return;
     case "response":
       relayResponse(context, message.id, message.response);
+      return;
+    case "check-readiness":
+      if (from === message.view.node) handleCheckRequest(context, message.view, message.round);
       return;
     case "grant-shutdown":
       if (from === message.view.node && context.state.stopping) completeShutdown(context);
@@ -203,6 +208,7 @@ type MessageToDc = Extract<
       | "unreadable-request"
       | "request-shutdown"
       | "request-restart"
+      | "readiness"
       | "watchdog-armed";
   }
 >;
@@ -240,6 +246,9 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       return;
     case "request-restart":
       handleRestartRequest(context, from, message.timeoutMs);
+      return;
+    case "readiness":
+      handleReadinessReport(context, from, message);
       return;
     case "watchdog-armed":
       handleWatchdogArmed(context, from, message.watchdogMs);

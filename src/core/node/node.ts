@@ -32,6 +32,7 @@ import { isCheckDue, trackAgentRuns } from "./peers/progress.js";
 import { detectReconnect } from "./peers/reconnect.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
 import { driveWitnessClient, witnessDeadline } from "./quorum/witness-client.js";
+import { readinessDeadline, updateReadiness } from "./readiness/readiness.js";
 import { reconcile } from "./reconcile.js";
 import { replicationDeadline } from "./replication/broadcast.js";
 import { historySyncDeadline } from "./replication/history-sync.js";
@@ -98,6 +99,7 @@ function finishStep(context: StepContext, before: NodeState): void {
   reconcile(context);
   updateWatchdog(context);
   updateLeases(context);
+  updateReadiness(context);
   if (context.inbox.length > 0) reconcile(context);
   if (hasVisibleChange(before, context.state)) {
     context.emit({ kind: "changed" });
@@ -124,6 +126,7 @@ function computeDeadline(state: NodeState, steppedAt: number): number {
     membershipDeadline(state.membership),
     witnessDeadline(state, steppedAt),
     executionDeadline(state.execution),
+    readinessDeadline(state),
     state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY,
   );
 }

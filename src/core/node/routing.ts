@@ -20,7 +20,7 @@ import { handleAddressLost } from "./executor/address-leases.js";
 import { handleRepairResult } from "./executor/address-repair.js";
 import { handleForcedResult, runForcedOperation } from "./executor/forced-operations.js";
 import { publishHandoverData } from "./executor/handover-data.js";
-import { handleOperationFinished, runDueMonitors, triggerMonitor } from "./executor/operations.js";
+import { runDueMonitors, triggerMonitor } from "./executor/operations.js";
 import { handleFenceAgentResult } from "./fencer/agent-runs.js";
 import { handleDeviceQueryResult, queryDevice } from "./fencer/device-queries.js";
 import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
@@ -39,6 +39,8 @@ import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
 import { recordHeartbeatAcks } from "./quorum/membership-lease.js";
 import { handleWitnessOutcome } from "./quorum/witness-client.js";
+import { handleNetworkChange } from "./readiness/checks.js";
+import { finishOperation, handleCheckResult } from "./readiness/results.js";
 import { overdueWrites } from "./replication/broadcast.js";
 import { handleHistorySyncTimer, onRevisionFetched } from "./replication/history-sync.js";
 import { onRevisionPersisted, recordRevisionWrite } from "./replication/revision-store.js";
@@ -68,6 +70,13 @@ export function handleInput(context: StepContext, input: NodeInput): void {
     case "carrier":
       updateCarrier(context, input.linksWithoutCarrier);
       return;
+    case "network-changed":
+      handleNetworkChange(context);
+      return;
+    case "readiness-checked":
+      handleCheckResult(context, input.correlationId, maskExitReason(input.result, newestRevision(context.state)));
+      exitIfStopped(context);
+      return;
     case "persisted":
       handlePersisted(context, input.correlationId, input.error);
       return;
@@ -77,7 +86,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
         !handleForcedResult(context, input.correlationId, result) &&
         !handleRepairResult(context, input.correlationId, result)
       )
-        handleOperationFinished(context, input.correlationId, result);
+        finishOperation(context, input.correlationId, result);
       exitIfStopped(context);
       return;
     }

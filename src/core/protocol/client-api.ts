@@ -47,6 +47,7 @@ export const REQUEST_CLASSES: Readonly<
   "get-journal": "read",
   "get-join-tokens": "read",
   "query-device": "read",
+  "check-readiness": "read",
   "confirm-configuration": "read",
   "replace-configuration": "revision",
   edit: "revision",
@@ -123,6 +124,8 @@ export type RequestBody =
       readonly query: "monitor" | "list" | "status";
       readonly node?: NodeName;
     }
+  /** Repeats the readiness checks of all members. Answered when the status has the results. */
+  | { readonly kind: "check-readiness" }
   /** Runs a resource agent action on the receiving node, bypassing the scheduler. `level` is OCF_CHECK_LEVEL. */
   | {
       readonly kind: "force-operation";

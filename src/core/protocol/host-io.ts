@@ -47,6 +47,9 @@ export type NodeInput =
    * Delivered whenever the set changes. The set is initially empty.
    */
   | { readonly kind: "carrier"; readonly linksWithoutCarrier: readonly number[] }
+  /** An interface or its addresses have changed, whether or not the cluster's links use it. */
+  | { readonly kind: "network-changed" }
+  | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
   | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
@@ -81,6 +84,11 @@ export type NodeEffect =
   | { readonly kind: "send"; readonly to: readonly NodeName[]; readonly message: PeerMessage }
   | { readonly kind: "persist"; readonly correlationId: number; readonly record: DiskRecord }
   | { readonly kind: "run-operation"; readonly correlationId: number; readonly operation: OperationRun }
+  /**
+   * Checks whether a resource could start, or without `operation` the node as a whole. It must not wait for the
+   * resource's operations or delay them. Completed by `readiness-checked`.
+   */
+  | { readonly kind: "check-readiness"; readonly correlationId: number; readonly operation?: OperationSpec }
   | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }
   /** Runs `runSchedulerJob`, on any thread. Completed by `scheduler-finished`. */
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
@@ -196,6 +204,14 @@ export interface OperationResult {
    * the operation applied the given parameters.
    */
   readonly restartNames?: readonly string[];
+  /** Set by the core, never by a host. See `OperationRecord.notReady`. */
+  readonly notReady?: boolean;
+}
+
+/** Exit code 0 means ready, and 190 ready with a warning. */
+export interface ReadinessResult extends Pick<OperationResult, "kind" | "rc" | "exitReason"> {
+  /** `ready` is a check made for this purpose. `validate-all` stands in for agents that have none. */
+  readonly method: "ready" | "validate-all" | "none";
 }
 
 /** The settings that are constant while a node runs. */

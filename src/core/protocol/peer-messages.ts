@@ -5,6 +5,7 @@
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
+import type { Values } from "../cib/configuration.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -31,6 +32,11 @@ export type PeerMessage =
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
   | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
+
+  // Readiness. Older versions drop both messages, which is safe.
+  /** All readiness attributes of the sender, for the DC. `round` answers a `check-readiness`, or is 0. */
+  | { readonly kind: "readiness"; readonly view: ViewId; readonly attributes: Values; readonly round: number }
+  | { readonly kind: "check-readiness"; readonly view: ViewId; readonly round: number }
 
   // Join: a new view synchronises the configuration and status of all members.
   /** Sent to the coordinator by each member after it has installed the view. */

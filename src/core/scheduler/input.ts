@@ -109,6 +109,8 @@ export interface OperationHistory {
   readonly queueMs?: Millis;
   readonly migrateSource?: NodeName;
   readonly migrateTarget?: NodeName;
+  /** See `OperationRecord.notReady`. */
+  readonly notReady?: boolean;
   /** The digest of all parameters. */
   readonly digest?: string;
   /** The digest of the parameters in `restartNames`, which cannot be reloaded. */

@@ -158,6 +158,7 @@ function toOperationHistory(onNode: NodeName, id: string, record: OperationRecor
     ...(restartDigest !== undefined && restartNames ? { restartDigest, restartNames } : {}),
     ...(migrateSource === undefined ? {} : { migrateSource }),
     ...(migrateTarget === undefined ? {} : { migrateTarget }),
+    ...(record.notReady && { notReady: true }),
     onNode,
   };
 }

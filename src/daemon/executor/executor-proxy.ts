@@ -5,11 +5,12 @@
  * Interrupted monitors and stops are repeated once; other operations fail. The next monitors restore the watches.
  */
 
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
+import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
@@ -52,6 +53,13 @@ export class ExecutorProxy {
     } catch (error) {
       return { ...interrupted(error), queueMs: 0 };
     }
+  }
+
+  /** Never rejects. */
+  checkReadiness(spec: OperationSpec | undefined): Promise<ReadinessResult> {
+    return this.worker
+      .use((worker) => worker.call("checkReadiness", spec))
+      .catch((error) => ({ ...interrupted(error), method: "none", kind: "not-run" }));
   }
 
   /** Never rejects. */

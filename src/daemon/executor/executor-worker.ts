@@ -8,7 +8,10 @@ import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor
 import { ToolProcess } from "./tool-process.js";
 
 export interface ExecutorService
-  extends Pick<Executor, "runOperation" | "runFenceAgent" | "announceAddresses" | "storeHandoverData" | "close"> {
+  extends Pick<
+    Executor,
+    "runOperation" | "checkReadiness" | "runFenceAgent" | "announceAddresses" | "storeHandoverData" | "close"
+  > {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   alert(run: AlertRun): void;
 }
@@ -26,6 +29,7 @@ export function runExecutorWorker(): void {
       executor = new Executor({ ...paths, tools }, events, activeDevices);
     },
     runOperation: (operation) => requireExecutor().runOperation(operation),
+    checkReadiness: (operation) => requireExecutor().checkReadiness(operation),
     runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
     announceAddresses: () => requireExecutor().announceAddresses(),
     storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),

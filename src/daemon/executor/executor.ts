@@ -17,9 +17,10 @@
  * addresses are called with `announce` when the interface comes back up or a partition heals. Handover data is reported
  * before the operation's result (handover-files.ts).
  */
+
 import { mkdirSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
+import { dirname, join } from "node:path";
+import { agentPath, isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
@@ -28,7 +29,7 @@ import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { assertNever, errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { OperationResult, OperationRun } from "../../core/protocol/host-io.js";
+import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { setLauncherLockFile } from "./agent-launcher.js";
 import { type AgentResult, terminateRunningAgents } from "./agent-process.js";
@@ -40,6 +41,7 @@ import { runInitScript } from "./init-script.js";
 import { type AgentDirectories, ocfEnvironment, watchFile } from "./ocf-environment.js";
 import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
+import { checkMethod, checkStateDirectory, notInstalled, UNCHECKED } from "./readiness.js";
 import { RunTraces } from "./run-traces.js";
 import { SpareRunSpace } from "./spare-run-space.js";
 import { SystemdExecutor } from "./systemd-unit.js";
@@ -134,6 +136,22 @@ export class Executor {
       if (this.queues.get(spec.resource) === result) this.queues.delete(spec.resource);
     });
     return result;
+  }
+
+  /** Checks the resource, or without `spec` the node. Bypasses the resource's queue and watches. Never rejects. */
+  async checkReadiness(spec: OperationSpec | undefined): Promise<ReadinessResult> {
+    if (!spec) return checkStateDirectory(dirname(this.directories.persistent));
+    const { agent, timeoutMs } = spec;
+    const toResult = (method: ReadinessResult["method"], result: AgentResult) => {
+      return { method, ...toOutcome(result), exitReason: exitReason(result, timeoutMs) };
+    };
+    if (!runsAsProcess(agent)) return toResult("ready", (await this.systemd.run(spec)).result);
+    if (!isInstalled(agent)) return notInstalled(`agent ${agentPath(agent) ?? agent.type} is not installed`);
+    const method = agent.class === "ocf" ? checkMethod(await this.restartParameters.metadata(agent)) : "none";
+    if (method === "none") return UNCHECKED;
+    const release = await this.throttle.acquire("monitors");
+    const run = this.runOcfAgent({ ...spec, operation: method }).catch((error) => notRun(errorSummary(error)));
+    return toResult(method, await run.finally(release));
   }
 
   /** Never rejects. */

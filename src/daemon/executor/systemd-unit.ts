@@ -40,6 +40,7 @@ export class SystemdExecutor {
     start: (unit, deadline) => this.start(unit, deadline),
     stop: (unit, deadline) => this.stop(unit, deadline),
     monitor: (unit, deadline) => this.monitor(unit, deadline),
+    ready: (unit, deadline) => this.ready(unit, deadline),
   };
 
   /** Never rejects. */
@@ -59,6 +60,19 @@ export class SystemdExecutor {
 
   close(): void {
     this.units.close();
+  }
+
+  private async ready(unit: string, deadline: number): Promise<UnitResult> {
+    const { load, fileState } = await this.units.state(unit, deadline);
+    if (load === "not-found") return missingUnitResult("ready", `unit ${unit} not found`);
+    if (load === "masked") return exited(OcfRc.notInstalled, `${unit} is masked: run 'systemctl unmask ${unit}'`);
+    if (load !== "loaded")
+      return exited(OcfRc.error, `${unit} cannot be loaded (${load}): see 'systemctl status ${unit}'`);
+    if (fileState !== "enabled") return exited(OcfRc.ok);
+    return exited(
+      OcfRc.degraded,
+      `${unit} is enabled, so it starts at boot outside the cluster's control: run 'systemctl disable ${unit}'`,
+    );
   }
 
   private async monitor(unit: string, deadline: number): Promise<UnitResult> {

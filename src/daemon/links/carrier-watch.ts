@@ -11,14 +11,19 @@ const INTERVAL_MS = 2000;
 
 export class CarrierWatch {
   private readonly timer: NodeJS.Timeout;
-  private readonly monitor = new NetworkMonitor(() => this.check());
+  private readonly monitor = new NetworkMonitor((line) => this.check(line.startsWith("[LINK]")));
+  private addresses = [...(localAddresses() ?? [])].join();
   private downLinks: readonly number[] = [];
 
-  /** `onChange` receives the links without carrier whenever that set changes. */
+  /**
+   * `onChange` receives the links without carrier whenever that set changes. `onNetworkChange` is called for a change
+   * of any interface or address, but not for the renewal of an address's lifetime.
+   */
   constructor(
     private readonly self: NodeName,
     private nodes: NodeAddresses,
     private readonly onChange: (downLinks: readonly number[]) => void,
+    private readonly onNetworkChange: () => void,
   ) {
     this.timer = setInterval(() => this.check(), INTERVAL_MS).unref();
     this.monitor.open();
@@ -33,9 +38,12 @@ export class CarrierWatch {
     this.monitor.close();
   }
 
-  private check(): void {
+  private check(isLinkEvent = false): void {
     const local = localAddresses();
     if (!local) return;
+    const addresses = [...local].join();
+    if (isLinkEvent || addresses !== this.addresses) this.onNetworkChange();
+    this.addresses = addresses;
     const ownAddresses = this.nodes[this.self]?.addresses ?? [];
     const downLinks = ownAddresses.flatMap((address, link) => (local.has(address) ? [] : [link]));
     if (downLinks.join() === this.downLinks.join()) return;

@@ -12,7 +12,7 @@ import type { DamagedFile } from "../world/disk.js";
 import type { DeviceBehaviour } from "../world/fence-devices.js";
 import type { HangingComponent } from "../world/gate.js";
 import type { Link, TcpCondition } from "../world/network.js";
-import type { AgentFault } from "../world/resources.js";
+import type { AgentFault, Precondition } from "../world/resources.js";
 
 export type Fault =
   | PowerFault
@@ -93,6 +93,12 @@ type ResourceFault =
   | { readonly kind: "bad-agent"; readonly agentFault: AgentFault }
   | { readonly kind: "bad-device"; readonly device: ResourceId; readonly behaviour: DeviceBehaviour }
   | { readonly kind: "resource-dies"; readonly resource: ResourceId; readonly detection: DeathDetection }
+  | {
+      readonly kind: "precondition";
+      readonly resource: ResourceId;
+      readonly nodes: readonly NodeName[];
+      readonly precondition: Precondition;
+    }
   | { readonly kind: "standby"; readonly node: NodeName }
   | { readonly kind: "move"; readonly resource: ResourceId; readonly to: NodeName }
   | { readonly kind: "restart"; readonly resource: ResourceId }

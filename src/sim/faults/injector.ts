@@ -95,6 +95,9 @@ export class FaultInjector<State> {
       case "bad-device":
         Object.assign(world.devices.behaviour(fault.device), fault.behaviour);
         return;
+      case "precondition":
+        for (const node of fault.nodes) world.setPrecondition(node, fault.resource, fault.precondition, false);
+        return;
       case "resource-dies":
         for (const node of world.holders(fault.resource)) world.killResource(node, fault.resource, fault.detection);
         return;
@@ -162,6 +165,9 @@ export class FaultInjector<State> {
       case "bad-device":
         world.devices.heal();
         return;
+      case "precondition":
+        for (const node of fault.nodes) world.setPrecondition(node, fault.resource, "met", false);
+        return;
       case "standby":
         this.#setStandby(fault.node, "off");
         return;
@@ -203,6 +209,8 @@ export class FaultInjector<State> {
     world.agentFaults.length = 0;
     for (const machine of world.machines) {
       machine.disk.repair();
+      for (const resource of machine.resources.unmetPreconditions)
+        world.setPrecondition(machine.name, resource, "met", false);
       machine.wallOffsetMs = 0;
       world.changeClockRate(machine.name, 1);
       if (!machine.daemon) continue;

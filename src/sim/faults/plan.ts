@@ -141,6 +141,18 @@ const GENERATORS: readonly FaultGenerator[] = [
       fault: { kind: "resource-dies", resource, detection: random.pick(DETECTIONS) },
     }),
   ],
+  [
+    2,
+    ({ random, resource, node, nodes }) => ({
+      durationMs: random.between(100, 40_000),
+      fault: {
+        kind: "precondition",
+        resource,
+        nodes: random.chance(0.5) ? nodes : [node],
+        precondition: random.pick(["missing", "misjudged"] as const),
+      },
+    }),
+  ],
   [2, ({ random, node }) => ({ durationMs: random.between(1000, 20_000), fault: { kind: "standby", node } })],
   [2, ({ resource, node }) => ({ durationMs: 0, fault: { kind: "move", resource, to: node } })],
   [2, ({ resource }) => ({ durationMs: 0, fault: { kind: "restart", resource } })],

@@ -123,7 +123,7 @@ function dummy(id: string, meta: Readonly<Record<string, string>> = {}): Primiti
   return {
     kind: "primitive",
     id,
-    agent: { class: "ocf", provider: "test", type: "Dummy" },
+    agent: { class: "ocf", provider: "test", type: id === "vip" ? "vip" : "Checked" },
     params: {},
     meta,
     operations: OPERATIONS,

@@ -51,6 +51,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     change: { kind: "rotate-key", excludeOffline: option === "--exclude-offline" },
     comment: "rotate the cluster key",
   }),
+  "cluster health": () => ({ kind: "check-readiness" }),
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
   "configure property": (_first, _second, rest) => ({
     kind: "edit",

@@ -38,6 +38,7 @@
  *   op-fail RSC OP rc=7 [leaves=running] | op-hang RSC OP [leaves=running]
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s
  *   kill-resource RSC on NODE [silent|address]
+ *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness check fails
  *   attribute NODE NAME VALUE [delay=5s]      set a transient attribute, as an agent would
  *   fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]
  *
@@ -74,7 +75,7 @@ import { dcStates } from "../checks/convergence.js";
 import { directedPairs } from "../faults/injector.js";
 import { type Gate, HANGING_COMPONENTS } from "../world/gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
-import type { AgentFault } from "../world/resources.js";
+import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import { commandRequest } from "./commands.js";
 import { formatEntry } from "./journal-text.js";
 import { requireDuration, type Scenario } from "./scenario.js";
@@ -191,6 +192,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     }
     scenario.world.killResource(node, resource, failure);
     return [];
+  },
+  precondition: (scenario, { positional, named }) => {
+    const [resource, state] = [requireArgument(positional, 0), oneOf(PRECONDITIONS, requireArgument(positional, 1))];
+    const silent = named.get("event") === "none";
+    return forEachNode(positional.slice(2), (node) => scenario.world.setPrecondition(node, resource, state, silent));
   },
   witness: (scenario, args) => controlWitness(scenario, args),
   watchdog: (scenario, { positional }) =>

@@ -57,6 +57,13 @@ export class Effects<State> {
       case "run-operation":
         this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
         return;
+      case "check-readiness":
+        machine.resources.checkReadiness(effect.operation, (result) =>
+          daemon.gates.executor.runWhenOpen(() =>
+            this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),
+          ),
+        );
+        return;
       case "run-fence-agent":
         this.#runFenceAgent(machine, daemon, effect.correlationId, effect.run);
         return;

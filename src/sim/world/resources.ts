@@ -8,6 +8,7 @@
  *
  * Agents of type `Reloadable` support reload. Agents of type `Stateful` set a promotion score through their daemon, and
  * exit when the daemon has answered.
+ * Agents of type `vip` and `Checked` have a `ready` action; the others only have `validate-all`.
  *
  * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
  * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target.
@@ -17,7 +18,7 @@ import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../core/model/ocf.js";
-import type { OperationResult } from "../../core/protocol/host-io.js";
+import type { OperationResult, ReadinessResult } from "../../core/protocol/host-io.js";
 import type { EventQueue } from "../event-queue.js";
 
 export type Activity = "starting" | "started" | "stopping";
@@ -38,6 +39,10 @@ export interface AgentFault {
     | { readonly kind: "slow"; readonly takesMs: Millis };
 }
 
+/** `missing`: checks, starts and monitors fail. `misjudged`: only checks fail. */
+export const PRECONDITIONS = ["missing", "misjudged", "met"] as const;
+export type Precondition = (typeof PRECONDITIONS)[number];
+
 interface Job {
   readonly spec: OperationSpec;
   readonly queuedAt: Millis;
@@ -55,6 +60,8 @@ const KERNEL_EXPIRY_DELAY_MS = 50;
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
 const STATEFUL = "Stateful";
+const HAS_READY_ACTION: readonly string[] = ["vip", "Checked"];
+const CHECK_DURATION_MS = 20;
 /** Can reload all its parameters except `file`. */
 const RELOADABLE = "Reloadable";
 
@@ -80,6 +87,7 @@ export class Resources {
   readonly #active = new Map<ResourceId, Activity>();
   readonly #promoted = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
+  readonly #preconditions = new Map<ResourceId, Precondition>();
   readonly #notifications: string[] = [];
   /** When the kernel removes each leased address. */
   readonly #leases = new Map<ResourceId, Millis>();
@@ -115,6 +123,21 @@ export class Resources {
     this.#jobs.set(spec.resource, jobs);
     jobs.push({ spec, queuedAt: this.queue.now, done });
     if (jobs.length === 1) this.#begin(jobs);
+  }
+
+  get unmetPreconditions(): readonly ResourceId[] {
+    return [...this.#preconditions].flatMap(([resource, precondition]) => (precondition === "met" ? [] : resource));
+  }
+
+  setPrecondition(resource: ResourceId, precondition: Precondition): void {
+    this.#preconditions.set(resource, precondition);
+  }
+
+  /** Like a real check, reports what it saw when it began. */
+  checkReadiness(spec: OperationSpec | undefined, done: (result: ReadinessResult) => void): void {
+    const method = !spec || HAS_READY_ACTION.includes(spec.agent.type) ? "ready" : "validate-all";
+    const isMet = (this.#preconditions.get(spec?.resource ?? "") ?? "met") === "met";
+    this.queue.after(CHECK_DURATION_MS, () => done({ method, ...exited(isMet ? OcfRc.ok : OcfRc.notInstalled) }));
   }
 
   /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */
@@ -160,7 +183,7 @@ export class Resources {
     if (!job) return;
     job.begunAt = this.queue.now;
     const { spec } = job;
-    const failure = this.#takeFault(spec);
+    const failure = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
     if (activatesResource(spec) && !this.#active.has(spec.resource)) this.#setActivity(spec.resource, "starting");
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
@@ -293,6 +316,12 @@ export class Resources {
     const wasInactive = !this.#active.has(resource);
     this.#active.set(resource, activity);
     if (wasInactive) this.hooks.becameActive(resource);
+  }
+
+  #missingPrecondition({ resource, operation, interval }: OperationSpec): AgentFault["failure"] | undefined {
+    const needsIt = operation === "start" || (interval > 0 && this.#active.has(resource));
+    if (!needsIt || this.#preconditions.get(resource) !== "missing") return undefined;
+    return { kind: "fails", rc: OcfRc.notInstalled, leavesRunning: false };
   }
 
   #takeFault(spec: OperationSpec): AgentFault["failure"] | undefined {

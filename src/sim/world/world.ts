@@ -5,6 +5,7 @@
  * Everything follows from the event queue and seeded random numbers, so one seed has exactly one history. The
  * invariants see the true state of the world at every event.
  */
+
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { cause } from "../../core/model/trace.js";
@@ -23,6 +24,7 @@ import { FenceDevices } from "./fence-devices.js";
 import { Lifecycle } from "./lifecycle.js";
 import { Machine } from "./machine.js";
 import type { WorldOptions } from "./options.js";
+import type { Precondition } from "./resources.js";
 import { type AgentFault, Resources } from "./resources.js";
 import { WorldState } from "./state.js";
 import { Watchdog } from "./watchdog.js";
@@ -168,6 +170,14 @@ export class World<State> extends WorldState<State> {
   /** The node's peers see its connections closed although its daemon lives, as with forged RST packets. */
   resetConnections(node: NodeName): void {
     this.#lifecycle.resetConnections(this.daemon(node));
+  }
+
+  /** Changes something that a resource needs on a node. Unless `silent`, the daemon sees a network event. */
+  setPrecondition(node: NodeName, resource: ResourceId, precondition: Precondition, silent: boolean): void {
+    const { resources, daemon } = this.machine(node);
+    resources.setPrecondition(resource, precondition);
+    this.markActivity();
+    if (daemon && !silent) this.#loop.deliverAfter(0, daemon, { kind: "network-changed" });
   }
 
   /** Sets one interface of the node up or down. Its daemon sees the carrier change at once. */

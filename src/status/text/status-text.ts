@@ -11,6 +11,7 @@ import { failureBanLines, failureLines, historyLines } from "./history-lines.js"
 import { heading, item, joinSections, type Line } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
 import { nodeLines, nodeNameSpans, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
+import { readinessLines } from "./readiness-lines.js";
 import { requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
@@ -28,6 +29,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     historyLines(model, options),
     failureLines(model, options),
     failureBanLines(model, options),
+    readinessLines(model, options),
     failedFencingLines(model, options),
     banLines(model, options),
     fencingLines(model, options),

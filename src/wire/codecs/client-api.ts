@@ -73,6 +73,7 @@ const requestBody = union<RequestBody>({
   "change-membership": { edits: list(membershipEdit), force: flag, comment: text },
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
+  "check-readiness": {},
   "change-credentials": { change: credentialChange, comment: text },
   "query-device": {
     device: text,

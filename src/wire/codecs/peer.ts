@@ -74,6 +74,8 @@ const sentMessage = union<SentMessage>({
   "notify-revision": { revision },
   "notify-fenced": { incarnation: count },
   "handover-data": { resource: name, text },
+  readiness: { view: viewId, attributes: stringMap, round: count },
+  "check-readiness": { view: viewId, round: count },
   "watchdog-armed": { view: viewId, watchdogMs: number },
   report: { view: viewId, report: memberReport },
   "fetch-revision": { view: viewId, version: revisionVersion },

@@ -46,6 +46,7 @@ export const operationRecord = record<OperationRecord>({
   restartNames: optional(nameList),
   migrateSource: optional(text),
   migrateTarget: optional(text),
+  notReady: optional(flag),
 });
 
 export const nodeStatus = record<NodeStatus>({

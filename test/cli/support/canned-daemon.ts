@@ -14,7 +14,7 @@ export type Responder = (request: Request) => Response;
 
 export interface CannedDaemon {
   readonly socket: string;
-  /** The requests, without their random ids. Reading and confirming the state is not recorded. */
+  /** The requests, without their random ids. Reading, refreshing and confirming the state is not recorded. */
   readonly requests: readonly Request[];
   close(): Promise<void>;
 }
@@ -72,6 +72,8 @@ function respond(
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("a-token") });
     case "request": {
       const { attempt: _, ...request } = frame.request;
+      if (request.kind === "check-readiness")
+        return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("") });
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
       const response =
         frame.request.kind === "get-state" ? { kind: "state" as const, state } : responder(frame.request);

@@ -3,6 +3,7 @@
  *
  * Virtual time runs 40 times as fast as real time. Call `settle` to complete the effects of a command.
  */
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,6 +18,7 @@ import { type NodeCore, productionCore } from "../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
 import { Scenario } from "../../../src/sim/scenario/scenario.js";
 import { START_WALL_MS } from "../../../src/sim/world/machine.js";
+import type { Precondition } from "../../../src/sim/world/resources.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const LOCAL_NODE = "lb1";
@@ -84,6 +86,11 @@ export class SimulatedCluster {
     const state = this.scenario.world.stateOf(LOCAL_NODE);
     if (!state) throw new Error(`no daemon runs on ${LOCAL_NODE}`);
     return state;
+  }
+
+  /** Without an event, so that only a requested or periodic check notices. */
+  setPrecondition(node: string, resource: string, precondition: Precondition): void {
+    this.scenario.world.setPrecondition(node, resource, precondition, true);
   }
 
   /** Runs until the cluster is idle. */

@@ -302,6 +302,7 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   execMs: number,
   queueMs: number,
   digest: text,
+  notReady: fc.boolean(),
 });
 
 const nodeStatus: fc.Arbitrary<NodeStatus> = withOptional(
@@ -402,6 +403,7 @@ const requestBody = oneOf<Request>({
   "set-status-attributes": withOptional({ node: text, ...changes }, { delayMs: number }),
   "change-membership": fc.record({ edits: fc.array(membershipEdit, few), force: fc.boolean(), comment: text }),
   "get-join-tokens": fc.record({}),
+  "check-readiness": fc.record({}),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "cancel-wait-for-all": fc.record({}),
   "query-device": withOptional({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
@@ -645,6 +647,8 @@ export const peerMessage = oneOf<SentMessage>({
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
   "handover-data": fc.record({ resource: name, text }),
+  readiness: fc.record({ view: viewId, attributes: values, round: count }),
+  "check-readiness": fc.record({ view: viewId, round: count }),
   "watchdog-armed": fc.record({ view: viewId, watchdogMs: number }),
   report: fc.record({ view: viewId, report }),
   "fetch-revision": fc.record({ view: viewId, version }),

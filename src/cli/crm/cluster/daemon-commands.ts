@@ -2,10 +2,12 @@
  * `crm cluster start | stop | restart | enable | disable | status | health | wait_for_startup`: controls and checks
  * quorated.
  */
+
 import type { Millis } from "../../../core/model/duration.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { requireReadyTargets, stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
@@ -46,9 +48,10 @@ export const DAEMON_COMMANDS: Commands = {
   },
   health: {
     arguments: "",
-    summary: "Check for common misconfigurations: clocks, links, versions, fencing, key file and disk space.",
+    summary:
+      "Check for common misconfigurations: clocks, links, versions, fencing, standby readiness, key file and disk space.",
     run: async ({ session }) => {
-      const checks = checkHealth(await session.state(), await readLocalHealth());
+      const checks = checkHealth(await stateWithFreshReadiness(session), await readLocalHealth());
       for (const { subject, problems, okText } of checks) {
         const lines =
           problems.length > 0
@@ -83,6 +86,8 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
     options: [{ flags: "--all", summary: "Apply to all nodes, over SSH." }],
     run: async (call) => {
       const { args, session } = call;
+      const isStopping = verb === "stop" || verb === "restart";
+      if (isStopping && call.options.all !== true) await checkEvacuation(call);
       if (call.options.all !== true && args.every((node) => node === machineName())) {
         await action(call, localService());
         return ExitCode.ok;
@@ -90,12 +95,19 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
       const { includesSelf, others } = await resolveTargetNodes(session, call.options.all === true ? [] : args);
       if (includesSelf) await action(call, localService());
       return forEachNode(session, others, async (remoteNode) => {
-        const result = await runOnNode(remoteNode, `crm cluster ${verb}`);
+        const result = await runOnNode(remoteNode, `crm ${isStopping ? "--force " : ""}cluster ${verb}`);
         for (const line of splitLines(result.stderr)) session.terminal.printError(`${remoteNode.node}: ${line}`);
         return result.code === 0;
       });
     },
   };
+}
+
+/** Checks all nodes at once, so the commands that run on other nodes skip this check. */
+async function checkEvacuation({ args, session }: Invocation): Promise<void> {
+  if (!(await isDaemonReachable())) return;
+  const { self } = await session.liveState();
+  await requireReadyTargets(session, { evacuate: args.length > 0 ? args : [self] });
 }
 
 async function start({ session }: Invocation, service = localService()): Promise<void> {

@@ -4,6 +4,7 @@
  * The checks are pure functions of the cluster state and of `LocalHealth`. The key file, disk and time service are
  * checked on the local node only.
  */
+
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
@@ -11,6 +12,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
 import { buildStatusModel } from "../../../status/model.js";
+import { describeTakeoverProblem, takeoverProblems } from "../../../status/readiness.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
 import { describeStall } from "../../../status/text/stall-lines.js";
 
@@ -45,6 +47,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "clocks", problems: checkClocks(state, local), okText: "less than a second apart" },
     { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
     { subject: "fencing", problems: checkFencing(state), okText: "tested" },
+    checkTakeover(state),
     {
       subject: "token",
       problems: state.stalls.map((stall) => describeStall(stall)),
@@ -101,6 +104,18 @@ function checkFencing(state: ClusterState): readonly string[] {
   const readiness = assessClusterFencing(model);
   if (!readiness) return model.view.settings.hasFenceDevice ? [] : [NO_DEVICE_MESSAGE];
   return readiness.style === "good" ? [] : [readiness.text];
+}
+
+/** The local disk has a check of its own. */
+function checkTakeover(state: ClusterState): HealthCheck {
+  const { view } = buildStatusModel(state, Date.now());
+  const problems = takeoverProblems(view).filter(({ node, resource }) => resource !== "" || node !== state.self);
+  const isEnabled = view.settings.options["readiness-check-interval"] > 0;
+  return {
+    subject: "readiness",
+    problems: problems.map(describeTakeoverProblem),
+    okText: isEnabled ? "no online node reports an obstacle to a takeover" : "not checked (readiness-check-interval=0)",
+  };
 }
 
 function checkDisk({ freeBytes, config }: LocalHealth): readonly string[] {

@@ -15,6 +15,7 @@ import {
 } from "../../operations/node-attributes.js";
 import { removeNode } from "../../operations/node-removal.js";
 import { requireNode } from "../../operations/object-names.js";
+import { requireReadyTargets } from "../../operations/readiness.js";
 import { reportDeclined } from "../../operations/session.js";
 import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
 import type { Commands, Invocation } from "../command.js";
@@ -29,6 +30,7 @@ export const NODE: Commands = {
     options: ALL_NODES_OPTION,
     run: async ({ args, options, session, line }) => {
       const { nodes, reboot } = parseNodeArguments(args, options.all === true, await session.state());
+      await requireReadyTargets(session, { evacuate: nodes });
       for (const node of nodes) {
         await session.request(standbyRequest(node, reboot, line));
         session.info(`standby node ${node}`);

@@ -15,6 +15,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequest } from "../../operations/fail-counts.js";
 import { requireNode, requireResource } from "../../operations/object-names.js";
+import { requireReadyTargets } from "../../operations/readiness.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
@@ -262,6 +263,7 @@ async function restart({ args, session }: Invocation): Promise<number> {
 
 async function move({ args, options, session, line }: Invocation): Promise<number> {
   const request = parseMove(args, options, await session.state(), session.options.force, Date.now());
+  await checkTargets(session, request, args);
   try {
     if (request.kind === "add-location")
       reportConstraint(await session.request(editRequest(request, line)), request, session);
@@ -271,6 +273,21 @@ async function move({ args, options, session, line }: Invocation): Promise<numbe
     throw new CommandError(error.exitCode, `${error.message} (Requested item already exists)`);
   }
   return ExitCode.ok;
+}
+
+/** Without a node, the word `force` only selects the current node. It overrides the check if a node is named too. */
+async function checkTargets(
+  session: Session,
+  request: ReturnType<typeof parseMove>,
+  [, ...args]: readonly string[],
+): Promise<void> {
+  const { resource } = request;
+  const move =
+    request.kind === "move"
+      ? request
+      : ({ kind: "move", resource, [request.score > 0 ? "to" : "from"]: request.node } as const);
+  const isForced = args.includes("force") && args.some((word) => word === move.to || word === move.from);
+  if (!isForced) await requireReadyTargets(session, { move });
 }
 
 /**
@@ -303,6 +320,7 @@ export function parseMove(
 
 async function ban({ args, options, session, line }: Invocation): Promise<number> {
   const edit = parseBan(args, options, await session.state(), Date.now());
+  await checkTargets(session, edit, args);
   reportConstraint(await session.request(editRequest(edit, line)), edit, session);
   return ExitCode.ok;
 }

@@ -106,6 +106,13 @@ export const CLUSTER_PROPERTIES = [
     { ignoresRules: true },
   ),
   option(
+    "readiness-check-interval",
+    { kind: "duration", min: 1000, orZero: true },
+    "60s",
+    "Interval at which each node checks that it could take over the resources that run elsewhere. 0 disables the checks; a missing precondition, such as a carrier, then counts as a failure of the resource.",
+    { ignoresRules: true },
+  ),
+  option(
     "start-failure-is-fatal",
     BOOLEAN,
     "true",

@@ -29,6 +29,12 @@ import {
   type QuorumSlice,
 } from "../quorum/state.js";
 import {
+  INITIAL_READINESS_DC_STATE,
+  INITIAL_READINESS_STATE,
+  type ReadinessDcSlice,
+  type ReadinessSlice,
+} from "../readiness/state.js";
+import {
   initialReplicationDcState,
   initialReplicationState,
   type ReplicationDcSlice,
@@ -56,6 +62,7 @@ export interface NodeState
     QuorumSlice,
     ExecutorSlice,
     FencerSlice,
+    ReadinessSlice,
     ConfigSlice,
     RequestsSlice,
     ShutdownSlice {
@@ -69,6 +76,7 @@ export interface DcState
     QuorumDcSlice,
     FencerDcSlice,
     ControllerDcSlice,
+    ReadinessDcSlice,
     ConfigDcSlice,
     JoinDcSlice,
     RequestsDcSlice,
@@ -124,6 +132,7 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     ...INITIAL_QUORUM_STATE,
     ...INITIAL_EXECUTOR_STATE,
     ...initialFencerState(settings),
+    ...INITIAL_READINESS_STATE,
     ...initialConfigState(settings),
     ...INITIAL_REQUESTS_STATE,
     ...INITIAL_SHUTDOWN_STATE,
@@ -137,6 +146,7 @@ export function initialDcState(view: View, revision: Revision, now: Now): DcStat
     ...INITIAL_QUORUM_DC_STATE,
     ...INITIAL_FENCER_DC_STATE,
     ...initialControllerDcState(now),
+    ...INITIAL_READINESS_DC_STATE,
     ...initialConfigDcState(now),
     ...initialJoinDcState(view, now),
     ...INITIAL_REQUESTS_DC_STATE,

@@ -39,6 +39,8 @@ function backoffKey(operation: string, resource: string, node: NodeName): string
 export function recordFailureForBackoff(context: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
+  // The node's readiness check decides when to try again.
+  if (record.notReady) return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
   const monitoredOperation = record.expectedRc === OcfRc.promoted ? "promote" : "start";
   const key = backoffKey(record.interval > 0 ? monitoredOperation : record.operation, record.resource, node);

@@ -17,9 +17,8 @@ export function failureChanges(
   wallNowMs: number,
 ): readonly StatusChange[] {
   if (!isFailedOperation(record) || isProbe(record)) return [];
+  const lastFailure = { kind: "operation", node, key: lastFailureKey(record.resource), record } as const;
+  if (record.notReady) return [lastFailure];
   const set = countFailure(configuration, status?.attributes ?? {}, record, failureTimeout, wallNowMs);
-  return [
-    { kind: "attributes", node, set, remove: [] },
-    { kind: "operation", node, key: lastFailureKey(record.resource), record },
-  ];
+  return [{ kind: "attributes", node, set, remove: [] }, lastFailure];
 }

@@ -199,6 +199,7 @@ function buildRecord(
     digest: call.digest,
     ...restartDigestFields(spec, result),
     ...migrationEndpoints(spec),
+    ...(result.notReady && { notReady: true }),
   };
   const unchanged = previousRecord?.callId === call.callId && sameResult(previousRecord, record);
   return unchanged ? { ...record, lastRcChange: previousRecord.lastRcChange } : record;

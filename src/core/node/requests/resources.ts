@@ -19,6 +19,7 @@ import { abortTransition } from "../controller/abort.js";
 import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import { recheckUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
 import { recordRequest } from "./deduplication.js";
@@ -112,6 +113,7 @@ export function clearResourceHistory(
   const scope = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
   clearOperationBackoff(context);
+  recheckUnreadyNodes(context);
   abortTransition(context, cause(request.kind, [resource, node], `${request.kind} of ${scope}`));
   return undefined;
 }

@@ -50,6 +50,8 @@ export class Candidates {
     if (!observedNode.available) terms.unshift(banTerm({ kind: "node", state: unavailability(observedNode) }));
     if (total > -INFINITY && !this.#mayRun(instance, node, total))
       terms.push(banTerm({ kind: "negative-score", total }));
+    const penalty = instance.penalties?.get(node);
+    if (penalty) terms.push(penalty);
     return promoted ? [...terms, ...this.#promotionTerms(instance, node)] : terms;
   }
 
@@ -58,8 +60,9 @@ export class Candidates {
     const candidates: Candidate[] = [];
     for (const node of this.#available) {
       if (observed.kind === "anonymous" && node !== observed.node) continue;
-      const score = totalOn(preferences, node, false);
-      if (!this.#mayRun(instance, node, score)) continue;
+      const total = totalOn(preferences, node, false);
+      if (!this.#mayRun(instance, node, total)) continue;
+      const score = total + (instance.penalties?.get(node)?.score ?? 0);
       candidates.push({ node, promoted: false, score });
       if (!observed.resource.clone?.promotable) continue;
       const promotion = this.#promotionTerms(instance, node).reduce((sum, term) => addScores(sum, term.score), 0);

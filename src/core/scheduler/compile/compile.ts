@@ -1,4 +1,5 @@
 /** The compile stage: turns the configuration and the observed state into the model that later stages work on. */
+
 import { append } from "../../model/collections.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation } from "../observe/observation.js";
@@ -11,6 +12,7 @@ import { type CompileContext, groupIn, instanceIndexes, instancesIn } from "./co
 import { compileInstances } from "./instances.js";
 import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
+import { withReadiness } from "./readiness.js";
 import { withRebalancing } from "./rebalance.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
@@ -23,7 +25,6 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
-  const instances = withRebalancing(context, compileInstances(context, tickets));
   const ordering = compileOrders(context);
   const relations = [
     ...groups.flatMap((group) => groupRelations(context, group)),
@@ -32,6 +33,7 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     ...ordering.relations,
     ...capacityRelations(context),
   ];
+  const instances = withReadiness(context, withRebalancing(context, compileInstances(context, tickets)), relations);
   const candidates = new Candidates(context.observation.nodes, instances, relations);
   const strategy = settings.options["placement-strategy"];
 

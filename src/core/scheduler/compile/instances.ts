@@ -9,7 +9,7 @@ import type { InstancePolicy } from "./model.js";
 import { belongsTo, findFixedReason, findRestartReason, multipleActivePolicy } from "./policy.js";
 import { ban, type Preference, preferNode, promotionBan } from "./preference.js";
 import { quorumRestriction } from "./quorum.js";
-import type { Source } from "./source.js";
+import type { Source, Term } from "./source.js";
 import type { TicketRestriction, TicketRestrictions } from "./tickets.js";
 
 export interface CompiledInstance extends InstancePolicy {
@@ -18,6 +18,8 @@ export interface CompiledInstance extends InstancePolicy {
   readonly current: Activity | undefined;
   readonly stickiness: Score;
   readonly preferences: readonly Preference[];
+  /** By node. Unlike a preference, a penalty never rules a node out. */
+  readonly penalties?: ReadonlyMap<number, Term>;
 }
 
 export function compileInstances(context: CompileContext, tickets: TicketRestrictions): CompiledInstance[] {

@@ -19,6 +19,8 @@ export type Source =
   | { readonly kind: "ticket"; readonly id: string; readonly ticket: string }
   | { readonly kind: "node"; readonly state: Unavailability }
   | { readonly kind: "health" }
+  /** The node's readiness check has failed. */
+  | { readonly kind: "not-ready"; readonly reason: string }
   /** `symmetric-cluster` is false and no location constraint enables the node. */
   | { readonly kind: "opt-in" }
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */

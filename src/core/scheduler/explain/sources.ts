@@ -97,6 +97,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       return { text: `a negative total score (${source.total}) keeps ${name} off ${node}` };
     case "health":
       return { text: `${node} has a health score of ${amount}` };
+    case "not-ready":
+      return { text: `${node} cannot take over ${topLevelId(context, instance)}: ${source.reason}` };
     case "opt-in": {
       const id = topLevelId(context, instance);
       const text = `symmetric-cluster is false and no location constraint allows ${name} on ${node}`;

@@ -39,7 +39,9 @@ export function classifyResult(record: OperationHistory): ResultClass {
 }
 
 /** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
-export function failureSeverity({ status, rc, interval }: OperationHistory): "soft" | "hard" | "fatal" {
+export function failureSeverity({ status, rc, interval, notReady }: OperationHistory): "soft" | "hard" | "fatal" {
+  // Quorate rule: a missing precondition rules out the node only while it lasts (compile/readiness.ts).
+  if (notReady) return "soft";
   if (HARD_STATUSES.has(status)) return "hard";
   if (status === ExecutionStatus.timedOut) return "soft";
   if (status === ExecutionStatus.fatalError || rc === OcfRc.notConfigured) return "fatal";

@@ -152,3 +152,16 @@ test("the result for an active resource lists the parameters that need a restart
   assert.equal(await restartNames(DUMMY, "stop"), undefined);
   assert.equal(await restartNames(PROCESS, "monitor"), undefined);
 });
+
+test("a readiness check uses the best action that the agent has", async (context) => {
+  const { subject } = setUpExecutor(context);
+  const check = async (type: string, params = {}) => {
+    const spec = { resource: "web", agent: { ...DUMMY, type }, operation: "ready", interval: 0, timeoutMs: 20_000 };
+    const { method, rc, exitReason } = await subject.checkReadiness({ ...spec, params });
+    return `${method} ${rc} ${exitReason}`;
+  };
+  assert.equal(await check("Dummy"), "validate-all 0 ");
+  assert.match(await check("Absent"), /^none 5 agent .*Absent is not installed$/);
+  assert.equal(await check("vip", { ip: "198.18.0.100", nic: "lo" }), "ready 0 ");
+  assert.match(await check("vip", { ip: "198.18.0.100", nic: "absent0" }), /^ready 5 .*no interface absent0/);
+});

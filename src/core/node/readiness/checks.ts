@@ -1,0 +1,93 @@
+/**
+ * Schedules the checks of whether this node could start each resource that it may have to take over.
+ *
+ * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
+ * request. Checks run beside the resource's operations, so they never delay one.
+ */
+import { formatReadiness, type ReadinessProblem, readinessAttribute, WHOLE_NODE } from "../../cib/readiness.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import type { StepContext } from "../context/step-context.js";
+import type { Check } from "./state.js";
+import { activeResources, isAddress } from "./verdict.js";
+import { setReadinessState } from "./writer.js";
+
+const MAX_CONCURRENT_CHECKS = 4;
+/** The longest time between two checks of a resource that has a problem. A repaired file causes no event. */
+const PROBLEM_INTERVAL_MS: Millis = 10_000;
+/** Network events come in bursts. */
+const NETWORK_SETTLE_MS: Millis = 50;
+
+type Checks = Readonly<Record<ResourceId, Check>>;
+
+/** Replaces all checks, and updates what is derived from them. */
+export function setChecks(context: StepContext, readinessChecks: Checks): void {
+  const entries = Object.entries(readinessChecks);
+  const waiting = entries.filter(([, { running }]) => running === undefined);
+  const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
+  const readiness = Object.fromEntries(
+    entries.flatMap(([id, { problem }]) => (problem ? [[readinessAttribute(id), formatReadiness(problem)]] : [])),
+  );
+  setReadinessState(context, {
+    readinessChecks,
+    readinessDue: isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due)),
+    ...(deepEqual(readiness, context.state.readiness) ? {} : { readiness }),
+  });
+}
+
+export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {
+  return getOwn(state.readinessChecks, resource);
+}
+
+export function updateCheck(context: StepContext, resource: ResourceId, changes: Partial<Check>): void {
+  const check = getCheck(context, resource);
+  if (check) setChecks(context, { ...context.state.readinessChecks, [resource]: { ...check, ...changes } });
+}
+
+/** Brings the selected checks forward to `due`. One that is running is repeated, because its result may be stale. */
+export function recheck(
+  context: StepContext,
+  due: number,
+  isSelected: (resource: ResourceId, check: Check, index: number) => boolean,
+): void {
+  const entries = Object.entries(context.state.readinessChecks).map(([id, check], index) => {
+    return [id, due < check.due && isSelected(id, check, index) ? { ...check, due } : check];
+  });
+  setChecks(context, Object.fromEntries(entries));
+}
+
+export function handleNetworkChange(context: StepContext): void {
+  recheck(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
+    const target = context.state.readinessPlan?.targets[resource];
+    return target !== undefined && (problem !== undefined || isAddress(target.spec.agent));
+  });
+}
+
+export function runDueChecks(context: StepContext): void {
+  const { state, now } = context;
+  if (state.readinessDue > now.mono) return;
+  const active = activeResources(state);
+  for (const [resource, check] of Object.entries(state.readinessChecks)) {
+    if (state.readinessDue > now.mono) return;
+    if (check.running !== undefined || check.due > now.mono) continue;
+    // An agent could mistake its own server for an obstacle. The first check runs anyway, to learn the method.
+    const isAgent = state.readinessPlan?.targets[resource]?.spec.agent.class === "ocf";
+    if (isAgent && active.has(resource) && check.method && !check.problem)
+      updateCheck(context, resource, { due: nextDue(context, undefined) });
+    else startCheck(context, resource);
+  }
+}
+
+export function startCheck(context: StepContext, resource: ResourceId): void {
+  const correlationId = context.allocateCorrelationId();
+  const operation = resource === WHOLE_NODE ? undefined : context.state.readinessPlan?.targets[resource]?.spec;
+  updateCheck(context, resource, { running: correlationId, due: Infinity });
+  context.emit({ kind: "check-readiness", correlationId, ...(operation && { operation }) });
+}
+
+export function nextDue({ state, now }: StepContext, problem: ReadinessProblem | undefined): number {
+  const intervalMs = state.readinessPlan?.intervalMs ?? Infinity;
+  return now.mono + (problem && problem.state !== "warning" ? Math.min(intervalMs, PROBLEM_INTERVAL_MS) : intervalMs);
+}

@@ -1,0 +1,72 @@
+/** Keeps the list of checks in line with the configuration and with this node's attributes, which rules can use. */
+import { clusterProperty } from "../../cib/options/registry.js";
+import { WHOLE_NODE } from "../../cib/readiness.js";
+import { withSecretValues } from "../../cib/secret-values.js";
+import { NEW_NODE_STATUS } from "../../cib/status.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { planTakeover, type TakeoverPlan } from "../../scheduler/takeover.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { getCheck, setChecks } from "./checks.js";
+import type { Check, CheckPlan } from "./state.js";
+import { setReadinessState } from "./writer.js";
+
+const NOTHING_TO_CHECK: TakeoverPlan = { targets: {}, expiresAt: Infinity };
+
+/** After a change, this many checks start at once. Further ones, like periodic ones, average one per second. */
+const BURST = 10;
+const CHECK_SPACING_MS: Millis = 1000;
+/** The least time between two plans, for each configured resource. */
+const PLAN_SPACING_MS: Millis = 20;
+
+export function updatePlan(context: StepContext): void {
+  const { state, now, self } = context;
+  const previous = state.readinessPlan;
+  const revision = newestRevision(state);
+  const attributes = state.status.nodes[self]?.attributes;
+  const isCurrent = previous?.revision === revision && previous.attributes === attributes;
+  if (previous && ((isCurrent && now.wall < previous.expiresAt) || now.mono < previous.keepUntil)) return;
+  const configuredMs = clusterProperty(revision.configuration, "readiness-check-interval");
+  const { targets, expiresAt } = configuredMs > 0 ? computePlan(context) : NOTHING_TO_CHECK;
+  const ids = configuredMs > 0 ? [WHOLE_NODE, ...Object.keys(targets)] : [];
+  const intervalMs = Math.max(configuredMs, (ids.length - BURST) * CHECK_SPACING_MS);
+  const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
+  const plan = { targets, expiresAt, revision, attributes, intervalMs, keepUntil };
+  setReadinessState(context, { readinessPlan: plan });
+  const checks = ids.map((id, index) => {
+    const due = now.mono + Math.max(0, index - BURST) * CHECK_SPACING_MS;
+    return [id, carryOver(getCheck(context, id), due, id, previous, plan)];
+  });
+  setChecks(context, Object.fromEntries(checks));
+}
+
+/** A result for other parameters no longer applies. */
+function carryOver(
+  check: Check | undefined,
+  due: number,
+  id: ResourceId,
+  previous: CheckPlan | undefined,
+  plan: CheckPlan,
+): Check {
+  if (!check || !deepEqual(previous?.targets[id]?.spec, plan.targets[id]?.spec)) return { due };
+  return previous?.revision === plan.revision ? check : { ...check, due: Math.min(check.due, due) };
+}
+
+function computePlan({ state, self, now }: StepContext): TakeoverPlan {
+  const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
+  const snapshot = {
+    configuration: withSecretValues(newestRevision(state)),
+    status: { nodes: { [self]: own }, fencing: [], oneShotRequests: [] },
+    nodeIds: state.nodeIds,
+    quorate: true,
+    now: now.wall,
+  };
+  try {
+    return planTakeover(snapshot, self);
+  } catch {
+    // The DC's scheduler run hits the same error and reports it.
+    return NOTHING_TO_CHECK;
+  }
+}

@@ -1,0 +1,51 @@
+/** A member's side of the readiness protocol: reports its problems to the DC, and repeats its checks on request. */
+import { readinessAttributes } from "../../cib/readiness.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import { sameViewId, type ViewId } from "../../model/view-id.js";
+import { currentQuorum } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { recheck } from "./checks.js";
+import { setReadinessState } from "./writer.js";
+
+/** A DC of an older version drops the report. */
+const RESEND_MS: Millis = 10_000;
+/** A request repeats every check that has found a problem, but only this many others. */
+const MAX_REQUESTED_CHECKS = 50;
+
+/** Sends this node's problems if the status shows others, or if the DC waits for checks that have now finished. */
+export function reportReadiness(context: StepContext): void {
+  const { state, now, self } = context;
+  // The quorum result arrives with the join's snapshot, which would overwrite an earlier report.
+  const view = currentQuorum(state)?.view;
+  if (!view) return;
+  const { readiness: attributes, readinessSent: sent } = state;
+  const round = takeFinishedRound(context, view);
+  const isSent = sent?.attributes === attributes && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
+  if (round === undefined) {
+    // While a different report is under way, the status is about to change.
+    const isSuperseding = sent !== undefined && sent.attributes !== attributes;
+    if (!isSuperseding && deepEqual(readinessAttributes(state.status.nodes[self]?.attributes ?? {}), attributes)) {
+      if (sent) setReadinessState(context, { readinessSent: undefined });
+      return;
+    }
+    if (isSent) return;
+  }
+  setReadinessState(context, { readinessSent: { attributes, view, at: now.mono } });
+  context.send([view.node], { kind: "readiness", view, attributes, round: round ?? 0 });
+}
+
+export function handleCheckRequest(context: StepContext, view: ViewId, number: number): void {
+  const since = context.now.mono;
+  recheck(context, since, (_, { problem }, index) => problem !== undefined || index < MAX_REQUESTED_CHECKS);
+  setReadinessState(context, { readinessRound: { view, number, since } });
+}
+
+function takeFinishedRound(context: StepContext, view: ViewId): number | undefined {
+  const { readinessRound: round, readinessChecks } = context.state;
+  if (!round) return undefined;
+  if (Object.values(readinessChecks).some(({ running, due }) => running !== undefined || due <= round.since))
+    return undefined;
+  setReadinessState(context, { readinessRound: undefined });
+  return sameViewId(round.view, view) ? round.number : undefined;
+}

@@ -1,0 +1,137 @@
+/**
+ * Records the results of checks, and uses them to tell a missing precondition from a failure of the resource.
+ *
+ * When a start or monitor fails, its result is held back while the agent's `ready` action runs. If that fails too, the
+ * failure is not counted. Instead the node is blocked for the resource until a check succeeds. In case the check is
+ * wrong, a block also ends after a backoff, and the node is then tried again as a last resort (S9).
+ */
+
+import { withoutDegraded } from "../../cib/operation-result.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
+import type { StepContext } from "../context/step-context.js";
+import { handleOperationFinished } from "../executor/operations.js";
+import type { Call } from "../executor/state.js";
+import { getCheck, nextDue, recheck, startCheck, updateCheck } from "./checks.js";
+import { reportReadiness } from "./report.js";
+import type { Check, HeldFailure } from "./state.js";
+import { activeResources, interpretResult, isAddress, isSelfContained, primitiveId } from "./verdict.js";
+import { setReadinessState } from "./writer.js";
+
+/** The longest that a check may delay the recovery from a failure. */
+const MAX_HOLD_MS: Millis = 2000;
+const FIRST_BLOCK_MS: Millis = 30_000;
+const MAX_BLOCK_MS: Millis = 300_000;
+/** Keeps the check after a stop out of the way of the move that the stop is part of. */
+const AFTER_STOP_MS: Millis = 1000;
+
+/** Passes the result of an operation to the executor, at once or after a check. */
+export function finishOperation(context: StepContext, correlationId: number, result: OperationResult): void {
+  const call = context.state.execution.calls[correlationId];
+  if (!call) return;
+  const resource = primitiveId(call.spec.resource);
+  // The results of one resource must stay in order.
+  releaseFailures(context, (held) => held.resource === resource, false);
+  if (mayLackPrecondition(context, resource, call, result)) {
+    const held = { resource, correlationId, result, until: context.now.mono + MAX_HOLD_MS };
+    setReadinessState(context, { heldFailures: [...context.state.heldFailures, held] });
+    startCheck(context, resource);
+    return;
+  }
+  handleOperationFinished(context, correlationId, result);
+  if (call.spec.operation === "stop") recheck(context, context.now.mono + AFTER_STOP_MS, (id) => id === resource);
+  else if (provesRunning(call.spec, result)) forgetProblem(context, resource);
+}
+
+function mayLackPrecondition(
+  context: StepContext,
+  resource: ResourceId,
+  { spec, expectedRc }: Call,
+  { kind, rc }: OperationResult,
+): boolean {
+  if (kind !== "exited" || withoutDegraded(rc) === expectedRc || rc === OcfRc.notConfigured) return false;
+  const isMonitor = spec.operation === "monitor" && spec.interval > 0 && expectedRc !== OcfRc.notRunning;
+  if (!isMonitor && spec.operation !== "start" && spec.operation !== "migrate_from") return false;
+  // A dead process is restarted without delay. An address, however, vanishes with its interface.
+  if (isMonitor && rc === OcfRc.notRunning && !isAddress(spec.agent)) return false;
+  if ((spec.params.CRM_meta_on_fail ?? "restart") !== "restart") return false;
+  const check = getCheck(context, resource);
+  return check !== undefined && (check.method ?? "ready") === "ready" && isSelfContained(context.state, resource);
+}
+
+function provesRunning({ operation }: OperationSpec, { kind, rc }: OperationResult): boolean {
+  const isRunning = withoutDegraded(rc) === OcfRc.ok || withoutDegraded(rc) === OcfRc.promoted;
+  return kind === "exited" && isRunning && ["start", "migrate_from", "monitor"].includes(operation);
+}
+
+function forgetProblem(context: StepContext, resource: ResourceId): void {
+  const check = getCheck(context, resource);
+  if (check && preventsStart(check.problem)) setProblem(context, resource, check, undefined);
+}
+
+export function handleCheckResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
+  const { state, now } = context;
+  const entry = Object.entries(state.readinessChecks).find(([, { running }]) => running === correlationId);
+  if (!entry) return;
+  const [resource, check] = entry;
+  const isHeld = (held: HeldFailure) => held.resource === resource;
+  const explainsFailure = state.heldFailures.some(isHeld) && result.method === "ready";
+  const verdict = interpretResult(state, resource, result);
+  const block = explainsFailure && verdict?.state === "unready" ? nextBlock(check, now.mono) : check.block;
+  const isBlocked = block !== undefined && now.mono < block.until;
+  const isDisproved = activeResources(state).has(resource) && !isBlocked && !check.problem;
+  const since = check.problem?.since ?? Math.max(0, Math.floor(now.wall / 1000));
+  let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
+  if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
+  else if (problem?.state === "unready" && isDisproved) problem = undefined;
+  const due = Math.min(check.due, nextDue(context, problem), isBlocked && problem ? block.until : Infinity);
+  updateCheck(context, resource, { running: undefined, method: result.method, due, block });
+  setProblem(context, resource, check, problem);
+  // The DC must know of the block when it reacts to the failure.
+  reportReadiness(context);
+  // The precondition may have returned between the failure and this check.
+  releaseFailures(context, isHeld, explainsFailure && (preventsStart(problem) || preventsStart(check.problem)));
+}
+
+/** A monitor that fails again before the resource has been stopped does not lengthen the block. */
+function nextBlock({ block }: Check, now: number): Check["block"] {
+  if (block && now < block.until) return block;
+  const count = block?.count ?? 0;
+  return { count: count + 1, until: now + Math.min(MAX_BLOCK_MS, FIRST_BLOCK_MS * 2 ** count) };
+}
+
+function setProblem(
+  context: StepContext,
+  resource: ResourceId,
+  { problem: previous }: Check,
+  problem: ReadinessProblem | undefined,
+): void {
+  updateCheck(context, resource, { problem, ...(preventsStart(problem) ? {} : { block: undefined }) });
+  if (problem?.state === previous?.state) return;
+  const subject = resource || "this node";
+  const summary = preventsStart(problem) ? `${subject} cannot start here` : subject;
+  context.trace(
+    problem ? "warn" : "info",
+    "operation.readiness",
+    { resource, state: problem?.state ?? "ready" },
+    problem ? `${summary}: ${problem.reason}` : `${subject} no longer has a readiness problem`,
+  );
+}
+
+/** Reports the failures whose check takes too long. They count as ordinary failures. */
+export function releaseOverdueFailures(context: StepContext): void {
+  releaseFailures(context, ({ until }) => until <= context.now.mono, false);
+}
+
+function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) => boolean, notReady: boolean): void {
+  const { heldFailures } = context.state;
+  const selected = heldFailures.filter(isSelected);
+  if (selected.length === 0) return;
+  setReadinessState(context, { heldFailures: heldFailures.filter((held) => !isSelected(held)) });
+  for (const { correlationId, result } of selected)
+    handleOperationFinished(context, correlationId, notReady ? { ...result, notReady } : result);
+}

@@ -1,0 +1,77 @@
+/** State of the readiness checks. All times are monotonic. */
+import type { Values } from "../../cib/configuration.js";
+import type { ReadinessProblem } from "../../cib/readiness.js";
+import type { Revision } from "../../cib/revision.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
+import type { RequestOrigin } from "../../protocol/client-api.js";
+import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
+import type { TakeoverPlan } from "../../scheduler/takeover.js";
+
+export interface ReadinessSlice {
+  readonly readinessPlan: CheckPlan | undefined;
+  /** One for each target of the plan, and one for `WHOLE_NODE`. Empty while checks are disabled. */
+  readonly readinessChecks: Readonly<Record<ResourceId, Check>>;
+  /** When the next check can start. */
+  readonly readinessDue: number;
+  /** The problems that the checks have found, as node attributes (cib/readiness.ts). */
+  readonly readiness: Values;
+  /** The last report to the DC, until the status shows it. */
+  readonly readinessSent: { readonly attributes: Values; readonly view: ViewId; readonly at: number } | undefined;
+  /** Set while the DC waits for fresh results. */
+  readonly readinessRound: { readonly view: ViewId; readonly number: number; readonly since: number } | undefined;
+  readonly heldFailures: readonly HeldFailure[];
+}
+
+/** What this node checks, and the inputs from which that was computed. */
+export interface CheckPlan extends TakeoverPlan {
+  readonly revision: Revision;
+  readonly attributes: Values | undefined;
+  /** The time between two checks of a resource that is ready. */
+  readonly intervalMs: Millis;
+  /** Planning takes time in a large cluster, so its rate is limited. */
+  readonly keepUntil: number;
+}
+
+export interface Check {
+  /** Infinity while the check runs, unless it must be repeated. */
+  readonly due: number;
+  /** The correlation ID of the latest run, while it lasts. Results of earlier runs are ignored. */
+  readonly running?: number | undefined;
+  /** Undefined before the first result. */
+  readonly method?: ReadinessResult["method"] | undefined;
+  readonly problem?: ReadinessProblem | undefined;
+  /** While the problem lasts: how often it has blocked the resource, and when the latest block ends. */
+  readonly block?: { readonly count: number; readonly until: number } | undefined;
+}
+
+/** The result of a failed operation, which is reported when a check has looked for its cause. */
+export interface HeldFailure {
+  readonly resource: ResourceId;
+  readonly correlationId: number;
+  readonly result: OperationResult;
+  readonly until: number;
+}
+
+export interface ReadinessDcSlice {
+  /** The `check-readiness` requests in progress. */
+  readonly readinessRequests: readonly {
+    readonly client: RequestOrigin;
+    readonly round: number;
+    readonly waitingFor: readonly NodeName[];
+    readonly until: number;
+  }[];
+}
+
+export const INITIAL_READINESS_STATE: ReadinessSlice = {
+  readinessPlan: undefined,
+  readinessChecks: {},
+  readinessDue: Infinity,
+  readiness: {},
+  readinessSent: undefined,
+  readinessRound: undefined,
+  heldFailures: [],
+};
+
+export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { readinessRequests: [] };

@@ -1,0 +1,77 @@
+/**
+ * Interprets the result of a check.
+ *
+ * On a standby, a check can fail merely because a resource that starts earlier is not there yet, such as the file
+ * system that holds the configuration. Such a failure says nothing, and is not reported.
+ */
+import type { AgentName } from "../../cib/configuration.js";
+import type { ReadinessProblem } from "../../cib/readiness.js";
+import type { ResourceId } from "../../model/names.js";
+import { describeExitCode, OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
+import type { ReadinessResult } from "../../protocol/host-io.js";
+import type { NodeState } from "../context/state.js";
+
+const ADDRESS_AGENT = /^(vip|IPaddr2?|IPv6addr)$/;
+/** Agents that provide no file or device for a later resource. */
+const NETWORK_SERVICE_AGENT = /^(haproxy|nginx|httpd|apache|ping|check)$/;
+/** Agents and units that create network interfaces. */
+const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-/i;
+
+export function isAddress({ type }: AgentName): boolean {
+  return ADDRESS_AGENT.test(type);
+}
+
+/** The resources that may be active on this node. Instances of a unique clone count as their primitive. */
+export function activeResources({ execution }: NodeState): ReadonlySet<ResourceId> {
+  return new Set(Object.keys(execution.active).map(primitiveId));
+}
+
+export function primitiveId(instance: ResourceId): ResourceId {
+  return instance.replace(/:\d+$/, "");
+}
+
+/** Undefined if the resource is ready, or if the result is inconclusive. */
+export function interpretResult(
+  state: NodeState,
+  resource: ResourceId,
+  { method, kind, rc, exitReason }: ReadinessResult,
+): Omit<ReadinessProblem, "since"> | undefined {
+  if (kind === "exited" && (rc === OcfRc.ok || rc === OcfRc.unimplemented)) return undefined;
+  const reason = exitReason || `${method}: ${describeExitCode(rc)}`;
+  if (kind === "not-run" && rc !== OcfRc.error) return { state: "unready", reason };
+  if (rc === OcfRc.degraded) return { state: "warning", reason };
+  const active = activeResources(state);
+  const absent = dependenciesOf(state, resource).filter(({ id }) => !active.has(id));
+  if (absent.some(({ mayProvide }) => mayProvide)) return undefined;
+  // Not written for standbys: it may try to bind an absent address, or report that the resource is not running.
+  if (method === "validate-all" && (rc === OcfRc.notRunning || (absent.length > 0 && rc !== OcfRc.notInstalled)))
+    return undefined;
+  if (kind !== "exited") return { state: "warning", reason: `the readiness check did not finish: ${reason}` };
+  return { state: "unready", reason };
+}
+
+/** Whether a check says as much about the resource on a standby as it does during a start. */
+export function isSelfContained(state: NodeState, resource: ResourceId): boolean {
+  return !dependenciesOf(state, resource).some(({ mayProvide }) => mayProvide);
+}
+
+/** The direct and indirect dependencies, each with whether it may provide something that the check needs. */
+function dependenciesOf({ readinessPlan }: NodeState, resource: ResourceId): { id: ResourceId; mayProvide: boolean }[] {
+  const targetOf = (id: ResourceId) => getOwn(readinessPlan?.targets ?? {}, id);
+  const target = targetOf(resource);
+  if (!target) return [];
+  const reached = new Set(target.dependencies);
+  for (const id of reached) for (const next of targetOf(id)?.dependencies ?? []) reached.add(next);
+  reached.delete(resource);
+  // A dependency that is not a target never starts here, so it cannot change the result.
+  return [...reached].flatMap((id) => {
+    const agent = targetOf(id)?.spec.agent;
+    return agent ? { id, mayProvide: mayProvideFor(agent, target.spec.agent) } : [];
+  });
+}
+
+function mayProvideFor(dependency: AgentName, dependent: AgentName): boolean {
+  if (isAddress(dependent)) return INTERFACE_AGENT.test(dependency.type);
+  return !isAddress(dependency) && !NETWORK_SERVICE_AGENT.test(dependency.type);
+}

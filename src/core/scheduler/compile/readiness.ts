@@ -1,0 +1,80 @@
+/**
+ * Quorate rule: keeps instances away from nodes that are not ready for them (cib/readiness.ts).
+ *
+ * A check can be wrong or out of date, so on its own it yields only a penalty. The solver ranks what runs above all
+ * scores, so the node is still used if there is no other. Only a failed operation turns the penalty into a ban.
+ *
+ * Never: a check stops or moves a healthy instance.
+ */
+import { preventsStart, readinessAttributeResource, readinessProblem } from "../../cib/readiness.js";
+import { append, at } from "../../model/collections.js";
+import { INFINITY } from "../../model/score.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import type { Relation } from "../solve/problem.js";
+import type { CompileContext } from "./context.js";
+import type { CompiledInstance } from "./instances.js";
+import { ban, termsOn } from "./preference.js";
+import type { Source, Term } from "./source.js";
+
+/** Outweighs even infinite preferences, including those of the other members of a group. */
+const PENALTY = -100 * INFINITY;
+
+export function withReadiness(
+  { settings }: CompileContext,
+  instances: readonly CompiledInstance[],
+  relations: readonly Relation<Source>[],
+): readonly CompiledInstance[] {
+  const nodes = settings.nodes.filter(({ attributes }) => Object.keys(attributes).some(readinessAttributeResource));
+  if (nodes.length === 0) return instances;
+  const partners = colocatedPartners(relations);
+  return instances.map((instance) => {
+    const { observed } = instance;
+    const preferences = [...instance.preferences];
+    const penalties = new Map<number, Term>();
+    for (const { index: node, attributes } of nodes) {
+      const problem = readinessProblem(attributes, observed.resource.id);
+      if (!preventsStart(problem) || isHealthyOn(observed, node)) continue;
+      const source: Source = { kind: "not-ready", reason: problem.reason };
+      if (problem.state === "blocked") preferences.push(ban(source, (each) => each === node));
+      else if (!colocatedSet(partners, observed.index).some((each) => holdsNode(at(instances, each), node)))
+        penalties.set(node, { source, score: PENALTY });
+    }
+    return { ...instance, preferences, penalties };
+  });
+}
+
+function isHealthyOn({ active }: ObservedInstance, node: number): boolean {
+  return active.some((activity) => activity.node === node && !activity.failure);
+}
+
+/** Whether a penalty on this node would drive the instance away, or override an administrator's forced move. */
+function holdsNode({ observed, current, preferences }: CompiledInstance, node: number): boolean {
+  const wouldMove = observed.kind !== "anonymous" || current?.role === "Promoted";
+  return (wouldMove && isHealthyOn(observed, node)) || termsOn(preferences, node, false).some(isRequestedMove);
+}
+
+function isRequestedMove({ source, score }: Term): boolean {
+  return score > 0 && (source.kind === "move" || (source.kind === "constraint" && source.id.startsWith("cli-prefer-")));
+}
+
+/** For each instance, those that a mandatory colocation ties it to, in either direction. */
+function colocatedPartners(relations: readonly Relation<Source>[]): ReadonlyMap<number, readonly number[]> {
+  const partners = new Map<number, number[]>();
+  for (const relation of relations) {
+    if (relation.kind !== "colocation" || relation.score < INFINITY) continue;
+    for (const dependent of relation.dependent.variables) {
+      for (const primary of relation.primary.variables) {
+        append(partners, dependent, primary);
+        append(partners, primary, dependent);
+      }
+    }
+  }
+  return partners;
+}
+
+/** The instance and all its direct and indirect partners. */
+function colocatedSet(partners: ReadonlyMap<number, readonly number[]>, instance: number): number[] {
+  const reached = new Set([instance]);
+  for (const each of reached) for (const partner of partners.get(each) ?? []) reached.add(partner);
+  return [...reached];
+}

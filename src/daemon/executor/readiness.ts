@@ -1,0 +1,41 @@
+/** The host's part of the readiness checks: chooses how to check a resource, and checks the node as a whole. */
+import { accessSync, constants, statfsSync } from "node:fs";
+import type { AgentMetadata } from "../../agents/metadata.js";
+import { errorSummary } from "../../core/model/invariant.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import type { ReadinessResult } from "../../core/protocol/host-io.js";
+
+const MIN_FREE_BYTES = 100e6;
+
+/** The result if there is no way to check. */
+export const UNCHECKED: ReadinessResult = { method: "none", kind: "exited", rc: OcfRc.ok, exitReason: "" };
+
+/** The best check that an OCF agent advertises. */
+export function checkMethod(metadata: AgentMetadata | undefined): ReadinessResult["method"] {
+  const methods = ["ready", "validate-all"] as const;
+  return methods.find((method) => metadata?.actions.some(({ name }) => name === method)) ?? "none";
+}
+
+export function notInstalled(exitReason: string): ReadinessResult {
+  return { method: "none", kind: "not-run", rc: OcfRc.notInstalled, exitReason };
+}
+
+/** Only ever warns, because a node with a full disk can still run resources. */
+export function checkStateDirectory(directory: string): ReadinessResult {
+  const exitReason = findDiskProblem(directory);
+  return { method: "ready", kind: "exited", rc: exitReason ? OcfRc.degraded : OcfRc.ok, exitReason };
+}
+
+function findDiskProblem(directory: string): string {
+  try {
+    accessSync(directory, constants.W_OK);
+    const { bavail, bsize, files, ffree } = statfsSync(directory);
+    if (files > 0 && ffree === 0) return `no free inodes in ${directory}, so changes cannot be saved`;
+    // Without the exact amount, the status does not change at every check.
+    return bavail * bsize >= MIN_FREE_BYTES
+      ? ""
+      : `less than ${MIN_FREE_BYTES / 1e6} MB free in ${directory}; changes cannot be saved once the disk is full`;
+  } catch (error) {
+    return `cannot write to ${directory}: ${errorSummary(error)}`;
+  }
+}

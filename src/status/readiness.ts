@@ -1,0 +1,39 @@
+/** The problems that the nodes' readiness checks have found (core/cib/readiness.ts). */
+import {
+  type ReadinessProblem,
+  readinessAttributeResource,
+  readinessProblem,
+  WHOLE_NODE,
+} from "../core/cib/readiness.js";
+import { type NodeName, type ResourceId, sortedKeys } from "../core/model/names.js";
+import type { ClusterView } from "../core/scheduler/current.js";
+
+export interface TakeoverProblem extends ReadinessProblem {
+  readonly node: NodeName;
+  /** The primitive, and the top-level resource that contains it. Both are empty for the node as a whole. */
+  readonly resource: ResourceId;
+  readonly service: ResourceId;
+}
+
+/** The problems of the online nodes, sorted by node and resource. */
+export function takeoverProblems({ nodes, settings }: Pick<ClusterView, "nodes" | "settings">): TakeoverProblem[] {
+  return nodes.flatMap(({ name: node, online }) => {
+    const attributes = (online && settings.nodesByName.get(node)?.attributes) || {};
+    return sortedKeys(attributes).flatMap((name) => {
+      const resource = readinessAttributeResource(name);
+      const problem = resource === undefined ? undefined : readinessProblem(attributes, resource);
+      if (resource === undefined || !problem) return [];
+      if (resource === WHOLE_NODE) return { ...problem, node, resource, service: resource };
+      const primitive = settings.resourcesById.get(resource);
+      if (primitive?.kind !== "primitive") return [];
+      return { ...problem, node, resource, service: (primitive.clone ?? primitive.group ?? primitive).id };
+    });
+  });
+}
+
+/** For example `lb2 cannot take over web: eth1 has no carrier (vip)`. */
+export function describeTakeoverProblem({ node, resource, service, state, reason }: TakeoverProblem): string {
+  if (resource === WHOLE_NODE) return `${node}: ${reason}`;
+  if (state === "warning") return `${resource} on ${node}: ${reason}`;
+  return `${node} cannot take over ${service}: ${reason}${service === resource ? "" : ` (${resource})`}`;
+}

@@ -1,0 +1,73 @@
+/** A standby that cannot take over is reported everywhere, and planned work does not send a service there. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { renderMetrics } from "../../src/cli/metrics/metrics.js";
+import { activeNodeNames } from "../../src/core/scheduler/current.js";
+import { checkHealth } from "../../src/status/health.js";
+import { statusJson } from "../../src/status/json.js";
+import { buildStatusModel } from "../../src/status/model.js";
+import { CommandRunner } from "./support/command-runner.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+const CONFIGURATION = `primitive vip ocf:test:vip
+primitive proxy ocf:test:Checked
+group web vip proxy meta resource-stickiness=100
+location first web 10: lb1
+location never web -inf: lb3
+property stonith-enabled=false readiness-check-interval=24h`;
+const PROBLEM = /lb2 cannot take over web: simulated: not installed \(proxy\)/;
+
+let cluster: SimulatedCluster;
+let runner: CommandRunner;
+
+before(async () => {
+  cluster = await SimulatedCluster.open(CONFIGURATION);
+  runner = await CommandRunner.start(cluster.socket);
+});
+after(async () => {
+  await runner.close();
+  await cluster.close();
+});
+
+const crm = (line: string) => runner.run("crm", line.split(" "));
+const model = () => buildStatusModel(cluster.state, Date.now());
+
+function settledNodes(): string[] {
+  cluster.settle();
+  return model().view.resources.flatMap(activeNodeNames);
+}
+
+test("planned work that needs an unready node is refused", async () => {
+  for (const node of ["lb2", "lb3"]) cluster.setPrecondition(node, "proxy", "misjudged");
+  const lines = ["move web lb2", "move web lb2 --pin", "move web force", "ban web"].map((line) => `resource ${line}`);
+  for (const line of [...lines, "node standby lb1", "cluster stop lb1"]) {
+    const { exitCode, stderr } = await crm(line);
+    assert.equal(exitCode, 107, `${line}: ${stderr}`);
+    assert.match(stderr, PROBLEM);
+  }
+  assert.deepEqual(settledNodes(), ["lb1"]);
+});
+
+test("the problem is reported, but not for a node that may never run the service", async () => {
+  assert.match((await crm("status")).stdout, PROBLEM);
+  assert.match((await crm("explain web lb2")).stdout, /lb2 cannot take over web: simulated/);
+  assert.match(checkHealth(model()).text, PROBLEM);
+  assert.deepEqual(
+    statusJson(model()).readiness.map(({ node, service, state }) => [node, service, state]),
+    [["lb2", "web", "unready"]],
+  );
+  assert.match(await renderMetrics(model()), /^quorate_readiness_problem\{node="lb2",service="web".* 1$/m);
+});
+
+test("a forced move overrides the check", async () => {
+  assert.equal((await crm("--force resource move web lb2")).exitCode, 0);
+  assert.deepEqual(settledNodes(), ["lb2"]);
+});
+
+test("a node that has just been repaired is not refused", async () => {
+  cluster.setPrecondition("lb1", "vip", "missing");
+  assert.equal((await crm("resource move web lb1")).exitCode, 107);
+  cluster.setPrecondition("lb1", "vip", "met");
+  assert.equal((await crm("resource move web lb1")).exitCode, 0);
+  assert.deepEqual(settledNodes(), ["lb1"]);
+});
