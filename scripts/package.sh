@@ -43,6 +43,8 @@ link_commands() {
 copy_programs
 link_commands
 cp systemd/*.service "$root/usr/lib/systemd/system"
+# postinst creates this copy of the programs.
+sed -i 's|^ExecStart=quorated|ExecStart=/usr/lib/quorate-runtime/current/bin/quorated.js|' "$root/usr/lib/systemd/system/quorated.service"
 install -D -t "$root/usr/lib/systemd/system-generators" systemd/quorate-generator
 cp -r README.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md NOTICE benchmarks docs examples deploy/debian/copyright "$doc"
 gzip -9n <CHANGELOG.md >"$doc/changelog.gz"

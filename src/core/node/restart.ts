@@ -5,7 +5,7 @@
  * `restartTimeoutMs` in the node's status, and grants the restart once every member has acknowledged that. The node
  * then waits for its running operations and exits. fencer/restart-grace.ts is the peers' side of the wait.
  *
- * If the restart cannot be announced, the node shuts down cleanly instead, which moves its resources away.
+ * If the resources cannot keep running, the node announces a timeout of 0, and shuts down cleanly when it is its turn.
  *
  * Never: a node exits with resources running before every member of its view knows of the restart; two members of a
  * view restart at the same time.
@@ -14,6 +14,7 @@
 
 import { ANNOUNCED_RESTART_LEVEL, BASE_FEATURE_LEVEL } from "../cib/feature-level.js";
 import { clusterProperty } from "../cib/options/registry.js";
+import type { NodeStatus } from "../cib/status.js";
 import { EXTENDED_LEASE_MS } from "../lease/lease.js";
 import { actingView } from "../membership/membership.js";
 import { memberNames, type View } from "../membership/view.js";
@@ -21,17 +22,20 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { type Cause, cause } from "../model/trace.js";
 import { sameViewId } from "../model/view-id.js";
+import { evaluateQuorum } from "../quorum/quorum.js";
 import { isAttributeSet } from "../scheduler/observe/nodes.js";
-import { newestRevision } from "./context/queries.js";
+import { currentMembershipConfig, newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { unextendedAddresses, usesLeases } from "./executor/address-leases.js";
 import { writeJournal } from "./journal/replication.js";
+import { grantedWitnessVotes } from "./quorum/witness-client.js";
 import { changeStatus } from "./replication/broadcast.js";
 import { beginShutdown } from "./shutdown.js";
+import type { RestartRequest } from "./shutdown-state.js";
 import { driveMembership, leaveView } from "./view-changes.js";
 import { setShutdownDcState, setShutdownState } from "./writer.js";
 
-/** A cluster that retries a failing operation is never idle. After this time, a gap between transitions suffices. */
+/** A cluster may never become idle, and a node that left may never return. After this time, neither is waited for. */
 const IDLE_TIMEOUT_MS: Millis = 30_000;
 /** In token timeouts: the time that the other members get to extend their leases, and the limit for this node's own. */
 const PEER_EXTENSION_TOKENS = 1;
@@ -53,34 +57,42 @@ export function advanceRestart(context: StepContext): void {
 }
 
 export function handleRestartGranted(context: StepContext): void {
-  const { restart } = context.state;
-  if (restart) setShutdownState(context, { restart: { ...restart, grantedAt: context.now.mono } });
+  const { restart, status } = context.state;
+  if (!restart) return;
+  if (status.nodes[context.self]?.restartTimeoutMs === 0) beginShutdown(context);
+  else setShutdownState(context, { restart: { ...restart, grantedAt: context.now.mono } });
 }
 
 function announceRestart(context: StepContext, view: View): void {
-  const obstacle = findObstacle(context, view);
+  const older = olderMembers(context, view);
+  const obstacle = findObstacle(context, older);
   if (obstacle) {
-    const text = `cannot leave the resources running during the restart: ${obstacle.text}`;
-    context.trace("info", "node.restart-not-announced", { cause: obstacle }, text);
+    const text = `the resources will be moved away for the restart: ${obstacle.text}`;
+    context.trace("info", "node.restart-moves-resources", { cause: obstacle }, text);
+  }
+  if (older.length > 0) {
     beginShutdown(context);
     return;
   }
-  const timeoutMs = restartTimeoutMs(context);
+  const timeoutMs = obstacle ? 0 : restartTimeoutMs(context);
   setShutdownState(context, { restart: { view: view.id } });
-  context.trace("info", "node.restart-announced", { timeoutMs }, "restarting: waiting until the cluster is idle");
+  context.trace("info", "node.restart-announced", { timeoutMs }, "restarting: waiting for the DC's permission");
   context.send([view.id.node], { kind: "request-restart", view: view.id, timeoutMs });
 }
 
-function findObstacle(context: StepContext, view: View): Cause | undefined {
-  const { peerInfo, watchdog } = context.state;
+function olderMembers({ state, self }: StepContext, view: View): readonly NodeName[] {
+  const levelOf = (node: NodeName) => state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
+  return memberNames(view).filter((node) => node !== self && levelOf(node) < ANNOUNCED_RESTART_LEVEL);
+}
+
+/** Why the resources cannot keep running, or undefined if they can. */
+function findObstacle(context: StepContext, older: readonly NodeName[]): Cause | undefined {
+  if (older.length > 0) return cause("older-members", [older], `Quorate on ${older.join(", ")} is too old`);
   if (restartTimeoutMs(context) === 0) return cause("disabled", [], "daemon-restart-timeout is 0");
   // An armed watchdog would reset a slow node. Without it, the peers could not recover from a failed restart.
-  if (watchdog.device === "armed" || watchdog.device === "opening")
-    return cause("watchdog", [], "this node relies on watchdog fencing");
-  const older = memberNames(view).filter(
-    (node) => node !== context.self && (peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL) < ANNOUNCED_RESTART_LEVEL,
-  );
-  return older.length > 0 ? cause("older-members", [older], `Quorate on ${older.join(", ")} is too old`) : undefined;
+  const { watchdog, settings } = context.state;
+  const usesWatchdog = watchdog.device === "armed" || (settings.watchdog !== undefined && watchdog.timeoutMs > 0);
+  return usesWatchdog ? cause("watchdog", [], "this node relies on watchdog fencing") : undefined;
 }
 
 /** Once a leased address has expired the service is down, so its holder asks the peers to wait no longer than that. */
@@ -123,11 +135,12 @@ export function handleRestartRequest(context: StepContext, node: NodeName, timeo
   setShutdownDcState(context, { restartRequests: [...context.dc.restartRequests, request] });
 }
 
-/** Grants the oldest request if that disturbs nothing. Called after every step of a DC whose view is ready. */
+/** Grants the oldest request that disturbs nothing. Called after every step of a DC whose view is ready. */
 export function grantNextRestart(context: StepContext): void {
-  const [request, ...restartRequests] = context.dc.restartRequests;
-  if (!request || !isQuiet(context, request.receivedAt)) return;
-  setShutdownDcState(context, { restartRequests });
+  const { restartRequests } = context.dc;
+  const request = restartRequests.find((each) => isQuiet(context, each) && !wouldResetPeers(context, each.node));
+  if (!request) return;
+  setShutdownDcState(context, { restartRequests: restartRequests.filter((each) => each !== request) });
   const { node, timeoutMs } = request;
   const status = context.state.status.nodes[node];
   if (status?.state !== "member") return;
@@ -136,11 +149,25 @@ export function grantNextRestart(context: StepContext): void {
   changeStatus(context, [change], { kind: "grant-restart", node });
 }
 
-function isQuiet({ state, dc, now }: StepContext, waitingSince: number): boolean {
-  const isAbsenceExpected = Object.values(state.status.nodes).some(
-    ({ awaited, restartTimeoutMs }) => awaited !== undefined || restartTimeoutMs !== undefined,
-  );
-  if (isAbsenceExpected || dc.writing || dc.transition) return false;
+function isQuiet({ state, dc, now }: StepContext, { timeoutMs, receivedAt }: RestartRequest): boolean {
+  const nodes = Object.values(state.status.nodes);
+  if (nodes.some(isLeavingOrAwaited) || dc.writing || dc.transition) return false;
   const isIdle = dc.schedulerRun === undefined && dc.rescheduleReason === undefined;
-  return isIdle || now.mono - waitingSince >= IDLE_TIMEOUT_MS;
+  // A node that has left may be restarting too, and will be needed to take the resources.
+  const mayLackTargets = timeoutMs === 0 && nodes.some((node) => node.state === "left");
+  return (isIdle && !mayLackTargets) || now.mono - receivedAt >= IDLE_TIMEOUT_MS;
+}
+
+function isLeavingOrAwaited({ state, attributes, awaited, restartTimeoutMs }: NodeStatus): boolean {
+  if (state !== "member") return awaited !== undefined;
+  return restartTimeoutMs !== undefined || attributes.shutdown !== undefined;
+}
+
+/** A member with an armed watchdog is reset if it loses quorum, so such a restart waits until more nodes are online. */
+function wouldResetPeers(context: StepContext, node: NodeName): boolean {
+  const { state, dc } = context;
+  const members = memberNames(dc.view).filter((member) => member !== node);
+  if (!members.some((member) => state.status.nodes[member]?.watchdogMs)) return false;
+  const config = currentMembershipConfig(state);
+  return !evaluateQuorum({ members, config, allSeen: true, witnessVotes: grantedWitnessVotes(context) }).quorate;
 }

@@ -16,7 +16,7 @@ interface RestartProgress {
   readonly grantedAt?: number;
 }
 
-interface RestartRequest {
+export interface RestartRequest {
   readonly node: NodeName;
   readonly timeoutMs: Millis;
   /** Monotonic time. */

@@ -41,7 +41,9 @@ type DaemonFault =
   | { readonly kind: "hang"; readonly node: NodeName; readonly component: HangingComponent }
   | { readonly kind: "frozen"; readonly node: NodeName }
   | { readonly kind: "slow-loop"; readonly node: NodeName; readonly lagMs: Millis }
-  | { readonly kind: "clean-stop"; readonly node: NodeName };
+  | { readonly kind: "clean-stop"; readonly node: NodeName }
+  /** The next daemon starts `downMs` after the exit. */
+  | { readonly kind: "upgrade"; readonly node: NodeName; readonly downMs: Millis };
 
 export type NetworkFault =
   | { readonly kind: "partition"; readonly groups: readonly (readonly NodeName[])[] }

@@ -49,6 +49,9 @@ export class FaultInjector<State> {
       case "clean-stop":
         if (world.machine(fault.node).daemon) world.shutdown(fault.node);
         return;
+      case "upgrade":
+        if (world.machine(fault.node).daemon) world.upgrade(fault.node, fault.downMs);
+        return;
       case "partition":
       case "bad-link":
       case "bad-network":
@@ -192,6 +195,7 @@ export class FaultInjector<State> {
       case "move":
       case "restart":
       case "cleanup":
+      case "upgrade":
       case "write":
         return;
       default:

@@ -102,6 +102,7 @@ const GENERATORS: readonly FaultGenerator[] = [
   ],
   [2, slowLoop],
   [2, ({ random, node }) => ({ durationMs: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
+  [2, ({ random, node }) => ({ durationMs: 0, fault: { kind: "upgrade", node, downMs: random.between(200, 25_000) } })],
   [
     3,
     ({ random, nodes }) =>

@@ -142,7 +142,7 @@ export class Effects<State> {
   }
 
   #hasAnnouncedRestart({ node, state }: Daemon<State>): boolean {
-    return this.world.core.clusterState(state).status.nodes[node]?.restartTimeoutMs !== undefined;
+    return (this.world.core.clusterState(state).status.nodes[node]?.restartTimeoutMs ?? 0) > 0;
   }
 
   #probeMachine(daemon: Daemon<State>, peer: NodeName): void {

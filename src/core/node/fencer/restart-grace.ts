@@ -95,7 +95,7 @@ export function recordAnnouncedExits(context: StepContext, view: View): void {
   for (const [node, { state, incarnation, restartTimeoutMs }] of Object.entries(context.state.status.nodes)) {
     const isMissing = state === "member" && !memberNames(view).includes(node);
     const isKnown = (context.state.peerExits[node]?.incarnation ?? -1) >= incarnation;
-    if (restartTimeoutMs !== undefined && isMissing && !isKnown)
+    if (restartTimeoutMs && isMissing && !isKnown)
       recordPeerExit(context, node, { incarnation, at: mono, since: mono });
   }
 }
@@ -170,7 +170,7 @@ export function graceDeadline(dc: DcState): number {
 /** True if the view would be quorate with the nodes whose announced restart it is waiting for. */
 export function awaitsRestartForQuorum({ state, dc }: StepContext): boolean {
   const restarting = Object.entries(state.status.nodes).flatMap(([node, { awaited, restartTimeoutMs }]) =>
-    awaited && restartTimeoutMs !== undefined ? [node] : [],
+    awaited && restartTimeoutMs ? [node] : [],
   );
   if (restarting.length === 0) return false;
   const members = [...memberNames(dc.view), ...restarting];
@@ -195,11 +195,11 @@ function findGracePeriods(context: StepContext, nodes: NodeStatuses): readonly G
   return lost.flatMap((node) => {
     const exit = context.state.peerExits[node];
     if (!exit) return [];
-    const timeoutMs = nodes[node]?.restartTimeoutMs;
-    const announced = timeoutMs !== undefined;
+    const timeoutMs = nodes[node]?.restartTimeoutMs ?? 0;
+    const announced = timeoutMs > 0;
     const isSilentLoss = lostWithoutExit.includes(node) || epochOf(node) <= lastSilentLossEpoch;
     if (isMachineDown(exit) || (isSilentLoss && !announced)) return [];
-    const until = Math.max(gracePeriodEnd(context, exit), exit.since + (timeoutMs ?? 0));
+    const until = Math.max(gracePeriodEnd(context, exit), exit.since + timeoutMs);
     return until > context.now.mono ? { node, announced, since: exit.since, until } : [];
   });
 }

@@ -194,7 +194,7 @@ function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatu
 
 /** Transient attributes, such as promotion scores, survive an announced restart. Their loss would move resources. */
 function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined): NodeStatus {
-  if (lastKnown?.restartTimeoutMs === undefined || lastKnown.incarnation === reported.incarnation) return reported;
+  if (!lastKnown?.restartTimeoutMs || lastKnown.incarnation === reported.incarnation) return reported;
   const { shutdown: _shutdown, ...kept } = lastKnown.attributes;
   return { ...reported, attributes: { ...kept, ...reported.attributes } };
 }
