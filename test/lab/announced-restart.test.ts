@@ -38,16 +38,11 @@ await inSystemdLab(import.meta.url, () => {
     const victim = cluster.node("lb3");
     await victim.writeFile("/etc/systemd/system/quorated.service.d/slow.conf", SLOW_START.replace("4", "80"));
     await victim.sh("systemctl daemon-reload; quorated --restart; sleep 3");
-    await victim.machine.powerOff();
+    await victim.machine.cutPower();
     await cluster.waitFor("lb3 is fenced", ({ state }) =>
       state.status.fencing.some((each) => each.state === "succeeded"),
     );
     const warnings = await Promise.all(["lb1", "lb2"].map((name) => cluster.node(name).journalctl("-p", "warning")));
-    console.log(
-      warnings.join(""),
-      await holder.journalctl("-u", "quorated"),
-      await holder.sh("ls -l /usr/lib/quorate-runtime; systemctl status quorated -n0"),
-    );
     assert.match(warnings.join(""), /lb3.*event=fencing\.succeeded/);
   });
 });
