@@ -11,7 +11,7 @@ import type { Values } from "./configuration.js";
  * - `unready`: a check predicts that a start would fail. The node is used only as a last resort.
  * - `blocked`: a start or monitor has failed, and a check has found the cause. The node is not used.
  */
-export type ReadinessState = "warning" | "unready" | "blocked";
+type ReadinessState = "warning" | "unready" | "blocked";
 
 export interface ReadinessProblem {
   readonly state: ReadinessState;

@@ -12,7 +12,7 @@ import type { NodeSettings, PrimitiveSettings } from "./resolve/settings.js";
 import { agentEnvironment } from "./sequence/agent-environment.js";
 import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 
-export interface TakeoverTarget {
+interface TakeoverTarget {
   /** The `ready` operation. For a unique clone it names the first instance. */
   readonly spec: OperationSpec;
   /** The primitives that it is colocated with or ordered after, directly. */

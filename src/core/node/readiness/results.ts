@@ -37,7 +37,8 @@ export function finishOperation(context: StepContext, correlationId: number, res
   // The results of one resource must stay in order.
   releaseFailures(context, (held) => held.resource === resource, false);
   if (mayLackPrecondition(context, resource, call, result)) {
-    const held = { resource, correlationId, result, until: context.now.mono + MAX_HOLD_MS };
+    const { mono } = context.now;
+    const held = { resource, correlationId, result, startedAt: mono - result.execMs, until: mono + MAX_HOLD_MS };
     setReadinessState(context, { heldFailures: [...context.state.heldFailures, held] });
     startCheck(context, resource);
     return;
@@ -83,18 +84,20 @@ export function handleCheckResult(context: StepContext, correlationId: number, r
   const verdict = interpretResult(state, resource, result);
   const block = explainsFailure && verdict?.state === "unready" ? nextBlock(check, now.mono) : check.block;
   const isBlocked = block !== undefined && now.mono < block.until;
-  const isDisproved = activeResources(state).has(resource) && !isBlocked && !check.problem;
+  const isDisproved = activeResources(state).has(resource) && !isBlocked && !preventsStart(check.problem);
   const since = check.problem?.since ?? Math.max(0, Math.floor(now.wall / 1000));
   let problem: ReadinessProblem | undefined = verdict && { ...verdict, since };
   if (problem?.state === "unready" && isBlocked) problem = { ...problem, state: "blocked" };
   else if (problem?.state === "unready" && isDisproved) problem = undefined;
   const due = Math.min(check.due, nextDue(context, problem), isBlocked && problem ? block.until : Infinity);
-  updateCheck(context, resource, { running: undefined, method: result.method, due, block });
+  const recoveredAt = preventsStart(check.problem) && !preventsStart(problem) ? now.mono : check.recoveredAt;
+  updateCheck(context, resource, { running: undefined, method: result.method, due, block, recoveredAt });
   setProblem(context, resource, check, problem);
   // The DC must know of the block when it reacts to the failure.
   reportReadiness(context);
-  // The precondition may have returned between the failure and this check.
-  releaseFailures(context, isHeld, explainsFailure && (preventsStart(problem) || preventsStart(check.problem)));
+  // The precondition may have returned since the operation began.
+  const wasUnready = state.heldFailures.some((held) => isHeld(held) && held.startedAt <= (recoveredAt ?? -Infinity));
+  releaseFailures(context, isHeld, explainsFailure && (preventsStart(problem) || wasUnready));
 }
 
 /** A monitor that fails again before the resource has been stopped does not lengthen the block. */

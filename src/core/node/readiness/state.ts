@@ -42,6 +42,8 @@ export interface Check {
   /** Undefined before the first result. */
   readonly method?: ReadinessResult["method"] | undefined;
   readonly problem?: ReadinessProblem | undefined;
+  /** When a check last found the resource ready after it had not been. */
+  readonly recoveredAt?: number | undefined;
   /** While the problem lasts: how often it has blocked the resource, and when the latest block ends. */
   readonly block?: { readonly count: number; readonly until: number } | undefined;
 }
@@ -51,6 +53,7 @@ export interface HeldFailure {
   readonly resource: ResourceId;
   readonly correlationId: number;
   readonly result: OperationResult;
+  readonly startedAt: number;
   readonly until: number;
 }
 
