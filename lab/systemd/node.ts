@@ -101,8 +101,8 @@ export class SystemdNode extends ClusterNode {
     for (const deadline = monotonicMs() + TIMEOUT_MS; monotonicMs() < deadline; await delay(POLL_MS)) {
       if (await condition()) return;
     }
-    const jobs = this.machine.alive ? (await this.machine.run(["systemctl", "list-jobs"])).stdout : "it is off";
-    throw new LabError(`${this.name} has not ${state} within ${TIMEOUT_MS / 1000} s: ${jobs}`);
+    const log = this.machine.alive ? await this.journalctl("--lines=60", "--output=cat") : "it is off";
+    throw new LabError(`${this.name} has not ${state} within ${TIMEOUT_MS / 1000} s:\n${log}`);
   }
 
   /** Writes to the overlay's upper directory, which is allowed only while the overlay is not mounted. */

@@ -35,7 +35,7 @@ export class BusFailure extends Error {
 export interface Method {
   readonly member: string;
   readonly signature?: string;
-  readonly body?: readonly string[];
+  readonly body?: readonly (string | number)[];
   /** Defaults to the systemd manager. */
   readonly path?: string;
   readonly interface?: string;

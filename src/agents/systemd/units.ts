@@ -6,6 +6,7 @@
  * produce a wrong result.
  */
 import { EventEmitter } from "node:events";
+import { DAEMON_UNIT, JobOrder } from "./job-order.js";
 import { SystemdBus, withDeadline } from "./systemd-bus.js";
 
 const POLL_INTERVAL_MS = 1000;
@@ -26,12 +27,21 @@ export interface UnitState {
   /** UnitFileState: `enabled`, `disabled`, `static`, `masked`... */
   readonly fileState: string;
   readonly hasJob: boolean;
+  /** 0 if there is none. */
+  readonly jobId: number;
+  /** The units that this one is ordered after, and before. */
+  readonly after: readonly string[];
+  readonly before: readonly string[];
+  /** The units that are stopped together with this one. */
+  readonly dependents: readonly string[];
   /** The unit's files have changed since systemd read them. */
   readonly needsReload: boolean;
 }
 
 export interface JobOutcome {
   readonly state: UnitState;
+  /** False if the deadline has passed. */
+  readonly finished: boolean;
   /** `done`, `failed`, `timeout`, `dependency`, `canceled`...; undefined if no signal was received. */
   readonly result: string | undefined;
 }
@@ -69,6 +79,7 @@ export class SystemdUnits {
     const path = String(await this.bus.call({ member: "LoadUnit", signature: "s", body: [unit] }, deadline));
     const properties = await this.properties(path, "Unit", deadline);
     const text = (name: string) => String(properties[name] ?? "");
+    const list = (name: string) => (properties[name] ?? []) as readonly string[];
     const [job] = Array.isArray(properties.Job) ? properties.Job : [0];
     return {
       path,
@@ -78,6 +89,10 @@ export class SystemdUnits {
       sub: text("SubState"),
       fileState: text("UnitFileState"),
       hasJob: Number(job) !== 0,
+      jobId: Number(job),
+      after: list("After"),
+      before: list("Before"),
+      dependents: ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf"].flatMap(list),
       needsReload: properties.NeedDaemonReload === true,
     };
   }
@@ -95,11 +110,28 @@ export class SystemdUnits {
 
   /** Waits until the job finishes or the deadline passes. Like `systemctl start`, replaces a conflicting job. */
   start(unit: string, deadline: number): Promise<JobOutcome> {
-    return this.wait(unit, isIdle, deadline, "StartUnit");
+    // A shutdown replaces the start job by a stop job, which does not run until the cluster stops the unit.
+    const isFinished = async (state: UnitState) =>
+      isSteady(state) && (!state.hasJob || (await this.isDeadlocked(state, deadline)));
+    return this.wait(unit, isFinished, deadline, "StartUnit");
   }
 
   stop(unit: string, deadline: number): Promise<JobOutcome> {
-    return this.wait(unit, isIdle, deadline, "StopUnit");
+    const isFinished = async (state: UnitState) => {
+      await this.unblockStop(unit, state, deadline);
+      return isIdle(state);
+    };
+    return this.wait(unit, isFinished, deadline, "StopUnit");
+  }
+
+  /** Whether the unit is ordered after the daemon, directly or through other units. */
+  async isAfterDaemon({ after }: UnitState, deadline: number): Promise<boolean> {
+    const later = new Set([DAEMON_UNIT]);
+    for (const unit of later) {
+      if (after.includes(unit)) return true;
+      for (const next of (await this.state(unit, deadline)).before) if (next !== "shutdown.target") later.add(next);
+    }
+    return false;
   }
 
   /** Runs `daemon-reload` if the unit's files have changed. Concurrent callers share one reload. */
@@ -113,9 +145,24 @@ export class SystemdUnits {
     }
   }
 
+  private async isDeadlocked(state: UnitState, deadline: number): Promise<boolean> {
+    return state.hasJob && (await new JobOrder(this.bus, deadline).isDeadlocked(state.jobId));
+  }
+
+  /** Runs a deadlocked stop job. As in any other stop, the units that depend on this one are stopped first. */
+  private async unblockStop(unit: string, state: UnitState, deadline: number): Promise<void> {
+    if (!(await this.isDeadlocked(state, deadline))) return;
+    // Stopping a target such as local-fs.target would release the jobs of unrelated units.
+    const dependents = state.dependents.filter(
+      (other) => state.before.includes(other) && other !== DAEMON_UNIT && !other.endsWith(".target"),
+    );
+    await Promise.all(dependents.map((other) => this.stop(other, deadline)));
+    await this.bus.call({ member: "StopUnit", signature: "ss", body: [unit, "ignore-dependencies"] }, deadline);
+  }
+
   private async wait(
     unit: string,
-    isFinished: (state: UnitState) => boolean,
+    isFinished: (state: UnitState) => boolean | Promise<boolean>,
     deadline: number,
     job?: string,
   ): Promise<JobOutcome> {
@@ -125,10 +172,10 @@ export class SystemdUnits {
       for (;;) {
         const countBefore = listener.count;
         const state = await this.state(unit, deadline);
+        if (await isFinished(state)) return { state, finished: true, result: listener.result };
         const remainingMs = deadline - performance.now();
-        if (isFinished(state)) return { state, result: listener.result };
         const woken = listener.count !== countBefore || (await listener.next(Math.min(remainingMs, POLL_INTERVAL_MS)));
-        if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, result: listener.result };
+        if (!woken && remainingMs <= POLL_INTERVAL_MS) return { state, finished: false, result: listener.result };
       }
     } finally {
       listener.close();

@@ -16,7 +16,7 @@ import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { processStartTime } from "../system/process-start-time.js";
 import type { AgentResult } from "./agent-process.js";
-import { addDropIn, removeDropIn } from "./unit-drop-in.js";
+import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "./unit-drop-in.js";
 
 /** With thousands of units, `systemctl daemon-reexec` takes seconds. */
 const RETRY_WINDOW_MS = 10_000;
@@ -78,7 +78,10 @@ export class SystemdExecutor {
   private async monitor(unit: string, deadline: number): Promise<UnitResult> {
     const { state, pids } = await this.readState(unit, deadline);
     if (!isSteady(state)) return stillPending(unit, state);
-    if (RUNNING.includes(state.active)) return { ...exited(OcfRc.ok), pids };
+    if (RUNNING.includes(state.active)) {
+      await this.adoptUnit(unit, state, deadline);
+      return { ...exited(OcfRc.ok), pids };
+    }
     if (state.load === "not-found") return missingUnitResult("monitor", `unit ${unit} not found`);
     if (!NOT_RUNNING.includes(state.active)) return exited(OcfRc.error, `${unit} is ${state.active}`);
     const reason = state.active === "inactive" ? "" : await this.describe(unit, state, deadline);
@@ -99,12 +102,13 @@ export class SystemdExecutor {
   }
 
   private async start(unit: string, deadline: number): Promise<UnitResult> {
-    const { load } = await this.units.state(unit, deadline);
-    if (load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
-    addDropIn(unit);
+    const state = await this.units.state(unit, deadline);
+    if (state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
+    if (unit.endsWith(".service")) addDropIn(unit, NO_RESTART);
+    await this.addShutdownOrder(unit, state, deadline);
     await this.units.reloadIfNeeded(unit, deadline);
     const outcome = await this.units.start(unit, deadline);
-    if (!isIdle(outcome.state)) return stillPending(unit, outcome.state);
+    if (!outcome.finished) return stillPending(unit, outcome.state);
     if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
     return exited(
       OcfRc.error,
@@ -115,18 +119,39 @@ export class SystemdExecutor {
   private async stop(unit: string, deadline: number): Promise<UnitResult> {
     const initialState = await this.units.state(unit, deadline);
     const isStopped = isIdle(initialState) && NOT_RUNNING.includes(initialState.active);
-    const outcome = isStopped ? { state: initialState, result: undefined } : await this.units.stop(unit, deadline);
-    if (!isIdle(outcome.state)) return stillPending(unit, outcome.state);
+    const outcome = isStopped
+      ? { state: initialState, finished: true, result: undefined }
+      : await this.units.stop(unit, deadline);
+    if (!outcome.finished) return stillPending(unit, outcome.state);
     if (!NOT_RUNNING.includes(outcome.state.active))
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
     await this.releaseUnit(unit, deadline);
     return exited(OcfRc.ok);
   }
 
-  /** Removes the drop-in. Errors are ignored, because the stop itself has succeeded. */
+  /**
+   * Returns whether the drop-in was added. A unit that is ordered after the daemon gets none: systemd would break the
+   * resulting cycle by dropping an arbitrary stop job.
+   */
+  private async addShutdownOrder(unit: string, state: UnitState, deadline: number): Promise<boolean> {
+    if (hasDropIn(unit, SHUTDOWN_ORDER) || (await this.units.isAfterDaemon(state, deadline))) return false;
+    addDropIn(unit, SHUTDOWN_ORDER);
+    return true;
+  }
+
+  /** Orders a running unit that the cluster did not start. Errors are ignored, because the unit itself is healthy. */
+  private async adoptUnit(unit: string, state: UnitState, deadline: number): Promise<void> {
+    try {
+      if (await this.addShutdownOrder(unit, state, deadline)) await this.units.reloadIfNeeded(unit, deadline);
+    } catch {
+      // At worst, systemd stops the unit at shutdown without waiting for the cluster.
+    }
+  }
+
+  /** Removes the drop-ins. Errors are ignored, because the stop itself has succeeded. */
   private async releaseUnit(unit: string, deadline: number): Promise<void> {
     try {
-      if (removeDropIn(unit)) await this.units.reloadIfNeeded(unit, deadline);
+      if (removeDropIns(unit)) await this.units.reloadIfNeeded(unit, deadline);
     } catch {
       // A leftover drop-in only keeps systemd from restarting the unit automatically.
     }

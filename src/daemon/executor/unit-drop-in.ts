@@ -1,41 +1,62 @@
-/**
- * A runtime drop-in that overrides `Restart=` (systemd.service(5)) while the cluster manages a service, so that only
- * the cluster recovers it. Start adds the drop-in and stop removes it. Other unit types are never restarted and need
- * none.
- */
+/** Runtime drop-ins for the units that the cluster manages (systemd.unit(5)). Stopping a unit removes them. */
 import { mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { runtimeUnitDirectory } from "../../agents/systemd/unit-name.js";
 
-const CONTENT = `# While this file is here the cluster starts, stops and recovers this unit (quorated).
-[Service]
-Restart=no
-`;
-
-/** Throws file system errors. */
-export function addDropIn(unit: string): void {
-  if (!unit.endsWith(".service")) return;
-  const file = dropInPath(unit);
-  if (readIfExists(file) === CONTENT) return;
-  mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
-  writeFileSync(file, CONTENT, { mode: 0o644 });
+export interface DropIn {
+  readonly name: string;
+  readonly content: string;
 }
 
-/** Returns whether the drop-in existed. Throws file system errors. */
-export function removeDropIn(unit: string): boolean {
-  const file = dropInPath(unit);
-  if (readIfExists(file) === undefined) return false;
-  rmSync(file, { force: true });
+/** Only the cluster recovers a failed service. Other unit types are never restarted. */
+export const NO_RESTART: DropIn = {
+  name: "50-quorate.conf",
+  content: `# While this file is here the cluster starts, stops and recovers this unit (quorated).
+[Service]
+Restart=no
+`,
+};
+
+/** See systemd/quorate-resources.target. */
+export const SHUTDOWN_ORDER: DropIn = {
+  name: "50-quorate-shutdown.conf",
+  content: `# At shutdown, leave this unit running until the cluster stops it (quorated).
+[Unit]
+Before=quorate-resources.target
+`,
+};
+
+export function hasDropIn(unit: string, dropIn: DropIn): boolean {
+  return readIfExists(dropInPath(unit, dropIn)) === dropIn.content;
+}
+
+/** Throws file system errors. */
+export function addDropIn(unit: string, dropIn: DropIn): void {
+  if (hasDropIn(unit, dropIn)) return;
+  const file = dropInPath(unit, dropIn);
+  mkdirSync(dirname(file), { recursive: true, mode: 0o755 });
+  writeFileSync(file, dropIn.content, { mode: 0o644 });
+}
+
+/** Returns whether there were any. Throws file system errors. */
+export function removeDropIns(unit: string): boolean {
+  const files = [NO_RESTART, SHUTDOWN_ORDER].map((dropIn) => dropInPath(unit, dropIn));
+  if (files.every((file) => readIfExists(file) === undefined)) return false;
+  for (const file of files) rmSync(file, { force: true });
   try {
-    rmdirSync(dirname(file));
+    rmdirSync(dropInDirectory(unit));
   } catch {
     // The directory contains other drop-ins.
   }
   return true;
 }
 
-function dropInPath(unit: string): string {
-  return join(runtimeUnitDirectory(), `${unit}.d`, "50-quorate.conf");
+function dropInDirectory(unit: string): string {
+  return join(runtimeUnitDirectory(), `${unit}.d`);
+}
+
+function dropInPath(unit: string, { name }: DropIn): string {
+  return join(dropInDirectory(unit), name);
 }
 
 function readIfExists(file: string): string | undefined {

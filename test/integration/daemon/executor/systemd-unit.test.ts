@@ -182,7 +182,7 @@ test("start installs and loads the Restart=no drop-in, and stop removes it", {
   assert.deepEqual(readdirSync(runtimeUnits), []);
   assert.equal(systemd.calls.at(-1), "reload");
   await run("start", "web.socket");
-  assert.deepEqual(readdirSync(runtimeUnits), []);
+  assert.deepEqual(readdirSync(join(runtimeUnits, "web.socket.d")), ["50-quorate-shutdown.conf"]);
 });
 
 test("concurrent starts share reloads", { skip }, async (context) => {
