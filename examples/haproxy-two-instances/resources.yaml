@@ -1,4 +1,6 @@
 # crm configure load replace resources.yaml
+properties:
+  failure-retry-max-delay: 20s # keep retrying a resource that has failed on every node
 rsc_defaults:
   resource-stickiness: 100
 resources:

@@ -1,6 +1,7 @@
 # The cluster's resources: crm configure load replace web.yaml
 properties:
   stonith-enabled: true
+  failure-retry-max-delay: 20s # keep retrying a resource that has failed on every node
 rsc_defaults:
   resource-stickiness: 100
 resources:

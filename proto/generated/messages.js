@@ -18151,11 +18151,12 @@ export const quorate = $root.quorate = (() => {
         JournalEvent.prototype.repair = null;
         JournalEvent.prototype.scheduler = null;
         JournalEvent.prototype.fault = null;
+        JournalEvent.prototype.retry = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(JournalEvent.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "scheduler", "fault"]),
+            get: $util.oneOfGetter($oneOfFields = ["view", "quorum", "decided", "ordered", "operation", "transitionEnded", "revision", "fencing", "command", "stall", "disk", "link", "stopping", "awaited", "repair", "scheduler", "fault", "retry"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -18200,6 +18201,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.FaultEvent.encode(message.fault, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.scheduler != null && $Object.hasOwnProperty.call(message, "scheduler"))
                 $root.quorate.SchedulerHealth.encode(message.scheduler, writer.uint32(210).fork(), _depth + 1).ldelim();
+            if (message.retry != null && $Object.hasOwnProperty.call(message, "retry"))
+                $root.quorate.RetryEvent.encode(message.retry, writer.uint32(298).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -18350,6 +18353,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.fault = $root.quorate.FaultEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.fault);
                         message.kind = "fault";
+                        continue;
+                    }
+                case 37: {
+                        if (wireType !== 2)
+                            break;
+                        message.retry = $root.quorate.RetryEvent.decode(reader, reader.size(), $undefined, _depth + 1, message.retry);
+                        message.kind = "retry";
                         continue;
                     }
                 }
@@ -21107,6 +21117,124 @@ export const quorate = $root.quorate = (() => {
         };
 
         return FaultEvent;
+    })();
+
+    quorate.RetryEvent = (function() {
+
+        const RetryEvent = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RetryEvent.prototype.resource = "";
+        RetryEvent.prototype.node = "";
+        RetryEvent.prototype.attempt = 0;
+        RetryEvent.prototype.delayMs = 0;
+
+        RetryEvent.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.resource != null && $Object.hasOwnProperty.call(message, "resource") && message.resource !== "")
+                writer.uint32(10).string(message.resource);
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(18).string(message.node);
+            if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt") && !$Object.is(message.attempt, 0))
+                writer.uint32(25).double(message.attempt);
+            if (message.delayMs != null && $Object.hasOwnProperty.call(message, "delayMs") && !$Object.is(message.delayMs, 0))
+                writer.uint32(33).double(message.delayMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RetryEvent.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RetryEvent();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.resource = value;
+                        else
+                            delete message.resource;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.attempt = value;
+                        else
+                            delete message.attempt;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.delayMs = value;
+                        else
+                            delete message.delayMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RetryEvent;
     })();
 
     quorate.AwaitedEvent = (function() {

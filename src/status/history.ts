@@ -1,5 +1,6 @@
 /** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
 
+import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import { readinessProblem } from "../core/cib/readiness.js";
 import type { OperationRecord } from "../core/cib/status.js";
@@ -96,6 +97,8 @@ export interface FailureBan {
   readonly why: string;
   /** Expiry time in milliseconds since the epoch, or 0 if the ban lasts until cleanup. */
   readonly until: number;
+  /** When the DC will lift the ban for a retry, in milliseconds since the epoch; 0 if it has no such plan. */
+  readonly retryAt: number;
 }
 
 /** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
@@ -107,7 +110,8 @@ export function failureBans({ view }: BaseStatusModel): FailureBan[] {
       const nodeBans = bans.filter((ban) => node === index && ban.node === index && ban.kind !== "on-fail-stop");
       const ban = nodeBans.find(({ kind }) => kind === "threshold") ?? nodeBans[0];
       const until = failCounts.find((count) => count.node === index)?.expiresAt ?? 0;
-      return ban ? [{ resource: historyId, node: name, why: describeBan(ban), until }] : [];
+      const retryAt = 1000 * Number(view.settings.nodes[index]?.attributes[RETRY_AT_PREFIX + historyId]) || 0;
+      return ban ? [{ resource: historyId, node: name, why: describeBan(ban), until, retryAt }] : [];
     }),
   );
 }

@@ -95,8 +95,14 @@ function witnessJson({ grantedVotes: votes, maxVotes, reason, ...witness }: Witn
   return { ...witness, votes, maxVotes, reason };
 }
 
-function failureBanJson({ resource, node, why: reason, until }: FailureBan) {
-  return { resource, node, reason, until: until > 0 ? isoTime(until) : null };
+function failureBanJson({ resource, node, why: reason, until, retryAt }: FailureBan) {
+  return {
+    resource,
+    node,
+    reason,
+    until: until > 0 ? isoTime(until) : null,
+    ...(retryAt > 0 && { retryAt: isoTime(retryAt) }),
+  };
 }
 
 function nodeJson(node: NodeView, model: StatusModel) {

@@ -30,6 +30,7 @@ test("keepalived.conf is converted to resources and constraints", async () => {
 $ crm configure import lb1=-
 properties:
   stonith-enabled: false                                        # keepalived has no fencing: in a network partition, both nodes hold the address
+  failure-retry-max-delay: 20s                                  # keep retrying a resource that has failed on every node
 rsc_defaults:
   failure-timeout: 10min                                        # retry on a node this long after a failure
 resources:

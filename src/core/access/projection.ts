@@ -168,6 +168,8 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
       return pick(event, "kind", "peer", "link", "up");
     case "repair":
       return { ...pick(event, "kind", "resource", "what", "how", "tookMs"), why: output(event.why) };
+    case "retry":
+      return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "awaited":
       return pick(event, "kind", "peer", "forMs", "announced");
     case "scheduler":

@@ -3,6 +3,8 @@
  *
  * The result is built from allow-lists, so a field or option that is added later is hidden until listed here.
  */
+
+import { ADDRESS_AGENTS } from "../cib/address-agents.js";
 import type {
   AttributeSet,
   Configuration,
@@ -48,7 +50,6 @@ const PUBLIC_ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "s
 const PUBLIC_ATTRIBUTE_PREFIXES = ["#health", "master-", "servers-up.", "servers-down."];
 
 /** Every local user can see these with `ip address` anyway. */
-const ADDRESS_AGENTS = ["vip", "IPaddr", "IPaddr2"];
 const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];
 
 export const publicConfiguration = memoize((configuration: Configuration): Configuration => {

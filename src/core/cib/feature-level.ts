@@ -25,6 +25,8 @@ const FEATURES: readonly Feature[] = [
     path: ["configuration", "properties", "daemon-restart-timeout"],
   },
   { level: 3, name: "readiness-check-interval", path: ["configuration", "properties", "readiness-check-interval"] },
+  // Only a cluster with this property writes the journal event `retry`.
+  { level: 4, name: "failure-retry-max-delay", path: ["configuration", "properties", "failure-retry-max-delay"] },
 ];
 
 /** The level of a build that has these features. */

@@ -2,16 +2,25 @@
  * The initial configuration of a new cluster. These defaults are written out so that administrators can see them.
  *
  * A resource moves after three failures within ten minutes, and otherwise stays where it is unless another node scores
- * higher. Fencing stays enabled, so a lost node's resources are not recovered until a fence device is configured.
+ * higher. A resource that has failed on every node is retried.
+ * Fencing stays enabled, so a lost node's resources are not recovered until a fence device is configured.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js";
 
 const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": "10min" };
 
+/** The properties in which a new cluster differs from Pacemaker's defaults. */
+export const NEW_CLUSTER_PROPERTIES = { "failure-retry-max-delay": "20s" } as const;
+
 /** `adminAddress` is an optional floating IP address at which the cluster can be reached. */
 export function initialConfiguration(adminAddress: string | undefined): Configuration {
   const rscDefaults = { "resource-stickiness": "1", ...FAILURE_WINDOW };
-  return { ...EMPTY_CONFIGURATION, rscDefaults, resources: adminAddress === undefined ? [] : [adminIp(adminAddress)] };
+  return {
+    ...EMPTY_CONFIGURATION,
+    properties: NEW_CLUSTER_PROPERTIES,
+    rscDefaults,
+    resources: adminAddress === undefined ? [] : [adminIp(adminAddress)],
+  };
 }
 
 function adminIp(ip: string): Configuration["resources"][number] {

@@ -40,6 +40,14 @@ export type JournalEvent =
     }
   /** A scheduler run failed. Without `error`: the scheduler works again. */
   | { readonly kind: "scheduler"; readonly error?: string }
+  /** Failures keep a service from running anywhere, so `resource` will be tried again on `node` after `delayMs`. */
+  | {
+      readonly kind: "retry";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly attempt: number;
+      readonly delayMs: Millis;
+    }
   /** The DC dispatched these actions. */
   | { readonly kind: "ordered"; readonly actions: readonly DispatchedAction[] }
   | {

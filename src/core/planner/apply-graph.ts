@@ -2,6 +2,7 @@
  * Simulates a transition: executes its graph against a scheduler input and returns the input of the next scheduler run.
  * `crm_simulate`, the DC's check of move requests and the scheduler's tests all use this.
  */
+import { retryCountAttribute } from "../cib/failure-attributes.js";
 import { isRecordedInStatus, migrationEndpoints } from "../cib/operation-result.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { Action, FenceAction, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
@@ -44,6 +45,8 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     if (action.kind === "resource") recordOperation(status, action, rc ?? action.expectedRc);
     if (action.kind === "fence") recordFencing(status, action, input.now);
     if (action.kind === "clear") status.clearHistory(action);
+    if (action.kind === "clear" && action.retry)
+      status.setAttributes(action.node, retryCountAttribute(action.resource, action.retry));
     executed.push(action);
     progress.start(action.id);
     for (const position of progress.end(action.id, !unexpected)) queue.push(position);

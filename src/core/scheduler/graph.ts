@@ -1,6 +1,7 @@
 /** The output of the scheduler: a graph of actions for the DC to execute, and the lines that summarize it. */
 
 import type { AgentName, Values } from "../cib/configuration.js";
+import type { RetryCount } from "../cib/failure-attributes.js";
 import type { FencingAction } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -74,6 +75,8 @@ export interface ClearAction extends ActionBase {
   readonly resource: ResourceId;
   /** `failures`: the fail counts and the last failure. `history`: those and all operation records. */
   readonly scope: "failures" | "history";
+  /** Set if this is a retry. It is stored on the node in place of what is cleared. */
+  readonly retry?: RetryCount;
 }
 
 export type ChangeKind =
@@ -113,6 +116,7 @@ export function describeAction(action: Action): string {
     case "pseudo":
       return action.task;
     case "clear":
+      if (action.retry) return `retry ${action.resource} on ${action.node}`;
       return `clear ${action.scope} of ${action.resource} on ${action.node}`;
     case "fence":
       return `fence ${action.node} (${action.action})`;

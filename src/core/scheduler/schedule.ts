@@ -1,6 +1,7 @@
 /** The DC's entry point to the scheduler. Input and result are plain data, so both can cross a thread boundary. */
+import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
-import type { NodeName } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
 import { instanceLabel } from "./diff/numbers.js";
 import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
@@ -13,6 +14,8 @@ export interface Schedule {
   readonly warnings: readonly string[];
   /** Describes a bug in the scheduler that this run has contained. The graph is still safe to execute. */
   readonly error: string | undefined;
+  /** The retries that are not due yet. */
+  readonly retries: readonly ScheduledRetry[];
   /** Where each instance should run, by instance label. */
   readonly placements: Readonly<Record<string, Placement>>;
   /**
@@ -20,6 +23,15 @@ export interface Schedule {
    * expires.
    */
   readonly recheckAt: number | undefined;
+}
+
+export interface ScheduledRetry {
+  /** The id in the node's operation history. */
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  readonly attempt: number;
+  /** Wall-clock time in ms. */
+  readonly dueAt: number;
 }
 
 export interface Placement {
@@ -33,9 +45,12 @@ export function schedule(snapshot: ClusterSnapshot): Schedule {
 
 export function toSchedule(run: SchedulerRun): Schedule {
   const { graph, warnings, settings, observation } = run;
-  const times = [settings.nextRuleChange, observation.recheckAt].filter((time) => time !== undefined);
+  const retries = futureRetries(run);
+  const times = [settings.nextRuleChange, observation.recheckAt, ...retries.map(({ dueAt }) => dueAt)].filter(
+    (time) => time !== undefined,
+  );
   const recheckAt = times.length > 0 ? Math.min(...times) : undefined;
-  const result = { graph, warnings, placements: collectPlacements(run), recheckAt };
+  const result = { graph, warnings, retries, placements: collectPlacements(run), recheckAt };
   const error = verificationError(run);
   try {
     return { ...result, summary: executedSummary(run), error };
@@ -43,6 +58,19 @@ export function toSchedule(run: SchedulerRun): Schedule {
     // A bug in an explanation must not prevent a failover.
     return { ...result, summary: [], error: error ?? `cannot explain the transition: ${errorSummary(cause)}` };
   }
+}
+
+function futureRetries({ plan, settings, observation }: SchedulerRun): ScheduledRetry[] {
+  return plan.retries
+    .filter(({ dueAt }) => dueAt > settings.now)
+    .map(({ instance, node, attempt, dueAt }) => {
+      return {
+        resource: at(observation.instances, instance).historyId,
+        node: at(settings.nodes, node).name,
+        attempt,
+        dueAt,
+      };
+    });
 }
 
 /** One line about the violations of a run, or undefined if it has none. */

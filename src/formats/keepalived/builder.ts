@@ -1,4 +1,5 @@
 /** Builds the imported configuration, assigning unique ids and recording the source line of each object. */
+
 import {
   type Alert,
   type Configuration,
@@ -9,6 +10,7 @@ import {
   type Values,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
+import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
 import type { ImportNote } from "../common/import-notes.js";
 import { ImportSources } from "../common/source-comments.js";
 import type { Statement } from "./statements.js";
@@ -108,13 +110,17 @@ export class ImportBuilder {
       at: "",
       text: `keepalived has no fencing: ${consequence}`,
     });
+    this.sources.record(["properties", "failure-retry-max-delay"], {
+      at: "",
+      text: "keep retrying a resource that has failed on every node",
+    });
     this.sources.record(["rsc_defaults", "failure-timeout"], {
       at: "",
       text: "retry on a node this long after a failure",
     });
     return {
       ...EMPTY_CONFIGURATION,
-      properties: { "stonith-enabled": "false" },
+      properties: { "stonith-enabled": "false", ...NEW_CLUSTER_PROPERTIES },
       rscDefaults: { "failure-timeout": "10min" },
       resources,
       constraints,

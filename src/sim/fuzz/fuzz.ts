@@ -14,6 +14,7 @@ import {
   membershipProblems,
 } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
+import { checkServiceRecovery, withRetries } from "../checks/service-recovery.js";
 import { catchViolation, Violation } from "../checks/violation.js";
 import { FaultInjector } from "../faults/injector.js";
 import { type PlannedFault, planFaults } from "../faults/plan.js";
@@ -37,6 +38,8 @@ const CONVERGENCE_MS = 300_000;
 const BOOT_MS = 8000;
 /** Convergence is checked this often, because the next fault usually hides a stuck state. */
 const ROUND_MS = 60_000;
+/** One seed in this many also checks the recovery from agent faults. */
+const RECOVERY_SEEDS = 4;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
   const { nodes, tokenMs, links, quorum } = fuzzCluster(options);
@@ -77,7 +80,24 @@ export function fuzz<State>(
     }
   });
   const liveness = violation || options.nodes < 3 ? undefined : fuzzLiveness(options, core);
-  return liveness?.violation ? liveness : buildResult(world, violation, plan);
+  if (liveness?.violation) return liveness;
+  const recovery = violation || options.seed % RECOVERY_SEEDS !== 0 ? undefined : fuzzServiceRecovery(options, core);
+  return recovery?.violation ? recovery : buildResult(world, violation, plan);
+}
+
+/** Runs the check of S9 in a new world. `configure` adapts the seed's configuration. */
+export function fuzzServiceRecovery<State>(
+  options: FuzzOptions,
+  core: NodeCore<State>,
+  configure = withRetries,
+): FuzzResult {
+  // The check needs all of the fuzzer's resources, and a leased cluster lacks one.
+  const world = newWorld({ ...options, leased: false }, core, configure);
+  return buildResult(
+    world,
+    catchViolation(() => checkServiceRecovery(world)),
+    [],
+  );
 }
 
 /**
@@ -137,11 +157,15 @@ function writeAround<State>(world: World<State>, faultNumber: number, startsAt: 
   }
 }
 
-function newWorld<State>(options: FuzzOptions, core: NodeCore<State>): World<State> {
+function newWorld<State>(
+  options: FuzzOptions,
+  core: NodeCore<State>,
+  configure = (configuration: Configuration) => configuration,
+): World<State> {
   const { configuration, ...cluster } = fuzzCluster(options);
   const world = new World(core, { ...cluster, seed: options.seed, bootMs: BOOT_MS });
   world.clientsRetry = true;
-  preload(world, configuration);
+  preload(world, configure(configuration));
   for (const node of cluster.nodes) world.boot(node);
   return world;
 }

@@ -59,6 +59,8 @@ function eventFields(event: JournalEvent): TraceFields {
       return { fault: storedText(event.message) };
     case "scheduler":
       return { failed: event.error !== undefined };
+    case "retry":
+      return { resource: event.resource, node: event.node, attempt: event.attempt, delayMs: event.delayMs };
     case "awaited":
       return { peer: event.peer, forMs: event.forMs, announced: event.announced };
     case "repair":

@@ -114,7 +114,8 @@ export function failureBanLines(model: StatusModel, options: DisplayOptions): Li
   return [heading("Bans Caused by Failures:"), ...bans.map((ban) => item(1, styled(failureBanText(ban), "bad")))];
 }
 
-function failureBanText({ resource, node, why: reason, until }: FailureBan): string {
+function failureBanText({ resource, node, why: reason, until, retryAt }: FailureBan): string {
+  if (retryAt > 0) return `${resource} is banned on ${node} until the next retry at ${formatDate(retryAt)} (${reason})`;
   const expiry = until > 0 ? `${formatDate(until)} or cleanup` : "cleanup";
   return `${resource} is banned on ${node} until ${expiry} (${reason})`;
 }

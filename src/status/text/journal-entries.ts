@@ -72,6 +72,8 @@ export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryD
       return withoutDetails(event.message, "bad");
     case "scheduler":
       return withoutDetails(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
+    case "retry":
+      return withoutDetails(retryText(event), "warning");
     case "awaited":
       return withoutDetails(restartGraceText(event), "warning");
     case "repair":
@@ -201,6 +203,10 @@ function requestText({ request, resource, node, to, from, names }: CommandSummar
 function diskText({ what: subject, condition, detail }: EventOf<"disk">): string {
   const conditions = { damaged: "was corrupt", refuses: "cannot be written", works: "is writable again" };
   return `the ${subject} on disk ${conditions[condition]}${detail ? `: ${detail}` : ""}`;
+}
+
+function retryText({ resource, node, attempt, delayMs }: EventOf<"retry">): string {
+  return `failures keep a service from running anywhere: retry ${attempt} of ${resource} on ${node} in ${formatElapsed(delayMs)}`;
 }
 
 function restartGraceText({ peer, forMs: graceMs, announced }: EventOf<"awaited">): string {

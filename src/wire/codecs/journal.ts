@@ -83,6 +83,7 @@ const event = union<JournalEvent>({
   link: { peer: text, link: count, up: flag },
   fault: { peer: text, message: text },
   scheduler: { error: optional(text) },
+  retry: { resource: text, node: text, attempt: number, delayMs: number },
   awaited: { peer: text, forMs: number, announced: optional(flag) },
   repair: {
     resource: text,

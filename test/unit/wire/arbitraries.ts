@@ -530,6 +530,7 @@ const journalEvent = oneOf<JournalEvent>({
   link: fc.record({ peer: text, link: count, up: fc.boolean() }),
   fault: fc.record({ peer: text, message: text }),
   scheduler: withOptional({}, { error: text }),
+  retry: fc.record({ resource: text, node: text, attempt: number, delayMs: number }),
   awaited: fc.record({ peer: text, forMs: number }),
   repair: fc.record({
     resource: text,

@@ -150,11 +150,16 @@ function parseHostAddress(text: string): string {
 
 /** Writes the initial configuration, unless the cluster already has one. */
 function configurationStep(session: Session, name: string, adminIp: string | undefined, comment: string): SetupStep {
-  const configuration = { ...initialConfiguration(adminIp), properties: { "cluster-name": name } };
-  const defaults = Object.entries(configuration.rscDefaults).map(([name, value]) => `${name}=${value}`);
+  const initial = initialConfiguration(adminIp);
+  const configuration = { ...initial, properties: { "cluster-name": name, ...initial.properties } };
+  const [properties, defaults] = [configuration.properties, configuration.rscDefaults].map((values) =>
+    Object.entries(values)
+      .map(([key, value]) => `${key}=${value}`)
+      .join(" "),
+  );
   const virtualIp = adminIp === undefined ? "" : `, and the virtual IP ${adminIp}`;
   return {
-    description: `write the initial configuration: cluster-name=${name}, rsc_defaults ${defaults.join(" ")}${virtualIp}`,
+    description: `write the initial configuration: ${properties}, rsc_defaults ${defaults}${virtualIp}`,
     isDone: async () => {
       if (!(await isDaemonReachable()) || (await waitUntilMember(session)).revision.time === 0) return false;
       const command = `crm configure primitive admin-ip ocf:quorate:vip params ip=${adminIp}`;

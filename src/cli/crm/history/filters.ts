@@ -1,5 +1,7 @@
 /** Predicates that select journal entries: notable ones, and those that concern a resource or a node. */
+import { failureAttributeResource } from "../../../core/cib/failure-attributes.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
+import type { CommandSummary } from "../../../core/journal/event.js";
 import { isFailure } from "../../../status/text/journal-entries.js";
 
 export function isNotable({ event }: JournalEntry): boolean {
@@ -12,9 +14,18 @@ export function isNotable({ event }: JournalEntry): boolean {
       return event.summary.length > 0;
     case "transition-ended":
       return event.how === "failed";
+    case "command":
+      return event.refused !== undefined || !isAgentUpdate(event.command);
     default:
       return true;
   }
+}
+
+/** Agents update transient attributes all the time. If that moves a resource, the transition is listed. */
+function isAgentUpdate({ request, names }: CommandSummary): boolean {
+  const isAdministrative = (name: string) =>
+    name === "standby" || name === "maintenance" || failureAttributeResource(name) !== undefined;
+  return request === "set-status-attributes" && !names.some(isAdministrative);
 }
 
 /** A clone instance such as `api:0` also matches `api`. */
@@ -29,6 +40,7 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
       return event.actions.some((action) => matches(action.resource));
     case "operation":
     case "repair":
+    case "retry":
       return matches(event.resource);
     case "command":
       return matches(event.command.resource);
@@ -46,6 +58,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "ordered":
       return event.actions.some((action) => action.node === nodeName);
     case "operation":
+    case "retry":
       return event.node === nodeName;
     case "fencing":
       return event.record.target === nodeName || event.record.delegate === nodeName;

@@ -3,7 +3,7 @@
  * `1h`.
  */
 import { parseDuration } from "../../../core/model/duration.js";
-import { fixedLengthMs, parseIsoDuration } from "../../../core/model/iso8601.js";
+import { addMonths, fixedLengthMs, parseIsoDuration } from "../../../core/model/iso8601.js";
 
 const DATE_PATTERN = /^\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:?\d\d)?)?$/;
 
@@ -23,9 +23,7 @@ export function lifetimeExpiry(text: string, now: number): string | undefined {
 function isoDurationExpiry(text: string, now: number): number | undefined {
   const duration = parseIsoDuration(text.replace(/T$/, ""));
   if (!duration) return undefined;
-  const expiry = new Date(now);
-  expiry.setUTCFullYear(expiry.getUTCFullYear() + duration.years, expiry.getUTCMonth() + duration.months);
-  return expiry.getTime() + fixedLengthMs(duration);
+  return addMonths(now, 12 * duration.years + duration.months) + fixedLengthMs(duration);
 }
 
 /** A date without a time zone is in local time. */

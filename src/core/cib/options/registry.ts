@@ -122,6 +122,12 @@ export const CLUSTER_PROPERTIES = [
     },
   ),
   option(
+    "failure-retry-max-delay",
+    { kind: "duration", min: 1000, orZero: true },
+    "0",
+    "If failures keep a resource from running anywhere, it is retried with a delay that doubles up to this limit. With 0, as in Pacemaker, it stays stopped until a cleanup or its failure-timeout. crm cluster init sets 20s.",
+  ),
+  option(
     "startup-fencing",
     BOOLEAN,
     "true",

@@ -92,3 +92,10 @@ export function backoffDeadline({ backoff }: DcState, steppedAt: number): number
 export function clearOperationBackoff(context: StepContext): void {
   setControllerState(context, { backoff: NO_BACKOFF });
 }
+
+/** Forgets the failures of one resource on one node. */
+export function clearBackoffOf(context: StepContext, resource: string, node: NodeName): void {
+  const { backoff } = context.dc;
+  const others = Object.entries(backoff.operations).filter(([key]) => !key.endsWith(backoffKey("", resource, node)));
+  setControllerState(context, { backoff: { ...backoff, operations: Object.fromEntries(others) } });
+}

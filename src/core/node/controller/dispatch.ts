@@ -19,6 +19,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import { callKey, completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
 import { adoptInFlightAction, dropInFlightActions } from "./in-flight-actions.js";
+import { beginRetry } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
 
@@ -121,7 +122,11 @@ function clearCancelledMonitors(
 
 function dispatchClear(context: StepContext, action: ClearAction): void {
   const status = context.state.status.nodes[action.node];
-  if (status) changeStatus(context, clearingChanges(action.node, recordsToClear(action, status)), { kind: "nothing" });
+  const changes = status && [
+    ...clearingChanges(action.node, recordsToClear(action, status)),
+    ...beginRetry(context, action),
+  ];
+  if (changes) changeStatus(context, changes, { kind: "nothing" });
   completeAction(context, action.id, true);
 }
 

@@ -39,6 +39,7 @@ import { abortTransition } from "./abort.js";
 import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
+import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { setControllerState } from "./writer.js";
@@ -165,6 +166,7 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
   driveFencer(context, { kind: "scheduled", targets: fenceTargets });
   setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
   logNewWarnings(context, plan);
+  publishRetries(context, plan.retries);
   if (plan.graph.actions.length === 0) return !clearOneShotRequests(context);
   const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
   setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
@@ -203,7 +205,7 @@ function logTransitionStart(context: StepContext, transition: Transition, plan: 
   const clearDescriptions = clears.map(describeAction);
   const actions = [
     ...plan.summary.map(changeCode),
-    ...clears.map(({ scope, resource, node }) => `clear-${scope}:${resource}@${node}`),
+    ...clears.map(({ scope, resource, node, retry }) => `${retry ? "retry" : `clear-${scope}`}:${resource}@${node}`),
   ];
   const changes =
     [...plan.summary.map(formatSummaryLine), ...clearDescriptions].join("; ") || "probes and monitors only";

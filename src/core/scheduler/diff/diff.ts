@@ -10,6 +10,7 @@ import { orderDependencies } from "./order-dependencies.js";
 import { placementDependencies } from "./placement-dependencies.js";
 import type { Dependency, LifeCycleStep, Plan } from "./plan.js";
 import { planSteps, stepKey } from "./restarts.js";
+import { planRetries } from "./retries.js";
 
 export function diff(model: Model, { placement }: Solution): Plan {
   const { steps, dependencies } = planLifeCycles(model, placement);
@@ -24,6 +25,7 @@ export function diff(model: Model, { placement }: Solution): Plan {
     probes: planProbes(model, usable),
     monitors: planMonitors(model, steps, usable),
     fencing: planFencing(model),
+    retries: planRetries(model, placement, steps),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Millis } from "../../model/duration.js";
 import type { Source } from "../compile/source.js";
+import type { Retry } from "./retry-backoff.js";
 
 export interface Plan {
   /** Life cycle steps, blocked ones included, by instance index. Each list is in life cycle order. */
@@ -14,6 +15,8 @@ export interface Plan {
   readonly probes: readonly Probe[];
   readonly monitors: readonly MonitorChange[];
   readonly fencing: readonly Fencing[];
+  /** The next retries of resources that can run nowhere. Those that are due are part of the transition. */
+  readonly retries: readonly Retry[];
 }
 
 export type StepOperation = "demote" | "migrate_to" | "migrate_from" | "stop" | "start" | "reload" | "promote";

@@ -235,18 +235,28 @@ function describeFailCount(
   const { resource, failCounts } = context.observed(assignment.instance);
   const node = context.nodeName(assignment.node);
   const times = source.count === 1 ? "once" : `${source.count} times`;
+  const retry = retryClause(context, assignment.instance, assignment.node);
+  const retriesEnabled = context.model.settings.options["failure-retry-max-delay"] > 0;
   const text =
     source.count >= INFINITY
-      ? `${name} failed on ${node} and is not retried there (fail count INFINITY)`
+      ? `${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there (fail count INFINITY)`
       : `${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === assignment.node)?.expiresAt : undefined;
   const expiry =
     expiresAt === undefined ? "" : `; this expires in ${formatTimeSpan(expiresAt - context.model.input.now)}`;
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
-    text: text + expiry,
+    text: text + (retry || expiry),
     command: `crm resource cleanup ${resource.id} ${node}`,
   };
+}
+
+/** Says when the next retry on the node is. Empty if none is planned. */
+function retryClause({ run, model }: ExplainContext, instance: number, node: number): string {
+  const retry = run.plan.retries.find((each) => each.instance === instance && each.node === node);
+  if (!retry) return "";
+  const waitMs = retry.dueAt - model.input.now;
+  return `; retry ${retry.attempt} is due ${waitMs > 0 ? `in ${formatTimeSpan(waitMs)}` : "now"}`;
 }
 
 function formatTimeSpan(ms: number): string {
@@ -289,7 +299,7 @@ export function describeFailure(context: ExplainContext, instance: number, node:
     record.operation === "stop" &&
     resource.operation("stop", 0).meta["on-fail"] !== "block";
   const unfenced = ` and stonith-enabled is false${effect}`;
-  return describeFailedOperation(
+  const point = describeFailedOperation(
     context,
     instance,
     name,
@@ -297,6 +307,7 @@ export function describeFailure(context: ExplainContext, instance: number, node:
     lacksFencing ? unfenced : effect,
     effect && consequence,
   );
+  return { ...point, text: point.text + retryClause(context, context.counterpart(instance, node), node) };
 }
 
 function describeFailedOperation(

@@ -15,7 +15,15 @@ import {
   totalCount,
 } from "./failures.js";
 import { foldHistory, type LocalState, NO_HISTORY } from "./history.js";
-import type { Activity, Cleanup, FailCount, FailureBan, Monitor, ObservedNode } from "./observation.js";
+import type {
+  Activity,
+  Cleanup,
+  FailCount,
+  FailureBan,
+  Monitor,
+  ObservedNode,
+  RetryableFailure,
+} from "./observation.js";
 import { classifyResult } from "./results.js";
 
 /** The report of one node about one instance. */
@@ -151,4 +159,20 @@ function computePenalties(
     reset: counters.length > 0 ? reset : undefined,
     expiresAt: Math.min(reset ? Infinity : expiry, ...expiries),
   };
+}
+
+/** Never after a failed stop, or a failure whose `on-fail` is `block`, `stop`, `standby` or `fence`. */
+export function retryableFailure(
+  resource: PrimitiveSettings,
+  { report: { node, counters }, state, activity, penalties }: LocalStatus,
+): RetryableFailure | undefined {
+  if (!penalties?.bans.length || activity || state.pending) return undefined;
+  if (node.presence !== "online" || node.unclean || node.maintenance) return undefined;
+  const records = state.failures.map(({ record }) => record);
+  const permitsRetry = ({ operation, interval }: { operation: string; interval: number }) =>
+    operation !== "stop" && ["restart", "demote", "ignore"].includes(resource.operation(operation, interval).onFail);
+  if (![...counters, ...records].every(permitsRetry)) return undefined;
+  // Fail counts and failed probes are timed by the DC's clock, but other records by the node's.
+  const failedAt = latestFailure(counters) || Math.max(0, ...records.map(({ lastRcChange = 0 }) => lastRcChange));
+  return { node: node.index, failedAt };
 }

@@ -97,6 +97,8 @@ export interface ObservedInstance extends InstanceIdentity {
   readonly failCounts: readonly FailCount[];
   /** Where failures forbid the instance to run. */
   readonly bans: readonly FailureBan[];
+  /** The nodes whose bans a retry may lift. */
+  readonly retryable: readonly RetryableFailure[];
   /** A failure with recovery `block`: no action may be scheduled for this instance on any node. */
   readonly blocked: boolean;
   /** An unfinished migration. Both of its nodes are in `active`, which `multiple-active` does not apply to. */
@@ -161,6 +163,13 @@ export type FailureBan = { readonly node: NodeIndex; readonly everywhere: boolea
   | { readonly kind: "threshold"; readonly count: Score; readonly threshold: Score }
   | { readonly kind: "hard-error" | "fatal-error" | "on-fail-stop"; readonly record: OperationHistory }
 );
+
+/** The failures of an instance on one node, if none of them asks for an administrator or for fencing. */
+export interface RetryableFailure {
+  readonly node: NodeIndex;
+  /** The time of the latest in seconds since the epoch; 0 if unknown. */
+  readonly failedAt: number;
+}
 
 interface Migration {
   readonly source: NodeIndex;

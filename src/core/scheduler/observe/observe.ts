@@ -8,7 +8,7 @@ import type { ResourceId } from "../../model/names.js";
 import type { ScheduleInput } from "../input.js";
 import type { Settings } from "../resolve/settings.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
-import { computeLocalStatus, type LocalStatus } from "./local-status.js";
+import { computeLocalStatus, type LocalStatus, retryableFailure } from "./local-status.js";
 import { locateInstance } from "./migration.js";
 import { canFence, joinDeadline, observeNode } from "./nodes.js";
 import type {
@@ -156,6 +156,7 @@ function observeInstance(context: ObserveContext, instance: ReportedInstance, in
     monitors,
     failCounts: failed.flatMap(({ penalties }) => penalties?.failCount ?? []),
     bans: cloneBan && !bans.includes(cloneBan) ? [...bans, cloneBan] : bans,
+    retryable: failed.flatMap((status) => retryableFailure(resource, status) ?? []),
     blocked: active.some(({ failure, node }) => failure?.recovery === "block" && !nodes[node]?.unclean),
     migration,
     danglingSources,

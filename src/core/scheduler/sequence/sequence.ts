@@ -23,6 +23,7 @@ const ORDERING_RULES: readonly ((transition: TransitionBuilder) => void)[] = [
   orderAfterNotifications,
   addMonitors,
   addCleanups,
+  addRetries,
   orderSerializations,
   orderRelatedProbes,
 ];
@@ -162,6 +163,16 @@ function addCleanups(transition: TransitionBuilder): void {
     const vertex = graph.add({ kind: "clear", node: at(model.settings.nodes, node).name, resource, scope });
     graph.require(transition.vertices(stops), [vertex]);
     graph.prefer([vertex], transition.vertices([...probes, ...steps.filter((step) => !stops.includes(step))]));
+  }
+}
+
+/** A retry clears the history, so that the next scheduler run probes the node and may place the resource there. */
+function addRetries({ model: { settings, observation }, plan, graph }: TransitionBuilder): void {
+  for (const { instance, node, attempt, dueAt } of plan.retries) {
+    if (dueAt > settings.now) continue;
+    const resource = at(observation.instances, instance).historyId;
+    const retry = { count: attempt, time: Math.floor(settings.now / 1000) };
+    graph.add({ kind: "clear", node: at(settings.nodes, node).name, resource, scope: "history", retry });
   }
 }
 

@@ -40,7 +40,14 @@ test("saves the last 100 inputs that led to actions", async (context) => {
 test("the input of a run that failed verification is saved even if no action remains", async (context) => {
   const directory = temporaryDirectory(context);
   const archive = SchedulerInputArchive.open(join(directory, "state"), directory, assert.fail);
-  const decision = { graph: { actions: [] }, summary: [], warnings: [], recheckAt: undefined, error: "unsafe start" };
+  const decision = {
+    graph: { actions: [] },
+    summary: [],
+    warnings: [],
+    retries: [],
+    recheckAt: undefined,
+    error: "unsafe start",
+  };
   archive.record(job(START), { kind: "decided", decision });
   await archive.write();
   assert.deepEqual(readdirSync(join(directory, "decisions")), [`${START}.json`]);

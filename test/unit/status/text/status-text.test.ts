@@ -371,6 +371,16 @@ Bans Caused by Failures:
   );
 });
 
+test("a ban shows the retry that the DC has planned", () => {
+  const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED_AT });
+  const attributes = { "failure-retry-at-vip": String(Math.floor(FAILED_AT / 1000) + 4) };
+  const state = clusterState({ nodes: { lb2: { ...member([missing]), attributes } } });
+  assert.match(
+    screen(state, onlySections("failures")),
+    /\* vip is banned on lb2 until the next retry at Sat Nov 21 09:20:34 2026 \(start: not installed\)$/,
+  );
+});
+
 test("a hard error bans the resource from the node", () => {
   const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED_AT });
   const state = clusterState({ nodes: { lb2: member([missing]) } });

@@ -151,3 +151,8 @@ test("restart reports each start and stop of the resource once", () => {
   assert.deepEqual(progress.newSteps(started), ["starting vip on lb1"]);
   assert.deepEqual(progress.newSteps(started), []);
 });
+
+test("a lifetime in months or years ends on the last day of a shorter month", () => {
+  assert.equal(lifetimeExpiry("P1M", Date.UTC(2027, 0, 31, 12)), "2027-02-28T12:00:00Z");
+  assert.equal(lifetimeExpiry("P1Y", Date.UTC(2028, 1, 29)), "2029-02-28T00:00:00Z");
+});

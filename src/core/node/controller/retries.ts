@@ -1,0 +1,57 @@
+/** Announces and records the retries that the scheduler plans for resources that can run nowhere. */
+
+import { RETRY_AT_PREFIX, retryCountAttribute } from "../../cib/failure-attributes.js";
+import type { StatusChange } from "../../cib/status-changes.js";
+import { formatDuration } from "../../model/duration.js";
+import type { ClearAction } from "../../scheduler/graph.js";
+import type { ScheduledRetry } from "../../scheduler/schedule.js";
+import type { StepContext } from "../context/step-context.js";
+import { appendEntry } from "../journal/replication.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { clearBackoffOf } from "./backoff.js";
+
+/** Brings the status up to date with a scheduler result, and journals each retry that is new in it. */
+export function publishRetries(context: StepContext, retries: readonly ScheduledRetry[]): void {
+  const changes = Object.entries(context.state.status.nodes).flatMap(
+    ([node, { state, attributes }]): StatusChange[] => {
+      if (state !== "member") return [];
+      const planned = retries.filter((retry) => retry.node === node);
+      const added = planned.filter((retry) => attributes[attributeName(retry)] !== attributeValue(retry));
+      const remove = Object.keys(attributes).filter(
+        (name) => name.startsWith(RETRY_AT_PREFIX) && !planned.some((retry) => attributeName(retry) === name),
+      );
+      if (added.length + remove.length === 0) return [];
+      for (const retry of added) announceRetry(context, retry);
+      const set = Object.fromEntries(added.map((retry) => [attributeName(retry), attributeValue(retry)]));
+      return [{ kind: "attributes", node, set, remove }];
+    },
+  );
+  if (changes.length > 0) changeStatus(context, changes, { kind: "nothing" });
+}
+
+function attributeName({ resource }: ScheduledRetry): string {
+  return RETRY_AT_PREFIX + resource;
+}
+
+function attributeValue({ dueAt }: ScheduledRetry): string {
+  return String(Math.ceil(dueAt / 1000));
+}
+
+function announceRetry(context: StepContext, { resource, node, attempt, dueAt }: ScheduledRetry): void {
+  const delayMs = Math.max(0, Math.ceil((dueAt - context.now.wall) / 1000) * 1000);
+  const delay = formatDuration(delayMs);
+  appendEntry(context, { kind: "retry", resource, node, attempt, delayMs });
+  context.trace(
+    "warn",
+    "transition.retry-scheduled",
+    { resource, node, attempt, delay },
+    `failures keep a service from running anywhere: retry ${attempt} of ${resource} on ${node} in ${delay}`,
+  );
+}
+
+/** Returns the status changes that count the retry, if the action is one. Its start is not delayed a second time. */
+export function beginRetry(context: StepContext, { resource, node, retry }: ClearAction): StatusChange[] {
+  if (!retry) return [];
+  clearBackoffOf(context, resource, node);
+  return [{ kind: "attributes", node, set: retryCountAttribute(resource, retry), remove: [] }];
+}

@@ -1,0 +1,66 @@
+/** Liveness after agent faults (S9): once one node can run every service, they all run again within a bounded time. */
+import type { Configuration } from "../../core/cib/configuration.js";
+import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
+import type { Millis } from "../../core/model/duration.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import { FUZZ_RESOURCES, PROMOTABLE } from "../fuzz/configuration.js";
+import { Random } from "../random.js";
+import type { AgentFault } from "../world/resources.js";
+import type { World } from "../world/world.js";
+import { dcStates } from "./convergence.js";
+import { Violation } from "./violation.js";
+
+/** The longest delay of a retry that moves running resources, and time for the attempts on the other nodes. */
+const RECOVERY_MS: Millis = 420_000;
+/** Longer than a monitor interval, so that a resource between two failures does not count as running. */
+const STEADY_MS: Millis = 7000;
+const POLL_MS: Millis = 500;
+const EXIT_CODES = [OcfRc.error, OcfRc.error, OcfRc.notInstalled, OcfRc.insufficientPrivileges];
+
+/** Failures never expire in this configuration, so only a retry can bring a resource back. */
+export function withRetries(configuration: Configuration): Configuration {
+  const properties = { ...configuration.properties, ...NEW_CLUSTER_PROPERTIES };
+  return { ...configuration, properties, rscDefaults: { "migration-threshold": "2" } };
+}
+
+/** Makes agents fail on all nodes of a new world, then repairs one node or all. Throws a `Violation`. */
+export function checkServiceRecovery<State>(world: World<State>): void {
+  const { seed, nodes } = world.options;
+  const random = new Random(seed, "service recovery");
+  world.runFor(8000);
+  const broken = new Set([random.pick(FUZZ_RESOURCES), random.pick(FUZZ_RESOURCES)]);
+  const faults = [...broken].flatMap((resource) => {
+    const operation = random.pick(resource === PROMOTABLE ? ["start", "monitor", "promote"] : ["start", "monitor"]);
+    return nodes.map((node): AgentFault => {
+      const failure = { kind: "fails", rc: random.pick(EXIT_CODES), leavesRunning: false } as const;
+      return { resource, operation, node, times: Number.POSITIVE_INFINITY, failure };
+    });
+  });
+  world.agentFaults.push(...faults);
+  for (const resource of broken)
+    for (const node of world.holders(resource)) world.killResource(node, resource, "silent");
+  world.runFor(random.between(5000, 30_000));
+  const [dc] = dcStates(world);
+  if (dc && nodes.length > 2 && random.chance(0.3)) world.crash(dc.self);
+
+  const survivors = nodes.filter((node) => world.machine(node).powered);
+  const repaired = random.chance(0.5) ? nodes : [random.pick(survivors)];
+  for (const fault of faults) if (repaired.some((node) => node === fault.node)) fault.times = 0;
+  const deadline = world.now + RECOVERY_MS;
+  for (let downAt = world.now; world.now - downAt < STEADY_MS; world.runFor(POLL_MS)) {
+    const down = servicesDown(world);
+    if (down.length === 0) continue;
+    downAt = world.now;
+    if (world.now > deadline)
+      throw new Violation("a service stayed down although a node can run it", { down, repaired });
+  }
+}
+
+function servicesDown<State>(world: World<State>): readonly string[] {
+  return FUZZ_RESOURCES.filter(
+    (resource) =>
+      !world.machines.some(({ resources: { active, promoted } }) =>
+        resource === PROMOTABLE ? promoted.has(resource) : active.get(resource) === "started",
+      ),
+  );
+}
