@@ -41,7 +41,9 @@ pause_drainer() {
 # Never fails the action.
 resume_drainer() {
   [ -e "$handover_state" ] && drainer_gone || return 0
-  setsid node "$handover_launcher" vip-handover drain "$handover_state" </dev/null >/dev/null 2>&1 &
+  # The delay leaves the processor to the rest of the move, for which clients are waiting.
+  setsid sh -c 'sleep 0.5; exec node "$@"' sh "$handover_launcher" vip-handover drain "$handover_state" \
+    </dev/null >/dev/null 2>&1 &
   ! read_process "$!" || replace_file "$ocf_state_dir/vip-$ocf_instance.drainer" "$! $process_start" || kill "$!"
 }
 

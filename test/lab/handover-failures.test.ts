@@ -162,7 +162,7 @@ await inLab(import.meta.url, () => {
       cluster.waitFor("the old holder reports its connection count", ({ state }) => {
         return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(CONNECTION_COUNT);
       });
-    await setDrainTimeout(20);
+    await setDrainTimeout(300);
     await moveTo(move.target);
     await waitForConnectionCount();
     for (const node of [move.source, move.target]) {

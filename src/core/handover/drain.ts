@@ -5,7 +5,7 @@
  */
 import type { Millis } from "../model/duration.js";
 import { abortHold } from "./move.js";
-import { forwardingWord, holdingWord, reportedRound, sentWord } from "./reports.js";
+import { doneWord, forwardingWord, holdingWord, reportedRound, sentWord } from "./reports.js";
 import {
   type Address,
   addressOf,
@@ -22,10 +22,10 @@ import {
 } from "./state.js";
 
 export const POLL_INTERVAL_MS: Millis = 1000;
-/** How long the other side may take for its first report. A busy node can be slow. */
-const FIRST_REPORT_MS: Millis = 30_000;
-/** How long its report may then be missing, as it is while its daemon restarts. */
-const MISSING_REPORT_MS: Millis = 10_000;
+/** How long the other side's report may be missing, as it is while its daemon restarts. */
+const MISSING_REPORT_MS: Millis = 30_000;
+/** How long the old holder announces the end of a drain. A node that misses it waits for MISSING_REPORT_MS. */
+const DONE_REPORT_MS: Millis = 3000;
 /** A path that carries nothing for this long is verified again. */
 const QUIET_MS: Millis = 5000;
 /** One lost packet does not prove that a path is broken. */
@@ -51,10 +51,17 @@ export interface Observation {
 }
 
 /** What one poll passes to the next. Losing it only restarts the timeouts. */
-export type PollMemory = Readonly<Record<DrainId, Progress>>;
+export interface PollMemory {
+  readonly progress: Readonly<Record<DrainId, Progress>>;
+  /** The holds that ended recently. */
+  readonly done: readonly { readonly id: DrainId; readonly until: Millis }[];
+}
+
+export const NO_MEMORY: PollMemory = { progress: {}, done: [] };
 
 interface Progress {
-  readonly reportDeadline: Millis;
+  /** When the other side last reported. */
+  readonly reportedAt: Millis;
   readonly packets: number;
   /** Old holder: when a packet last arrived. New holder: when the next hop last answered. */
   readonly aliveAt: Millis;
@@ -80,7 +87,7 @@ interface Outcome<T> {
 
 export function poll(previous: HandoverState, memory: PollMemory, seen: Observation, now: Millis): Poll {
   const progressOf = (id: DrainId): Progress =>
-    memory[id] ?? { reportDeadline: now + FIRST_REPORT_MS, packets: 0, aliveAt: now, round: 0, baseline: 0 };
+    memory.progress[id] ?? { reportedAt: now, packets: 0, aliveAt: now, round: 0, baseline: 0 };
   const holds = previous.holds.map((hold) => pollHold(hold, progressOf(hold.id), seen, now));
   const forwards = previous.forwards.map((forward) => pollForward(forward, progressOf(forward.id), seen, now));
   const expired = previous.waits.filter(({ deadline }) => now >= deadline);
@@ -103,13 +110,17 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
     ...loads,
   ];
   const held = new Set(state.holds.map(({ address }) => address));
+  const ended = previous.holds.filter((_, index) => !holds[index]?.next);
+  const done = [
+    ...memory.done.filter(({ until }) => now < until),
+    ...ended.map(({ id }) => ({ id, until: now + DONE_REPORT_MS })),
+  ];
+  const progress = outcomes.flatMap((each) => (each.next && each.progress ? [[each.next.id, each.progress]] : []));
   return {
     state,
     effects,
-    memory: Object.fromEntries(
-      outcomes.flatMap(({ next, progress }) => (next && progress ? [[next.id, progress]] : [])),
-    ),
-    report: outcomes.flatMap(({ words }) => words ?? []),
+    memory: { progress: Object.fromEntries(progress), done },
+    report: [...outcomes.flatMap(({ words }) => words ?? []), ...done.map(({ id }) => doneWord(id))],
     heldConnections: seen.connections.filter((connection) => held.has(addressOf(connection))).length,
   };
 }
@@ -122,10 +133,10 @@ function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): O
   if (now >= hold.deadline) return { effects: abortHold(hold) };
   if (connections.length === 0 && now >= hold.since + SETTLE_MS) return { effects: abortHold(hold) };
 
-  const reportDeadline = extendDeadline(last, seen.reports?.includes(forwardingWord(id)), now);
+  const reportedAt = lastReport(last, seen.reports?.includes(forwardingWord(id)), now);
+  const abandoned = now >= reportedAt + MISSING_REPORT_MS;
   const needsForwarding = connections.some(isRemote);
-  const problem =
-    localProblem(hold, seen) ?? (needsForwarding ? pathProblem(hold, seen, now >= reportDeadline) : undefined);
+  const problem = localProblem(hold, seen) ?? (needsForwarding ? pathProblem(hold, seen, abandoned) : undefined);
   if (problem) return { effects: [...abortHold(hold), { kind: "fall-back", reason: problem }] };
 
   const packets = seen.packets[id] ?? 0;
@@ -135,7 +146,7 @@ function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): O
   const next = flushed || quiet ? { ...hold, round: hold.round + 1, baseline: packets } : hold;
   return {
     next,
-    progress: { ...last, reportDeadline, packets, aliveAt },
+    progress: { ...last, reportedAt, packets, aliveAt },
     words: needsForwarding ? [holdingWord(id, next.round)] : [],
     effects: flushed ? [{ kind: "load-relay", holds: [next] }] : [],
   };
@@ -167,10 +178,11 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   if (!active && (flushed || now >= forward.keepUntil)) return { effects: [removal] };
 
   const round = seen.reports && reportedRound(seen.reports, id);
-  const reportDeadline = extendDeadline(last, seen.reports && round !== undefined, now);
+  const reportedAt = lastReport(last, seen.reports && round !== undefined, now);
   const aliveAt = seen.unresolved.includes(id) ? last.aliveAt : now;
   const unreachable = now >= aliveAt + UNREACHABLE_MS;
-  if (unreachable || now >= Math.min(forward.deadline, reportDeadline)) {
+  const done = seen.reports?.includes(doneWord(id));
+  if (done || unreachable || now >= Math.min(forward.deadline, reportedAt + MISSING_REPORT_MS)) {
     const effects: Effect[] = [removal];
     if (active) effects.push({ kind: "tickle", connections: forward.connections });
     if (active && unreachable) effects.push({ kind: "fall-back", reason: `${node} does not answer at ${nextHop}` });
@@ -180,7 +192,7 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   const packets = seen.packets[id] ?? 0;
   const isNewRound = round !== undefined && round !== last.round;
   const baseline = isNewRound || flushed ? packets : last.baseline;
-  const progress = { reportDeadline, packets, aliveAt, round: round ?? last.round, baseline };
+  const progress = { reportedAt, packets, aliveAt, round: round ?? last.round, baseline };
   // Clients may have reused the ports of closed connections for new ones to this node.
   const next = flushed ? { ...forward, connections: without(forward.connections, seen.connections) } : forward;
   return {
@@ -192,7 +204,6 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
 }
 
 /** `reported` is undefined while this node's daemon is down, which says nothing about the other side. */
-function extendDeadline({ reportDeadline }: Progress, reported: boolean | undefined, now: Millis): Millis {
-  if (reported === undefined) return Math.max(reportDeadline, now + MISSING_REPORT_MS);
-  return reported ? now + MISSING_REPORT_MS : reportDeadline;
+function lastReport({ reportedAt }: Progress, reported: boolean | undefined, now: Millis): Millis {
+  return reported === false ? reportedAt : now;
 }

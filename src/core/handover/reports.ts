@@ -6,6 +6,8 @@ import type { DrainId } from "./state.js";
 
 /** The old holder has connections, and wants round `round` of the path verification. */
 export const holdingWord = (id: DrainId, round: number) => `hold:${id}:${round}`;
+/** The old holder has ended the drain. */
+export const doneWord = (id: DrainId) => `done:${id}`;
 /** The new holder forwards the connections. */
 export const forwardingWord = (id: DrainId) => `forward:${id}`;
 /** The new holder has forwarded packets since it learned of the round. */

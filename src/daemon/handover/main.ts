@@ -10,7 +10,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Observation, POLL_INTERVAL_MS, type PollMemory, poll } from "../../core/handover/drain.js";
+import { NO_MEMORY, type Observation, POLL_INTERVAL_MS, poll } from "../../core/handover/drain.js";
 import { accept, type Move, offer, release } from "../../core/handover/move.js";
 import { fallbackMessage } from "../../core/handover/reports.js";
 import { type Address, type Connection, type HandoverState, isIdle } from "../../core/handover/state.js";
@@ -75,14 +75,14 @@ function report([reason]: readonly string[]): number {
 async function drain(host: HandoverHost, stateFile: string): Promise<void> {
   const attributes = new DrainAttributes(process.env.OCF_RESOURCE_INSTANCE ?? "default", selfName());
   const observe = observer(attributes);
-  let memory: PollMemory = {};
+  let memory = NO_MEMORY;
   for (let failures = 0; failures < MAX_FAILED_POLLS && existsSync(stateFile); await delay(POLL_INTERVAL_MS)) {
     try {
       const result = poll(host.state, memory, observe(host.state), now());
       memory = result.memory;
       for (const reason of host.execute(result)) attributes.reportFallback(reason);
       const published = attributes.publish(result.report, result.heldConnections, now());
-      if (!isIdle(result.state)) failures = 0;
+      if (!isIdle(result.state) || result.report.length > 0) failures = 0;
       else if (published || !process.env.QUORATE_SOCKET) return rmSync(stateFile);
       else failures++;
     } catch {

@@ -31,7 +31,8 @@ export function removeRules(id: DrainId): void {
 
 /** The packet counter of each hold and forward whose rules are loaded. */
 export function readCounters(): Record<DrainId, number> {
-  const output = tryRun(["nft", "--json", "list", "counters"]) ?? '{"nftables":[]}';
+  // `list counters` would fetch the elements of every set, which takes seconds if there are many.
+  const output = tryRun(["nft", "--terse", "--json", "list", "ruleset"]) ?? '{"nftables":[]}';
   const { nftables } = JSON.parse(output) as { nftables: { counter?: { table: string; packets: number } }[] };
   return Object.fromEntries(
     nftables.flatMap(({ counter }) =>

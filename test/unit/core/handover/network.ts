@@ -3,7 +3,7 @@
  * safety invariants after every effect and for every packet.
  */
 import assert from "node:assert/strict";
-import { type Observation, POLL_INTERVAL_MS, type PollMemory, poll } from "../../../../src/core/handover/drain.js";
+import { NO_MEMORY, type Observation, POLL_INTERVAL_MS, poll } from "../../../../src/core/handover/drain.js";
 import { accept, handleFailure, type Move, offer, release } from "../../../../src/core/handover/move.js";
 import {
   type Connection,
@@ -31,7 +31,7 @@ class Node {
   /** Its firewall drops forwarded packets. */
   blocked = false;
   saved: HandoverState = IDLE;
-  memory: PollMemory = {};
+  memory = NO_MEMORY;
   report: readonly string[] = [];
   readonly sockets = new Set<Connection>();
   readonly routes = new Set<string>();
@@ -92,6 +92,7 @@ export class Network {
       const table = [...node.tables.values()].find(({ held }) => held?.has(connection));
       if (table) {
         table.packets++;
+        assert.notEqual(table.nextHop, node.ownAddress, "a node forwards to itself");
         node = this.nodes.find(({ ownAddress }) => ownAddress === table.nextHop);
         assert.equal(node?.index, owner.index, `${connection} is forwarded to a node that never had it`);
         if (!node || node.blocked) continue;
@@ -110,7 +111,7 @@ export class Network {
   move(to: number, onSource?: Interruption, onTarget?: Interruption): void {
     const [source, target] = [this.nodes.find(({ active }) => active), this.node(to)];
     if (!source || source === target) return;
-    source.memory = target.memory = {};
+    source.memory = target.memory = NO_MEMORY;
     const leaving = this.describeMove(source);
     const released =
       this.execute(source, release(source.saved, leaving, this.now), onSource, this.duringMove) &&
@@ -142,7 +143,7 @@ export class Network {
       const result = poll(node.saved, node.memory, this.observe(node), this.now);
       const crashed = interruption?.how === "crash" && interruption.at < result.effects.length;
       this.execute(node, result, interruption);
-      node.memory = crashed ? {} : result.memory;
+      node.memory = crashed ? NO_MEMORY : result.memory;
       if (!crashed) node.report = node.daemonRuns ? result.report : [];
     }
   }

@@ -40,7 +40,7 @@ const ORDINARY = [
   event("kill drainers", fc.tuple(fc.nat(2)), (network, at) => network.tick({ how: "crash", at })),
   event("restart daemon", fc.tuple(node), (network, index) => {
     network.node(index).daemonRuns = false;
-    runFor(network, 5);
+    runFor(network, 20);
     network.node(index).daemonRuns = true;
     runFor(network, 1);
   }),
@@ -115,7 +115,7 @@ test("a drain ends soon after its last connection", () => {
   const network = draining();
   runFor(network, 20);
   network.close(1);
-  runFor(network, 12);
+  runFor(network, 5);
   assert.ok(network.isClean);
 });
 
