@@ -1,8 +1,9 @@
 /** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
 
+import type { Values } from "../core/cib/configuration.js";
 import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
-import { readinessProblem } from "../core/cib/readiness.js";
+import { preventsStart, readinessProblem } from "../core/cib/readiness.js";
 import type { OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
 import { describeExitCode, OcfRc } from "../core/model/ocf.js";
@@ -78,17 +79,19 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
   const failed = sortedKeys(nodes).flatMap((node) =>
     finishedRecords(nodes[node]?.operations ?? {})
       .filter((record) => isFailedOperation(record) || isDegraded(record))
-      // A missing precondition needs no cleanup, so its failures are shown only while it lasts.
-      .filter(
-        ({ notReady, resource }) =>
-          !notReady || readinessProblem(nodes[node]?.attributes ?? {}, resource.replace(/:\d+$/, "")),
-      )
+      .filter((record) => !record.notReady || isStillUnready(record, nodes[node]?.attributes ?? {}))
       .map((record) => ({ node, record })),
   );
   const shown = failed.filter(
     ({ node, record }) => isNodeShown(node, model, options) && isHistoryShown(record.resource, model, options),
   );
   return shown.sort((a, b) => compareNames(a.record.resource, b.record.resource) || compareNames(a.node, b.node));
+}
+
+/** A missing precondition needs no cleanup, so its failures are shown only while the same problem lasts. */
+function isStillUnready({ resource, lastRcChange }: OperationRecord, attributes: Values): boolean {
+  const problem = readinessProblem(attributes, resource.replace(/:\d+$/, ""));
+  return preventsStart(problem) && problem.since * 1000 <= lastRcChange;
 }
 
 export interface FailureBan {

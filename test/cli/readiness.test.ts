@@ -1,9 +1,13 @@
 /** A standby that cannot take over is reported everywhere, and planned work does not send a service there. */
+
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { renderMetrics } from "../../src/cli/metrics/metrics.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
+import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { checkHealth } from "../../src/status/health.js";
+import { failedActions } from "../../src/status/history.js";
 import { statusJson } from "../../src/status/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { CommandRunner } from "./support/command-runner.js";
@@ -50,7 +54,9 @@ test("planned work that needs an unready node is refused", async () => {
 
 test("the problem is reported, but not for a node that may never run the service", async () => {
   assert.match((await crm("status")).stdout, PROBLEM);
-  assert.match((await crm("explain web lb2")).stdout, /lb2 cannot take over web: simulated/);
+  const { stdout: explanation } = await crm("explain web lb2");
+  assert.match(explanation, /lb2 cannot take over web: simulated/);
+  assert.doesNotMatch(explanation, /is eligible/);
   assert.match(checkHealth(model()).text, PROBLEM);
   assert.deepEqual(
     statusJson(model()).readiness.map(({ node, service, state }) => [node, service, state]),
@@ -70,4 +76,22 @@ test("a node that has just been repaired is not refused", async () => {
   cluster.setPrecondition("lb1", "vip", "met");
   assert.equal((await crm("resource move web lb1")).exitCode, 0);
   assert.deepEqual(settledNodes(), ["lb1"]);
+});
+
+test("a failure for want of a precondition is shown only while that lasts", async () => {
+  const failures = () => failedActions(model(), DEFAULT_DISPLAY).map(({ node }) => node);
+  const recheckWith = async (precondition: "missing" | "met") => {
+    cluster.setPrecondition("lb2", "vip", precondition);
+    await crm("cluster health");
+    cluster.settle();
+  };
+  await recheckWith("missing");
+  await crm("--force resource move web lb2");
+  assert.deepEqual([settledNodes(), failures()], [["lb1"], ["lb2"]]);
+  await recheckWith("met");
+  assert.deepEqual(failures(), []);
+  // The start of a problem is recorded in whole seconds, by a clock that follows real time.
+  await delay(2000);
+  await recheckWith("missing");
+  assert.deepEqual(failures(), []);
 });

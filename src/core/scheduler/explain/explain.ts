@@ -81,7 +81,10 @@ function explainAbsence(context: ExplainContext, resource: ResourceId, node: num
   const { kind } = evaluateCandidate(context, candidate);
   const command = `crm resource move ${topLevelId(context, instance)} ${name}`;
   const movable = (kind === "tie" || kind === "lower-score") && !context.observed(instance).resource.clone;
-  const preference = movable ? [{ text: `${name} is eligible, but not preferred`, command }] : [];
+  const isReady = (each: number) =>
+    !context.model.termsOf(each, node, false).some(({ source }) => source.kind === "not-ready");
+  const preference =
+    movable && instances.every(isReady) ? [{ text: `${name} is eligible, but not preferred`, command }] : [];
   const heading = `${present.size > 0 ? context.name(instance) : resource} is not placed on ${name}:`;
   return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
 }
