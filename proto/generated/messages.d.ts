@@ -6295,6 +6295,7 @@ export namespace quorate {
         highestCallId: number;
         lastSeen: quorate.LastSeen.$Properties[];
         incomingMigrations: quorate.IncomingMigration.$Properties[];
+        confirmedFencings: string[];
         static encode(message: quorate.MemberReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MemberReport & quorate.MemberReport.$Shape;
     }
@@ -6312,6 +6313,7 @@ export namespace quorate {
             highestCallId?: (number|null);
             lastSeen?: (quorate.LastSeen.$Properties[]|null);
             incomingMigrations?: (quorate.IncomingMigration.$Properties[]|null);
+            confirmedFencings?: (string[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.MemberReport.$Properties;
@@ -6886,6 +6888,7 @@ export namespace quorate {
         view?: (quorate.ViewId.$Properties|null);
         correlationId: number;
         run?: (quorate.FenceAgentSpec.$Properties|null);
+        origin?: (quorate.PowerCommandOrigin.$Properties|null);
         static encode(message: quorate.ExecuteFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ExecuteFence & quorate.ExecuteFence.$Shape;
     }
@@ -6895,9 +6898,35 @@ export namespace quorate {
             view?: (quorate.ViewId.$Properties|null);
             correlationId?: (number|null);
             run?: (quorate.FenceAgentSpec.$Properties|null);
+            origin?: (quorate.PowerCommandOrigin.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.ExecuteFence.$Properties;
+    }
+
+    interface IPowerCommandOrigin extends quorate.PowerCommandOrigin.$Properties {
+    }
+
+    class PowerCommandOrigin {
+        constructor(properties?: quorate.PowerCommandOrigin.$Properties);
+        $unknowns?: Uint8Array[];
+        attempt: string;
+        target: string;
+        incarnation: number;
+        continues: string[];
+        static encode(message: quorate.PowerCommandOrigin.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PowerCommandOrigin & quorate.PowerCommandOrigin.$Shape;
+    }
+
+    namespace PowerCommandOrigin {
+        interface $Properties {
+            attempt?: (string|null);
+            target?: (string|null);
+            incarnation?: (number|null);
+            continues?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.PowerCommandOrigin.$Properties;
     }
 
     interface IExecutedFence extends quorate.ExecutedFence.$Properties {

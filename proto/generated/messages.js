@@ -26690,6 +26690,7 @@ export const quorate = $root.quorate = (() => {
             this.peerExits = [];
             this.lastSeen = [];
             this.incomingMigrations = [];
+            this.confirmedFencings = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -26707,6 +26708,7 @@ export const quorate = $root.quorate = (() => {
         MemberReport.prototype.highestCallId = 0;
         MemberReport.prototype.lastSeen = $util.emptyArray;
         MemberReport.prototype.incomingMigrations = $util.emptyArray;
+        MemberReport.prototype.confirmedFencings = $util.emptyArray;
 
         let $oneOfFields;
 
@@ -26750,6 +26752,9 @@ export const quorate = $root.quorate = (() => {
             if (message.incomingMigrations != null && message.incomingMigrations.length)
                 for (let i = 0; i < message.incomingMigrations.length; ++i)
                     $root.quorate.IncomingMigration.encode(message.incomingMigrations[i], writer.uint32(90).fork(), _depth + 1).ldelim();
+            if (message.confirmedFencings != null && message.confirmedFencings.length)
+                for (let i = 0; i < message.confirmedFencings.length; ++i)
+                    writer.uint32(162).string(message.confirmedFencings[i]);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -26867,6 +26872,14 @@ export const quorate = $root.quorate = (() => {
                         if (!(message.incomingMigrations && message.incomingMigrations.length))
                             message.incomingMigrations = [];
                         message.incomingMigrations.push($root.quorate.IncomingMigration.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.confirmedFencings && message.confirmedFencings.length))
+                            message.confirmedFencings = [];
+                        message.confirmedFencings.push(reader.stringVerify());
                         continue;
                     }
                 }
@@ -29205,6 +29218,15 @@ export const quorate = $root.quorate = (() => {
         ExecuteFence.prototype.view = null;
         ExecuteFence.prototype.correlationId = 0;
         ExecuteFence.prototype.run = null;
+        ExecuteFence.prototype.origin = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ExecuteFence.prototype, "_origin", {
+            get: $util.oneOfGetter($oneOfFields = ["origin"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         ExecuteFence.encode = function (message, writer, _depth) {
             if (!writer)
@@ -29219,6 +29241,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(17).double(message.correlationId);
             if (message.run != null && $Object.hasOwnProperty.call(message, "run"))
                 $root.quorate.FenceAgentSpec.encode(message.run, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.origin != null && $Object.hasOwnProperty.call(message, "origin"))
+                $root.quorate.PowerCommandOrigin.encode(message.origin, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -29273,6 +29297,13 @@ export const quorate = $root.quorate = (() => {
                         message.run = $root.quorate.FenceAgentSpec.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
                         continue;
                     }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.origin = $root.quorate.PowerCommandOrigin.decode(reader, reader.size(), $undefined, _depth + 1, message.origin);
+                        message._origin = "origin";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -29291,6 +29322,125 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ExecuteFence;
+    })();
+
+    quorate.PowerCommandOrigin = (function() {
+
+        const PowerCommandOrigin = function (properties) {
+            this.continues = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        PowerCommandOrigin.prototype.attempt = "";
+        PowerCommandOrigin.prototype.target = "";
+        PowerCommandOrigin.prototype.incarnation = 0;
+        PowerCommandOrigin.prototype.continues = $util.emptyArray;
+
+        PowerCommandOrigin.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.attempt != null && $Object.hasOwnProperty.call(message, "attempt") && message.attempt !== "")
+                writer.uint32(10).string(message.attempt);
+            if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                writer.uint32(18).string(message.target);
+            if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && !$Object.is(message.incarnation, 0))
+                writer.uint32(25).double(message.incarnation);
+            if (message.continues != null && message.continues.length)
+                for (let i = 0; i < message.continues.length; ++i)
+                    writer.uint32(34).string(message.continues[i]);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        PowerCommandOrigin.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.PowerCommandOrigin();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.attempt = value;
+                        else
+                            delete message.attempt;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.target = value;
+                        else
+                            delete message.target;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.incarnation = value;
+                        else
+                            delete message.incarnation;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.continues && message.continues.length))
+                            message.continues = [];
+                        message.continues.push(reader.stringVerify());
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return PowerCommandOrigin;
     })();
 
     quorate.ExecutedFence = (function() {

@@ -2,7 +2,7 @@
 
 import type { Values } from "../cib/configuration.js";
 import type { Millis } from "../model/duration.js";
-import type { ResourceId } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 
 export interface FenceAgentSpec {
@@ -23,4 +23,13 @@ export interface FenceAgentResult {
   readonly output: string;
   readonly exitReason: string;
   readonly execMs: Millis;
+}
+
+/** Identifies the attempt of an `off` or `reboot` command, so that a later DC can take the command over. */
+export interface PowerCommandOrigin {
+  readonly attempt: string;
+  readonly target: NodeName;
+  readonly incarnation: number;
+  /** The attempts of earlier DCs that this one continues. */
+  readonly continues: readonly string[];
 }

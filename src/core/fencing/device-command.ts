@@ -17,7 +17,7 @@ import {
   trace,
   withAttempt,
 } from "./fencer-state.js";
-import { failAttempt, pendingRecord } from "./outcome.js";
+import { failAttempt, interruptedAttempts, pendingRecord } from "./outcome.js";
 import { devicePort } from "./targets.js";
 
 /** Time allowed beyond the agent's own timeout for its result to reach the DC. */
@@ -117,8 +117,9 @@ export function withProgress(
 }
 
 /**
- * The members that may run a device, in order of preference: nodes where the device is started, then the DC, then the
- * rest. The target is excluded, except for unfencing, which the target must run itself to register with its storage.
+ * The members that may run a device, in order of preference: a node that ran an interrupted attempt, nodes where the
+ * device is started, then the DC, then the rest.
+ * The target is excluded, except for unfencing, which the target must run itself to register with its storage.
  */
 export function candidateExecutors(
   device: FenceDevice,
@@ -129,7 +130,8 @@ export function candidateExecutors(
   if (action === "on" && device.unfences) return env.members.filter((node) => node === target);
   const candidates = env.members.filter((node) => node !== target);
   const started = candidates.filter((node) => isStarted(device.id, node, env));
-  return [...started, ...candidates.filter((node) => !started.includes(node))];
+  const delegates = interruptedAttempts(env.status.fencing, target).map(({ delegate }) => delegate);
+  return [...new Set([...candidates.filter((node) => delegates.includes(node)), ...started, ...candidates])];
 }
 
 function isStarted(device: ResourceId, node: NodeName, { status }: FencerEnvironment): boolean {

@@ -7,8 +7,9 @@
  * Never: a node fences itself with a device; one DC runs two attempts on a node at once; success is reported without a
  * device's confirmation or the guarantee that the node's watchdog has reset it (watchdog-wait.ts).
  *
- * A new DC starts from scratch, although an action of the previous DC may still be in flight. Unfencing (`on`) takes
- * the same path, and fencing preempts it. attempt.ts and outcome.ts implement a single attempt.
+ * A new DC starts from scratch, but prefers the member that ran the previous DC's command. That member answers with the
+ * earlier result instead of fencing again (node/fencer/agent-runs.ts). Unfencing (`on`) takes the same path, and
+ * fencing preempts it. attempt.ts and outcome.ts implement a single attempt.
  * Rules: Pacemaker Explained, "Fencing" and "Unfencing".
  */
 

@@ -11,7 +11,7 @@ import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { StatusChange } from "../cib/status-changes.js";
-import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
+import type { FenceAgentResult, FenceAgentSpec, PowerCommandOrigin } from "../fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../journal/entry.js";
 import type { JournalSpan } from "../journal/span.js";
 import type { MembershipMessage } from "../membership/messages.js";
@@ -83,6 +83,7 @@ export type PeerMessage =
       readonly view: ViewId;
       readonly correlationId: number;
       readonly run: FenceAgentSpec;
+      readonly origin?: PowerCommandOrigin;
     }
   | {
       readonly kind: "executed-fence";
@@ -145,6 +146,8 @@ export interface MemberReport {
   readonly peerExits: readonly PeerExitReport[];
   /** When the member last received a heartbeat from each peer. Empty unless leases are in use. */
   readonly lastSeen: readonly LastSeen[];
+  /** The fencing attempts whose power command has succeeded on the member. */
+  readonly confirmedFencings: readonly string[];
   readonly incomingMigrations: readonly IncomingMigration[];
   /** The last quorate view whose status the member replicated, if any, and the number of the last applied change. */
   readonly statusView?: ViewId;

@@ -1,8 +1,10 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
+
 import * as enums from "#enums";
 import type { IncomingMigration } from "../../core/cib/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
+import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
 import type { ViewId } from "../../core/model/view-id.js";
 import type { LastSeen, MemberReport, PeerExitReport, PeerMessage } from "../../core/protocol/peer-messages.js";
 import {
@@ -44,6 +46,7 @@ const memberReport = record<MemberReport>({
   peerExits: list(record<PeerExitReport>({ node: name, incarnation: count, agoMs: number })),
   lastSeen: list(record<LastSeen>({ node: name, agoMs: number })),
   incomingMigrations: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
+  confirmedFencings: list(text),
   statusView: optional(viewId),
   statusNumber: count,
 });
@@ -60,6 +63,13 @@ const statusChange = union<StatusChange>({
   watchdog: { node: text, watchdogMs: number },
   scheduler: { error: optional(text) },
   leases: { status: optional(leaseStatus) },
+});
+
+const powerCommandOrigin = record<PowerCommandOrigin>({
+  attempt: text,
+  target: text,
+  incarnation: count,
+  continues: list(text),
 });
 
 /** The messages that peers send. The two excluded kinds are produced only by decoding (see `peerMessage`). */
@@ -90,7 +100,7 @@ const sentMessage = union<SentMessage>({
   execute: { view: viewId, callId: count, operation: operationSpec, expectedRc: number, digest: text },
   cancel: { view: viewId, resource: text, operation: text, interval: number },
   executed: { view: viewId, record: operationRecord },
-  "execute-fence": { view: viewId, correlationId: count, run: fenceAgentSpec },
+  "execute-fence": { view: viewId, correlationId: count, run: fenceAgentSpec, origin: optional(powerCommandOrigin) },
   "executed-fence": { view: viewId, correlationId: count, result: fenceAgentResult },
   journal: { view: viewId, entries: list(journalEntry) },
   "journal-spans": { view: viewId, spans: list(journalSpan) },

@@ -633,6 +633,7 @@ const report = withOptional(
     highestCallId: number,
     peerExits: fc.array(fc.record({ node: name, incarnation: count, agoMs: number }), few),
     lastSeen: fc.array(fc.record({ node: name, agoMs: number }), few),
+    confirmedFencings: fc.array(text, few),
     incomingMigrations: fc.array(fc.record({ node: name, incarnation: count, operations: fc.array(text, few) }), few),
     statusNumber: count,
   },

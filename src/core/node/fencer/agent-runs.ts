@@ -1,7 +1,15 @@
-/** Runs fence agents on this node for the DC and returns their results. */
+/**
+ * Runs fence agents on this node for the DC and returns their results.
+ *
+ * A power command outlives the DC that ordered it, which is often its target. If the next DC orders the same command,
+ * it gets the result of the first run, so that the target is not reset again while it boots.
+ *
+ * Never: a result is reused for another incarnation of the target, or for an attempt that a DC has seen to its end.
+ */
 
 import type { FenceAgentResult } from "../../fencing/agent-call.js";
 import { actingView } from "../../membership/membership.js";
+import { HEARTBEATS_PER_TOKEN, sameMember, silenceMs } from "../../membership/state.js";
 import type { Member } from "../../membership/view.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
@@ -11,13 +19,20 @@ import { setFencerState } from "./writer.js";
 /** Far more than the number of results that a DC can be waiting for. */
 const KEPT_FENCE_RESULTS = 100;
 
+/** How long a later DC may use the result of a power command. */
+const TAKEOVER_WINDOW_MS = 60_000;
+
+type FenceCommand = Extract<PeerMessage, { kind: "execute-fence" }>;
+
 /** Starts the agent. A repeated request gets the result of the first run. */
-export function runFenceAgent(context: StepContext, message: Extract<PeerMessage, { kind: "execute-fence" }>): void {
+export function runFenceAgent(context: StepContext, message: FenceCommand): void {
   const dc = findDc(context);
   if (!dc) return;
   const retained = Object.entries(context.state.fenceRuns).filter(
     ([, run]) =>
-      !run.result || (sameMember(run.dc, dc) && run.correlationId > message.correlationId - KEPT_FENCE_RESULTS),
+      !run.result ||
+      isUsableByLaterDc(context, run) ||
+      (sameMember(run.dc, dc) && run.correlationId > message.correlationId - KEPT_FENCE_RESULTS),
   );
   const earlierRun = retained.find(
     ([, run]) => sameMember(run.dc, dc) && run.correlationId === message.correlationId,
@@ -26,17 +41,60 @@ export function runFenceAgent(context: StepContext, message: Extract<PeerMessage
     deliverFenceResult(context, earlierRun);
     return;
   }
-  const correlationId = context.allocateCorrelationId();
-  setFencerState(context, {
-    fenceRuns: { ...Object.fromEntries(retained), [correlationId]: { dc, correlationId: message.correlationId } },
-  });
-  context.emit({ kind: "run-fence-agent", correlationId: correlationId, run: message.run });
+  const { device, action } = message.run;
+  const interrupted = retained.find(([, run]) => continuesRun(message, run) && isUsableByLaterDc(context, run));
+  const id = interrupted ? Number(interrupted[0]) : context.allocateCorrelationId();
+  const run: FenceRun = {
+    ...(message.origin && { powerCommand: { ...message.origin, device, action } }),
+    ...interrupted?.[1],
+    dc,
+    correlationId: message.correlationId,
+  };
+  setFencerState(context, { fenceRuns: { ...Object.fromEntries(retained), [id]: run } });
+  if (!interrupted) {
+    context.emit({ kind: "run-fence-agent", correlationId: id, run: message.run });
+    return;
+  }
+  const target = message.origin?.target;
+  const text = `${device}: not repeating the ${action} of ${target} that the previous DC has already ordered`;
+  context.trace("info", "fencing.taken-over", { action, target, device }, text);
+  deliverFenceResult(context, run);
+}
+
+function continuesRun({ origin, run }: FenceCommand, { powerCommand }: FenceRun): boolean {
+  if (!origin || !powerCommand || !origin.continues.includes(powerCommand.attempt)) return false;
+  const { incarnation, device, action } = powerCommand;
+  return incarnation === origin.incarnation && device === run.device && action === run.action;
+}
+
+/** Whether a power command is still running, or has succeeded recently and its target has been silent since. */
+function isUsableByLaterDc({ state, now }: StepContext, { powerCommand, result, finishedAt = 0 }: FenceRun): boolean {
+  if (!powerCommand) return false;
+  if (!result) return true;
+  const ageMs = now.mono - finishedAt;
+  const { target, incarnation } = powerCommand;
+  // Heartbeats that were sent before the power cut can arrive shortly after the result.
+  const hasSurvived =
+    state.membership.peers[target]?.incarnation === incarnation &&
+    silenceMs(state.membership, target, now.mono) < ageMs - state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
+  return isSuccess(result) && ageMs < TAKEOVER_WINDOW_MS && !hasSurvived;
+}
+
+/** The ids of the attempts whose power command has succeeded on this node, for the join report. */
+export function confirmedFencings({ state }: StepContext): readonly string[] {
+  return Object.values(state.fenceRuns).flatMap(({ powerCommand, result }) =>
+    powerCommand && result && isSuccess(result) ? [powerCommand.attempt] : [],
+  );
+}
+
+function isSuccess({ kind, rc }: FenceAgentResult): boolean {
+  return kind === "exited" && rc === 0;
 }
 
 export function handleFenceAgentResult(context: StepContext, correlationId: number, result: FenceAgentResult): void {
   const run = context.state.fenceRuns[correlationId];
   if (!run) return;
-  const finishedRun = { ...run, result };
+  const finishedRun = { ...run, result, finishedAt: context.now.mono };
   setFencerState(context, { fenceRuns: { ...context.state.fenceRuns, [correlationId]: finishedRun } });
   deliverFenceResult(context, finishedRun);
 }
@@ -47,10 +105,6 @@ function deliverFenceResult(context: StepContext, { dc, correlationId, result }:
   const currentDc = findDc(context);
   if (!view || !result || !currentDc || !sameMember(currentDc, dc)) return;
   context.send([dc.node], { kind: "executed-fence", view: view.id, correlationId, result });
-}
-
-function sameMember(a: Member, b: Member): boolean {
-  return a.node === b.node && a.incarnation === b.incarnation;
 }
 
 function findDc(context: StepContext): Member | undefined {

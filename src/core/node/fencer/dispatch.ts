@@ -12,7 +12,7 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import { resetFencer, stepFencer } from "../../fencing/fencer.js";
 import type { FencerEffect, FencerEnvironment, FencerInput } from "../../fencing/fencer-state.js";
-import { resetBackoff } from "../../fencing/outcome.js";
+import { interruptedAttempts, resetBackoff } from "../../fencing/outcome.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
@@ -125,11 +125,15 @@ export function sendFenceAgentRun(
   correlationId: number,
   run: FenceAgentSpec,
 ): void {
-  const stillNeeded = Object.values(context.state.fencer.attempts).some(
+  const attempt = Object.values(context.state.fencer.attempts).find(
     ({ phase }) => phase.kind === "running" && phase.correlationId === correlationId,
   );
-  if (stillNeeded)
-    context.send([node], { kind: "execute-fence", view: context.dc.view.id, correlationId: correlationId, run });
+  if (!attempt) return;
+  const { target, incarnation } = attempt.request;
+  const continues = interruptedAttempts(context.state.status.fencing, target).map(({ id }) => id);
+  const cutsPower = run.action === "reboot" || run.action === "off";
+  const origin = cutsPower ? { origin: { attempt: attempt.id, target, incarnation, continues } } : {};
+  context.send([node], { kind: "execute-fence", view: context.dc.view.id, correlationId, run, ...origin });
 }
 
 /**

@@ -5,10 +5,11 @@
  * every node keeps on disk.
  */
 
-import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
+import type { ClusterStatus, FencingRecord, OneShotRequest } from "../../cib/status.js";
 import { MAX_FENCING_RECORDS } from "../../cib/status-changes.js";
-import { VIEW_CHANGED } from "../../fencing/outcome.js";
+import { interruptedAttempts, VIEW_CHANGED } from "../../fencing/outcome.js";
 import type { JournalEntry } from "../../journal/entry.js";
+import { cause, traceCause } from "../../model/trace.js";
 import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
 
@@ -60,4 +61,31 @@ function fencingRecordsNewestFirst(entries: readonly JournalEntry[]): readonly F
 /** No DC will report this action's result. If the fencing is still needed, the scheduler requests it again. */
 function failOrphanedRecord(record: FencingRecord): FencingRecord {
   return record.state === "pending" ? { ...record, state: "failed", reason: VIEW_CHANGED.text } : record;
+}
+
+/**
+ * Completes the interrupted attempts whose targets have already rebooted and rejoined, if a member has the device's
+ * confirmation. An administrator's request for such a fencing is fulfilled, and would otherwise reset the node again.
+ */
+export function completeInterruptedFencings(
+  context: StepContext,
+  before: ClusterStatus,
+  fencing: readonly FencingRecord[],
+): Pick<ClusterStatus, "fencing" | "oneShotRequests"> {
+  const { reports } = context.dc;
+  const confirmed = Object.values(reports).flatMap(({ confirmedFencings }) => confirmedFencings);
+  const completed = Object.entries(reports)
+    .filter(([node, { nodeStatus }]) => nodeStatus.incarnation > (before.nodes[node]?.incarnation ?? 0))
+    .flatMap(([node]) => interruptedAttempts(fencing, node))
+    .filter(({ id, action }) => action === "reboot" && confirmed.includes(id));
+  const isFulfilled = (request: OneShotRequest) =>
+    request.kind === "fence" && request.action !== "off" && completed.some(({ target }) => target === request.node);
+  const succeed = (record: FencingRecord): FencingRecord => {
+    const reason = traceCause(context, cause("confirmed-late", [], "confirmed after a change of DC"));
+    return { ...record, state: "succeeded", reason, progress: "" };
+  };
+  return {
+    fencing: fencing.map((record) => (completed.includes(record) ? succeed(record) : record)),
+    oneShotRequests: before.oneShotRequests.filter((request) => !isFulfilled(request)),
+  };
 }

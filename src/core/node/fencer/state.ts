@@ -1,7 +1,7 @@
 /** State of fencing, the watchdog and the restart grace period. */
 
 import type { Revision } from "../../cib/revision.js";
-import type { FenceAgentResult } from "../../fencing/agent-call.js";
+import type { FenceAgentResult, PowerCommandOrigin } from "../../fencing/agent-call.js";
 import { type FencerState, newFencer } from "../../fencing/fencer-state.js";
 import type { Member } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -12,7 +12,7 @@ import type { NodeSettings } from "../../protocol/host-io.js";
 export interface FencerSlice {
   /** Used only while this node is the DC. Not part of the DC's state, because an attempt outlives a view change. */
   readonly fencer: FencerState;
-  /** Fence agents that are running here or have run for the current DC, by this node's correlation ID. */
+  /** Fence agents that are running here or have run recently, by this node's correlation ID. */
   readonly fenceRuns: Readonly<Record<number, FenceRun>>;
   /** Fence agents that are running for a local client, by correlation ID. */
   readonly deviceQueries: Readonly<Record<number, PendingDeviceQuery>>;
@@ -51,7 +51,11 @@ export interface FenceRun {
   readonly dc: Member;
   /** The correlation ID of the DC's request. */
   readonly correlationId: number;
+  /** Present for `off` and `reboot`. */
+  readonly powerCommand?: PowerCommandOrigin & { readonly device: string; readonly action: string };
   readonly result?: FenceAgentResult;
+  /** Monotonic time of the result. */
+  readonly finishedAt?: number;
 }
 
 interface PendingDeviceQuery {

@@ -33,7 +33,7 @@ import { effectiveMembershipConfig, newestRevision } from "../context/queries.js
 import { initialDcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { requestFirstSchedulerRun } from "../controller/abort.js";
-import { mergeFencingHistory } from "../fencer/history.js";
+import { completeInterruptedFencings, mergeFencingHistory } from "../fencer/history.js";
 import { mergeLastSeenReports } from "../fencer/lease-expiry.js";
 import { mergePeerExitReports, startGracePeriods } from "../fencer/restart-grace.js";
 import { computeQuorumStatus, markQuorate } from "../quorum/quorum-status.js";
@@ -204,10 +204,10 @@ function mergeReplicas(
   nodes: ClusterStatus["nodes"],
   replicas: readonly ClusterStatus[],
 ): ClusterStatus {
+  const fencing = mergeFencingHistory(replicas, context.state.journal.entries, inFlightFencingIds(context));
   return {
     nodes: startGracePeriods(context, distrustStaleDownStates(context, nodes)),
-    fencing: mergeFencingHistory(replicas, context.state.journal.entries, inFlightFencingIds(context)),
-    oneShotRequests: (replicas[0] ?? EMPTY_STATUS).oneShotRequests,
+    ...completeInterruptedFencings(context, replicas[0] ?? EMPTY_STATUS, fencing),
     ...(replicas[0]?.requestIds && { requestIds: replicas[0].requestIds }),
   };
 }

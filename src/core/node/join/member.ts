@@ -8,6 +8,7 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { dropExpiredAddresses } from "../executor/address-leases.js";
 import { highestCallId, ownOperations } from "../executor/operations.js";
+import { confirmedFencings } from "../fencer/agent-runs.js";
 import { lastSeenReports } from "../fencer/lease-expiry.js";
 import { peerExitReports } from "../fencer/restart-grace.js";
 import { watchdogReport } from "../fencer/watchdog.js";
@@ -25,6 +26,7 @@ export function reportToDc(context: StepContext, view: View): void {
     nodeStatus,
     highestCallId: highestCallId(context.state.execution),
     peerExits: peerExitReports(context.state, context.now.mono),
+    confirmedFencings: confirmedFencings(context),
     lastSeen: lastSeenReports(context),
     incomingMigrations: incomingMigrations(context.self, context.state.status.nodes),
     ...(context.state.statusView ? { statusView: context.state.statusView } : {}),
