@@ -6,6 +6,11 @@
  * are queued in the loop.
  */
 
+import type { DeliverHint } from "./links/heartbeat-hints.js";
+import { runPreflight } from "./links/preflight.js";
+import { readAddressRepair } from "./store/address-repair-file.js";
+import type { AddressRepair } from "../core/cib/address-repair.js";
+import { waitForOwnAddress } from "./config/own-address.js";
 import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
@@ -50,6 +55,8 @@ export interface DaemonCallbacks {
   readonly onExit: (reason: string, final: boolean) => void;
   /** An internal error has occurred, and the process must exit immediately. */
   readonly onFatal: (error: unknown) => void;
+  /** Ends a startup that is waiting for the node's address. `start` then rejects with an AbortError. */
+  readonly interrupted?: AbortSignal;
 }
 
 interface Components {
@@ -110,8 +117,10 @@ export class Daemon {
     );
     await claimDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
-    const loop = new Loop(this.nodeSettings(store, watchdog), store.disk);
+    const repair = await readAddressRepair(config.stateDir);
+    const loop = new Loop(this.nodeSettings(store, watchdog, repair), store.disk);
     this.loop = loop;
+    await waitForOwnAddress(this.settings, loop.state().layout, this.logger, this.callbacks.interrupted);
     const links = await this.openLinks(loop, store.incarnation);
     const lifetimes = new AddressLifetimes();
     this.closers.unshift(() => lifetimes.close());
@@ -145,7 +154,7 @@ export class Daemon {
       notifier.reportSoon(() => loop.state());
     };
     loop.run(
-      this.effectHost({ store, ...links, executor, lifetimes, ipc, witness, watchdog, membershipFile }, onChange),
+      this.effectHost(loop, { store, ...links, executor, lifetimes, ipc, witness, watchdog, membershipFile }, onChange),
     );
     // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
     notifier.report(loop.state());
@@ -166,13 +175,14 @@ export class Daemon {
     return executor;
   }
 
-  private nodeSettings({ incarnation }: StoreProxy, watchdog: WatchdogDevice | undefined): NodeSettings {
+  private nodeSettings({ incarnation }: StoreProxy, watchdog: WatchdogDevice | undefined, addressRepair: AddressRepair | undefined): NodeSettings {
     const { config, self, version } = this.settings;
     const { cluster, tokenMs, membership } = config;
     return {
       ...{ cluster, self, version, layout: membership, incarnation, tokenMs },
       clusterKey: this.settings.clusterKey.toString("hex"),
       ...(watchdog ? { watchdog: watchdog.settings } : {}),
+      ...(addressRepair ? { addressRepair } : {}),
       ...(config.reboot ? { canReboot: true } : {}),
     };
   }
@@ -208,8 +218,9 @@ export class Daemon {
         (peer, closedIncarnation) => loop.input({ kind: "connection-closed", peer, incarnation: closedIncarnation }),
       ),
     );
+    const onHint: DeliverHint = (from, hint) => loop.input({ kind: "heartbeat-hint", from, hint });
     const heartbeats = await this.register(
-      HeartbeatLinks.open(common, this.logger, (from, link, heartbeat) => {
+      HeartbeatLinks.open({ ...common, onHint }, this.logger, (from, link, heartbeat) => {
         messages.onHeartbeat(from, heartbeat.incarnation);
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
@@ -224,7 +235,7 @@ export class Daemon {
     return { messages, heartbeats, carriers };
   }
 
-  private effectHost(components: Components, notifyChanged: () => void): EffectHost {
+  private effectHost(loop: Loop, components: Components, notifyChanged: () => void): EffectHost {
     const {
       store,
       messages,
@@ -236,8 +247,9 @@ export class Daemon {
       watchdog,
       membershipFile: file,
     } = components;
-    const { config, clusterKey } = this.settings;
+    const { config, clusterKey, self } = this.settings;
     const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
+    keyFile.watch((key) => loop.input({ kind: "key-file", ...(key ? { key } : {}) }));
     this.closers.unshift(() => keyFile.close());
     return {
       sendHeartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
@@ -264,6 +276,10 @@ export class Daemon {
         heartbeats.setNodes(nodes);
         messages.setNodes(nodes);
         carriers.setNodes(nodes);
+      },
+      runPreflight: (preflight) => {
+        const { cluster, port } = config;
+        return runPreflight({ cluster, self, port, heartbeats, messages, ...toLinkKeys(loop.keyring()) }, preflight);
       },
       controlWatchdog: (action, empty) => watchdog?.control(action, empty),
       reboot: () => {

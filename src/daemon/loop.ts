@@ -8,6 +8,7 @@
  * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
+import type { Preflight } from "../core/protocol/preflight.js";
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
@@ -63,6 +64,8 @@ export interface EffectHost {
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
   readonly setKeyring: (keyring: Keyring) => void;
   readonly setMembership: (membership: MembershipConfig) => void;
+  /** Resolves with the problem, or undefined if the test passed. */
+  readonly runPreflight: (preflight: Preflight) => Promise<string | undefined>;
   readonly setRoute: (peer: NodeName, links: readonly number[]) => void;
   readonly announceAddresses: () => void;
   /** Calls `onResponse` if the machine responds at one of the addresses. */
@@ -228,6 +231,11 @@ export class Loop {
       case "update-witness-key":
         this.inputWhenDone(host.updateWitnessKey(effect.update), (stored) => {
           return { kind: "witness-key-updated", correlationId: effect.correlationId, stored };
+        });
+        break;
+      case "run-preflight":
+        this.inputWhenDone(host.runPreflight(effect.preflight), (problem) => {
+          return { kind: "preflight-finished", correlationId: effect.correlationId, ...(problem ? { problem } : {}) };
         });
         break;
       case "generate-key":

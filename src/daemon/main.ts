@@ -1,5 +1,6 @@
 /** The `quorated` program: reads the configuration and runs one node. Exit codes are in program.ts. */
 
+import { checkNode, repairAddresses } from "./config/offline-commands.js";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
@@ -28,6 +29,7 @@ const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
 interface Options {
   readonly config: string;
   readonly check?: boolean;
+  readonly repairAddresses?: boolean;
   readonly witnessKey?: boolean;
   readonly stop?: boolean;
   readonly restart?: boolean;
@@ -44,7 +46,8 @@ export async function quorated(argv: readonly string[]): Promise<number> {
   const command = new Command(PROGRAM)
     .description("Run the Quorate cluster daemon on this node.")
     .option("--config <file>", "The node's configuration file.", DEFAULT_CONFIG)
-    .option("--check", "Validate the configuration and the cluster key, then exit.")
+    .option("--check", "Check the configuration, the stored addresses and the key against this machine, then exit.")
+    .option("--repair-addresses", "While the daemon is stopped: use the file's node addresses instead of the stored ones.")
     .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
     .option("--stop", "Stop the running daemon and wait until it has moved its resources away.")
     .option(
@@ -54,13 +57,21 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     .option("--crash", "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.");
   return runProgram<Options>(command, argv, async (options) => {
     const settings = await readSettings(options.config);
-    if (options.check) process.stdout.write(`${options.config}: valid; this machine is ${settings.self}\n`);
+    if (options.check) await printResult(settings, checkNode);
+    else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
     else if (options.stop) await stopRunningDaemon(settings.config, () => "SIGTERM");
     else if (options.restart) await stopRunningDaemon(settings.config, chooseRestartSignal);
     else if (options.crash) await stopRunningDaemon(settings.config, () => "SIGKILL");
     else await run(settings);
   });
+}
+
+async function printResult(settings: DaemonSettings, command: typeof checkNode): Promise<void> {
+  const lines = await command(settings).catch((error: Error) => {
+    throw error instanceof StartupError ? error : toStartupError(settings.config, error);
+  });
+  process.stdout.write(`${lines.join("\n")}\n`);
 }
 
 async function stopRunningDaemon(
@@ -116,9 +127,13 @@ async function run(settings: DaemonSettings): Promise<void> {
     // The unit has Restart=on-failure, so only a requested stop may exit with 0.
     process.exit(final ? ExitCode.doNotRespawn : stopRequested ? ExitCode.ok : ExitCode.restart);
   };
-  const starting = Daemon.start(settings, log.logger, { onExit, onFatal });
+  const interruption = new AbortController();
+  const starting = Daemon.start(settings, log.logger, { onExit, onFatal, interrupted: interruption.signal });
   // A signal during startup must not kill the daemon: its predecessor may have left resources running.
-  const whenStarted = (action: (daemon: Daemon) => void) => void starting.then(action, () => undefined);
+  const whenStarted = (action: (daemon: Daemon) => void) => {
+    interruption.abort();
+    void starting.then(action, () => undefined);
+  };
   const stop = () => {
     stopRequested = true;
     whenStarted((daemon) => daemon.shutDown());
@@ -128,6 +143,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   // Keep running if the terminal closes.
   process.on("SIGHUP", () => undefined);
   await starting.catch((error: Error) => {
+    if (error.name === "AbortError") onExit("stopped while waiting for its address", false);
     throw toStartupError(settings.config, error);
   });
 }

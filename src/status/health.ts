@@ -77,6 +77,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
   return [
     ...(state.dc === undefined ? [clusterWarning("No DC")] : []),
     ...offline.map(({ name, pending }) => nodeProblem(`${pending ? "pending" : "offline"} node: ${name}`, name)),
+    ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...failedLinks(state).map(({ link, peer }) => nodeProblem(`failed link: ${link} to ${peer}`, peer)),
     ...stoppedResources(view).filter(({ critical }) => !critical),

@@ -37,6 +37,7 @@ export function statusJson(model: StatusModel) {
     nodes: view.nodes.map((node) => nodeJson(node, model)),
     witness: state.witness ? witnessJson(state.witness) : null,
     ...(state.faults ? { faults: state.faults } : {}),
+    ...(state.mismatches ? { mismatches: state.mismatches } : {}),
     stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),
     links: state.links.map((link) => ({ ...link, since: isoTime(link.since) })),
     resources: view.resources.map(resourceJson),

@@ -152,15 +152,15 @@ await inLab(import.meta.url, () => {
     const readdressed = others[0];
     const [first = "", oldAddress = ""] = readdressed.machine.addresses;
     const newAddress = "198.18.1.99";
+    await readdressed.machine.runOrFail(["ip", "address", "delete", `${oldAddress}/24`, "dev", "eth1"]);
+    await waitForFailedLinks(dc, [`1 to ${readdressed.name}`]);
+    await readdressed.machine.runOrFail(["ip", "address", "add", `${newAddress}/24`, "dev", "eth1"]);
     const client = await dc.connect();
     const addresses = [first, newAddress];
     const edits = [{ kind: "node-addresses", node: readdressed.name, addresses }] as const;
     const response = await client.request({ kind: "change-membership", edits, force: false, comment: "link 1 moves" });
     assert.equal(response.kind, "done", JSON.stringify(response));
     client.close();
-    await waitForFailedLinks(dc, [`1 to ${readdressed.name}`]);
-    await readdressed.machine.runOrFail(["ip", "address", "delete", `${oldAddress}/24`, "dev", "eth1"]);
-    await readdressed.machine.runOrFail(["ip", "address", "add", `${newAddress}/24`, "dev", "eth1"]);
     await waitForFailedLinks(dc, []);
     assert.equal(
       (await dc.state())?.links.find(({ peer, link }) => peer === readdressed.name && link === 1)?.address,

@@ -5,6 +5,7 @@
  * alerts match a resource that runs nowhere.
  */
 
+import { MISMATCH_SETTINGS } from "../../core/protocol/client-api.js";
 import { Gauge, Registry } from "prom-client";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
@@ -74,6 +75,16 @@ const METRICS: readonly Metric[] = [
     name: "node_dc",
     help: "Whether a node is the DC",
     samples: ({ view, state }) => view.nodes.map(({ name }) => [{ node: name }, name === state.dc]),
+  },
+  {
+    name: "node_mismatch",
+    help: "Whether a node differs from the local node in a setting that must match, such as the token or the key",
+    samples: ({ view, state: { mismatches = [] } }) =>
+      view.nodes.flatMap(({ name: node }) =>
+        MISMATCH_SETTINGS.map(
+          (setting): Sample => [{ node, setting }, mismatches.some((each) => each.node === node && each.setting === setting)],
+        ),
+      ),
   },
   {
     name: "link_up",

@@ -48,6 +48,10 @@ export interface PeerInfo {
   readonly featureLevel?: number;
   /** The feature level that the sender's newest revision requires. Absent means level 1. */
   readonly requiredLevel?: number;
+  /** The sender's token timeout. */
+  readonly tokenMs?: Millis;
+  /** The sender's key file no longer holds the key that it uses. */
+  readonly hasWrongKeyFile?: boolean;
 }
 
 /** Heartbeat acknowledgements, which renew the membership leases of peers (node/quorum/membership-lease.ts). */

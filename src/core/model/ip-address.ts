@@ -56,3 +56,8 @@ function dottedGroups(text: string): [number, number] {
   const [a = 0, b = 0, c = 0, d = 0] = text.split(".").map(Number);
   return [a * 256 + b, c * 256 + d];
 }
+
+/** The form in which two spellings of an address are equal. Text that is not an address is returned unchanged. */
+export function canonicalAddress(text: string): string {
+  return parseIpAddress(text)?.canonical ?? text;
+}

@@ -1,5 +1,6 @@
 /** Routes peer messages, and the continuations of acknowledged broadcasts, to the subsystems that handle them. */
 
+import { recordPreflightResult, runPreflight } from "./config/preflight.js";
 import { findRevision } from "../cib/history.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
@@ -98,6 +99,7 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
     case "recovered":
     case "execute":
     case "cancel":
+    case "run-preflight":
     case "execute-fence":
       if (from === message.view.node) handleMessageFromDc(context, message);
       return;
@@ -138,6 +140,7 @@ type MessageFromDc = Extract<
       | "recovered"
       | "execute"
       | "cancel"
+      | "run-preflight"
       | "execute-fence";
   }
 >;
@@ -173,6 +176,9 @@ function handleMessageFromDc(context: StepContext, message: MessageFromDc): void
     case "cancel":
       cancelOperation(context, message.resource, message.operation, message.interval);
       return;
+    case "run-preflight":
+      runPreflight(context, message);
+      return;
     case "execute-fence":
       runFenceAgent(context, message);
       return;
@@ -204,6 +210,7 @@ type MessageToDc = Extract<
       | "acknowledge"
       | "executed"
       | "executed-fence"
+      | "preflight-result"
       | "request"
       | "unreadable-request"
       | "request-shutdown"
@@ -234,6 +241,9 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       // An early result is sent again, because the fencer repeats its requests once the view is ready.
       if (context.dc.phase !== "ready") return;
       driveFencer(context, { kind: "agent-finished", correlationId: message.correlationId, result: message.result });
+      return;
+    case "preflight-result":
+      recordPreflightResult(context, from, message);
       return;
     case "request":
       handleDcRequest(context, { from, id: message.id, author: message.author, request: message.request });

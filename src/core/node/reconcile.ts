@@ -3,7 +3,7 @@
 import { commitIfWitnessStored } from "./config/commit.js";
 import { maintainCredentials } from "./config/credentials.js";
 import { updateKeyring } from "./config/key-rotation.js";
-import { applyMembershipConfig, maintainMembershipConfig } from "./config/reconfiguration.js";
+import { applyMembershipConfig, completePreflight, maintainMembershipConfig } from "./config/reconfiguration.js";
 import { isQuorate } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
@@ -45,7 +45,7 @@ export function reconcile(context: StepContext): void {
     if (context.state.dc?.phase === "ready") {
       updateQuorum(context);
       if (isQuorate(context.state)) restoreVotes(context);
-      if (commitIfWitnessStored(context)) onRevisionWritten(context);
+      if (commitIfWitnessStored(context) || completePreflight(context)) onRevisionWritten(context);
       maintainMembershipConfig(context);
       maintainCredentials(context);
       releaseCommittedMembers(context);

@@ -1,5 +1,7 @@
 /** Routes each input from the host to the subsystem that handles it. Peer messages go on to message-routing.ts. */
 
+import { reportPreflight } from "./config/preflight.js";
+import { expireHints, recordHint, recordKeyFile } from "./peers/mismatches.js";
 import { maskExitReason } from "../access/secret-masking.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
@@ -128,6 +130,15 @@ export function handleInput(context: StepContext, input: NodeInput): void {
     case "refused":
       journalLocalRefusal(context, input);
       return;
+    case "preflight-finished":
+      reportPreflight(context, input.correlationId, input.problem);
+      return;
+    case "heartbeat-hint":
+      recordHint(context, input.from, input.hint);
+      return;
+    case "key-file":
+      recordKeyFile(context, input.key);
+      return;
     case "key-generated":
       onKeyGenerated(context, input.key);
       return;
@@ -177,6 +188,7 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
 function handleTimer(context: StepContext): void {
   if (membershipDeadline(context.state.membership) <= context.now.mono) driveMembership(context, { kind: "time" });
   runDueMonitors(context);
+  expireHints(context);
   writeJournalIfDue(context);
   if (context.state.dc) sendJournalIfDue(context);
   if (context.state.dc) expireWrites(context);

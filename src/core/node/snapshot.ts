@@ -1,5 +1,6 @@
 /** The cluster state that this node shows to its clients. */
 
+import { mismatchReports } from "./peers/mismatches.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { withoutExpiredLeases } from "../membership/faults.js";
 import { actingView } from "../membership/membership.js";
@@ -20,6 +21,7 @@ export function clusterState(state: NodeState): ClusterState {
   const quorum = currentQuorum(state);
   const witness = witnessStatus(state);
   const faults = faultReports(state);
+  const mismatches = mismatchReports(state);
   return {
     cluster: settings.cluster,
     self: settings.self,
@@ -35,6 +37,7 @@ export function clusterState(state: NodeState): ClusterState {
     links: state.links.statuses,
     stalls: stallReports(state),
     ...(faults.length > 0 ? { faults } : {}),
+    ...(mismatches.length > 0 ? { mismatches } : {}),
     peers: peerReports(state),
     ...(witness ? { witness } : {}),
   };
@@ -58,6 +61,8 @@ export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
     a.progress.faults !== b.progress.faults ||
     a.progress.silent !== b.progress.silent ||
     a.peerInfo !== b.peerInfo ||
+    a.hints !== b.hints ||
+    a.hasWrongKeyFile !== b.hasWrongKeyFile ||
     !sameWitnessStatus(a, b) ||
     a.membership.view !== b.membership.view ||
     a.membership.acting !== b.membership.acting ||

@@ -217,8 +217,19 @@ export interface ClusterState {
   readonly stalls: readonly StallReport[];
   /** The partial failures that this node knows of. Absent if there are none. */
   readonly faults?: readonly FaultReport[];
+  /** The settings in which a node differs from this one. Absent if there are none. */
+  readonly mismatches?: readonly Mismatch[];
   /** The peers from which this node has received heartbeats, sorted by name. */
   readonly peers: readonly PeerReport[];
+}
+
+export const MISMATCH_SETTINGS = ["token", "key", "key-file", "cluster", "protocol", "address"] as const;
+
+export interface Mismatch {
+  readonly node: NodeName;
+  readonly setting: (typeof MISMATCH_SETTINGS)[number];
+  /** A full sentence with the cause and the remedy. */
+  readonly message: string;
 }
 
 export interface PeerReport {

@@ -8,6 +8,8 @@
  *   - complete every effect that has a `correlationId` exactly once, in a later step, with an input of the same id.
  */
 
+import type { Preflight } from "./preflight.js";
+import type { AddressRepair } from "../cib/address-repair.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
@@ -68,6 +70,15 @@ export type NodeInput =
   | { readonly kind: "request"; readonly id: number; readonly author: string; readonly request: Request }
   /** The host denied a client's request for lack of permission. The core records this in the journal. */
   | { readonly kind: "refused"; readonly author: string; readonly request: Request; readonly message: string }
+  /** `problem` is a sentence that names the cause and the remedy. Absent if the test passed. */
+  | { readonly kind: "preflight-finished"; readonly correlationId: number; readonly problem?: string }
+  /**
+   * A datagram from the address of the peer `from` was not accepted, or an authentic one came from another `address`
+   * than the configured one. Anyone can cause this input, so it must affect nothing but the display.
+   */
+  | { readonly kind: "heartbeat-hint"; readonly from: NodeName; readonly hint: HeartbeatHint }
+  /** The content of the key file has changed. `key` is absent if the file is unusable. */
+  | { readonly kind: "key-file"; readonly key?: ClusterKey }
   /** Completes `generate-key`. */
   | { readonly kind: "key-generated"; readonly key: ClusterKey }
   | { readonly kind: "witness-key-updated"; readonly correlationId: number; readonly stored: boolean }
@@ -103,6 +114,11 @@ export type NodeEffect =
   | { readonly kind: "update-witness-key"; readonly correlationId: number; readonly update: WitnessKeyUpdate }
   /** Reconfigures the links for the nodes and addresses in `layout`, the new membership configuration. */
   | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
+  /**
+   * Completed once, by `preflight-finished`. The host keeps listening on the tested addresses for a while, and on its
+   * old ones after the change, so that members may apply the change at different times.
+   */
+  | { readonly kind: "run-preflight"; readonly correlationId: number; readonly preflight: Preflight }
   /** Selects the links for messages to `peer`, best first. All links are used initially, and while none works. */
   | { readonly kind: "route"; readonly peer: NodeName; readonly links: readonly number[] }
   /** Checks whether the peer's machine is up, even without a daemon. Answered by `machine-responded`, or not at all. */
@@ -133,6 +149,10 @@ export type NodeEffect =
       /** The daemon must not be restarted until an administrator has investigated. */
       readonly final?: true;
     };
+
+export type HeartbeatHint =
+  | { readonly setting: "key" | "cluster" | "protocol" }
+  | { readonly setting: "address"; readonly link: number; readonly address: string };
 
 /** The state of the message connections with a peer, at the moment when one of its heartbeats arrives. */
 export interface ConnectionSample {
@@ -226,6 +246,8 @@ export interface NodeSettings {
   readonly clusterKey?: ClusterKey;
   /** The membership configuration in quorate.yaml, which includes this node. Used until a revision contains one. */
   readonly layout: MembershipConfig;
+  /** The last offline repair on this node. */
+  readonly addressRepair?: AddressRepair;
   /** Greater than the incarnation of every earlier daemon on this node. */
   readonly incarnation: number;
   /** The token timeout: a peer that sends no heartbeat for this long is lost. */

@@ -6,6 +6,7 @@
  */
 
 import type { Values } from "../cib/configuration.js";
+import type { Preflight } from "./preflight.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -59,6 +60,10 @@ export type PeerMessage =
   | { readonly kind: "recovered"; readonly view: ViewId; readonly number: number }
   /** The change was applied, and synced to disk if it is a revision. A non-empty `error` reports a failure. */
   | { readonly kind: "acknowledge"; readonly view: ViewId; readonly number: number; readonly error: string }
+
+  // The test of a membership change, before it is written. An empty `problem` means that it passed.
+  | { readonly kind: "run-preflight"; readonly view: ViewId; readonly preflight: Preflight }
+  | { readonly kind: "preflight-result"; readonly view: ViewId; readonly id: string; readonly problem: string }
 
   // Execution of resource operations and fencing actions.
   | {

@@ -11,6 +11,7 @@ import type { Logger } from "../log.js";
 import { replaceFile } from "../store/durable-file.js";
 
 const DIGITS = 64;
+const CHECK_INTERVAL_MS = 5000;
 
 /** A keyring in binary form. */
 export interface LinkKeys {
@@ -41,6 +42,7 @@ export function deriveKey(clusterKey: Buffer, ...purpose: readonly (string | num
  */
 export class KeyFile {
   private writing: Promise<void> = Promise.resolve();
+  private timer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly path: string,
@@ -52,7 +54,22 @@ export class KeyFile {
     this.writing = this.writing.then(() => this.write(key));
   }
 
+  /** Calls `onChange` whenever the file's content changes, with undefined if a restart could not use the file. */
+  watch(onChange: (key: string | undefined) => void): void {
+    let last: string | undefined = this.written.toString("hex");
+    const check = async () => {
+      const result = await readClusterKey(this.path);
+      const key = result.ok ? result.key.toString("hex") : undefined;
+      if (key !== last) onChange(key);
+      last = key;
+      this.timer?.refresh();
+    };
+    this.timer = setTimeout(() => void check(), CHECK_INTERVAL_MS).unref();
+  }
+
   close(): Promise<void> {
+    clearTimeout(this.timer);
+    this.timer = undefined;
     return this.writing;
   }
 

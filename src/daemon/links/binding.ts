@@ -3,10 +3,15 @@
  *
  * An address that is not configured on the machine, for example because its interface is down, disables only that link
  * and is retried every second. An address that is already in use is a fatal error.
+ *
+ * Nodes apply an address change at different times. A new address is therefore bound before the change (`prepare`), and
+ * the old one stays bound for a while after it.
  */
 import type { Logger } from "../log.js";
 
 const RETRY_MS = 1000;
+/** Much longer than it takes to commit a change, even with a slow disk or a change of DC. */
+const SPARE_LIFETIME_MS = 60_000;
 
 export interface Listener {
   close(): void;
@@ -19,8 +24,15 @@ interface Slot<T> {
   listener?: T;
 }
 
+/** A listener on an address that the link is about to get, or has just lost. */
+interface Spare<T> extends Required<Slot<T>> {
+  readonly link: number;
+  readonly expiry: NodeJS.Timeout;
+}
+
 export class Bindings<T extends Listener> {
   private slots: Slot<T>[] = [];
+  private readonly spares = new Map<string, Spare<T>>();
   private retryTimer: NodeJS.Timeout | undefined;
   private closed = false;
 
@@ -53,19 +65,34 @@ export class Bindings<T extends Listener> {
     return bindings;
   }
 
-  /** The listener on a link. Undefined while the machine does not have that link's address. */
-  at(link: number): T | undefined {
-    return this.slots[link]?.listener;
+  /** The listener on a link. While the machine lacks that link's address: the previous listener, or else undefined. */
+  at(link: number): Slot<T> | undefined {
+    const slot = this.slots[link];
+    return !slot || slot.listener ? slot : [...this.spares.values()].find((spare) => spare.link === link);
+  }
+
+  /** Listens on `address` in addition to the link's own address. Rejects if it cannot be bound. */
+  async prepare(address: string, link: number): Promise<T> {
+    const slot = this.slots[link];
+    if (slot?.address === address && slot.listener) return slot.listener;
+    const listener = this.takeSpare(address, link) ?? (await this.bind(address, link));
+    if (this.closed) listener.close();
+    else if (slot?.address === address && this.slots[link] === slot) slot.listener = listener;
+    else this.keepAsSpare(address, link, listener);
+    return listener;
   }
 
   /** Switches to new addresses. Listeners whose address and link are unchanged stay open. */
   setAddresses(addresses: readonly string[]): void {
     const previousSlots = this.slots;
+    for (const [link, { address, listener }] of previousSlots.entries())
+      if (listener && addresses[link] !== address) this.keepAsSpare(address, link, listener);
     this.slots = addresses.map((address, link) => {
       const slot = previousSlots[link];
-      return slot?.address === address ? slot : { address };
+      if (slot?.address === address) return slot;
+      const listener = this.takeSpare(address, link);
+      return listener ? { address, listener } : { address };
     });
-    for (const slot of previousSlots) if (!this.slots.includes(slot)) slot.listener?.close();
     this.retryNow();
   }
 
@@ -73,7 +100,24 @@ export class Bindings<T extends Listener> {
     this.closed = true;
     clearTimeout(this.retryTimer);
     for (const { listener } of this.slots) listener?.close();
+    for (const { address, link } of this.spares.values()) this.takeSpare(address, link)?.close();
     this.slots = [];
+  }
+
+  private keepAsSpare(address: string, link: number, listener: T): void {
+    const expiry = setTimeout(() => this.takeSpare(address, link)?.close(), SPARE_LIFETIME_MS).unref();
+    this.spares.set(address, { address, link, listener, expiry });
+  }
+
+  /** A spare that serves another link is closed, to free its address. */
+  private takeSpare(address: string, link: number): T | undefined {
+    const spare = this.spares.get(address);
+    if (!spare) return undefined;
+    clearTimeout(spare.expiry);
+    this.spares.delete(address);
+    if (spare.link === link) return spare.listener;
+    spare.listener.close();
+    return undefined;
   }
 
   private async bindSlot(slot: Slot<T>, link: number): Promise<void> {

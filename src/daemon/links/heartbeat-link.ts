@@ -6,6 +6,7 @@
  *
  * The object outlives its socket, because the nonce counter must never restart while the daemon runs.
  */
+import { isProbe } from "./probe.js";
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
@@ -14,7 +15,7 @@ import type { LinkKeys } from "../config/cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { FailureBudget } from "./failure-budget.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
-import { HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
+import { type DropReason, HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
 
 /** After this many bad datagrams, only those from a peer's address and port are examined for the rest of the second. */
 const MAX_DROPS_PER_SECOND = 500;
@@ -27,6 +28,13 @@ export interface Destination {
 export interface Source {
   readonly address: string;
   readonly port: number;
+}
+
+/** Sees the traffic of a link that is of interest besides the heartbeats themselves. */
+export interface LinkObserver {
+  readonly onProbe: (datagram: Buffer) => void;
+  readonly onAccepted: (from: NodeName, source: Source) => void;
+  readonly onRejected: (reason: DropReason, source: Source) => void;
 }
 
 export class HeartbeatLink {
@@ -45,6 +53,7 @@ export class HeartbeatLink {
     private readonly reader: HeartbeatReader,
     logger: Logger,
     private readonly deliver: (from: NodeName, heartbeat: Heartbeat) => void,
+    private readonly observer?: LinkObserver,
   ) {
     this.sealer = new HeartbeatSealer(settings, link);
     this.opener = new HeartbeatOpener(settings, link);
@@ -98,13 +107,19 @@ export class HeartbeatLink {
   }
 
   receive(datagram: Buffer, source: Source): void {
+    if (isProbe(datagram)) {
+      this.observer?.onProbe(datagram);
+      return;
+    }
     const opened = this.opener.open(datagram);
     if (!opened.ok) {
+      this.observer?.onRejected(opened.reason, source);
       this.drop(source, opened.reason);
       return;
     }
     const { from, incarnation, payload } = opened;
     this.sources.set(from, source);
+    this.observer?.onAccepted(from, source);
     const heartbeat = this.reader.read(from, payload);
     if (!heartbeat.ok) this.drop(source, `undecodable heartbeat from ${from}`, heartbeat.reason);
     else if (heartbeat.value.incarnation !== incarnation)

@@ -1,4 +1,5 @@
 /** Sends each heartbeat over all links, and delivers received heartbeats with their link number. */
+import { type DeliverHint, HeartbeatHints } from "./heartbeat-hints.js";
 import type { Socket } from "node:dgram";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -6,7 +7,7 @@ import { heartbeatCodec } from "../../wire/message-codecs.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import type { Logger } from "../log.js";
 import { Bindings } from "./binding.js";
-import { HeartbeatLink } from "./heartbeat-link.js";
+import { HeartbeatLink, type LinkObserver } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
 import { type NodeAddresses, nodeIdsByName } from "./node-addresses.js";
 
@@ -16,6 +17,7 @@ export interface HeartbeatLinksSettings extends LinkKeys {
   readonly incarnation: number;
   readonly port: number;
   readonly nodes: NodeAddresses;
+  readonly onHint?: DeliverHint;
 }
 
 export type DeliverHeartbeat = (from: NodeName, link: number, heartbeat: Heartbeat) => void;
@@ -24,6 +26,9 @@ export class HeartbeatLinks {
   /** Indexed by link number. Removed links are kept, so that their nonce counters continue if they return. */
   private readonly links: HeartbeatLink[] = [];
   private readonly reader = new HeartbeatReader();
+  /** Called with each probe datagram (probe.ts). */
+  readonly probeListeners = new Set<(datagram: Buffer) => void>();
+  private readonly hints: HeartbeatHints;
   private nodes: NodeAddresses;
   private bindings: Bindings<Socket> | undefined;
 
@@ -33,6 +38,7 @@ export class HeartbeatLinks {
     private readonly deliver: DeliverHeartbeat,
   ) {
     this.nodes = settings.nodes;
+    this.hints = new HeartbeatHints(settings.nodes, (from, hint) => settings.onHint?.(from, hint));
   }
 
   /** Rejects if one of this node's addresses is in use, or if none of them is local. */
@@ -54,7 +60,7 @@ export class HeartbeatLinks {
   send(to: readonly NodeName[], heartbeat: Heartbeat): void {
     const payload = heartbeatCodec.encode(heartbeat);
     for (const { link } of this.links) {
-      const socket = this.bindings?.at(link);
+      const socket = this.bindings?.at(link)?.listener;
       if (!socket) continue;
       const destinations = to.flatMap((peer) => {
         const address = this.nodes[peer]?.addresses[link];
@@ -64,9 +70,15 @@ export class HeartbeatLinks {
     }
   }
 
+  /** See `Bindings.prepare`. Resolves with undefined after `close`. */
+  async prepare(address: string, link: number): Promise<Socket | undefined> {
+    return this.bindings?.prepare(address, link);
+  }
+
   /** Applies a new list of nodes and addresses. */
   setNodes(nodes: NodeAddresses): void {
     this.nodes = nodes;
+    this.hints.setNodes(nodes);
     for (const link of this.links) link.setNodeIds(nodeIdsByName(nodes));
     const ownAddresses = nodes[this.settings.self]?.addresses;
     if (ownAddresses) this.bindings?.setAddresses(ownAddresses);
@@ -92,7 +104,14 @@ export class HeartbeatLinks {
       const link = this.links.length;
       const settings = { ...this.settings, nodeIds: nodeIdsByName(this.nodes) };
       const deliver = (from: NodeName, heartbeat: Heartbeat) => this.deliver(from, link, heartbeat);
-      this.links.push(new HeartbeatLink(link, settings, this.reader, this.logger, deliver));
+      const observer: LinkObserver = {
+        onProbe: (datagram) => {
+          for (const listener of this.probeListeners) listener(datagram);
+        },
+        onAccepted: (from, { address }) => this.hints.onAccepted(from, link, address),
+        onRejected: (reason, { address }) => this.hints.onRejected(reason, address),
+      };
+      this.links.push(new HeartbeatLink(link, settings, this.reader, this.logger, deliver, observer));
     }
     return this.links[number] as HeartbeatLink;
   }

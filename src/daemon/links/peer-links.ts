@@ -10,6 +10,7 @@
  * Nothing here blocks. `send` writes to bounded per-peer buffers, so a slow peer or a dead link does not affect others.
  */
 
+import { PROBE_ANSWER, PROBE_NAME } from "./probe.js";
 import { connect, type TLSSocket } from "node:tls";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { ConnectionSample } from "../../core/protocol/host-io.js";
@@ -175,6 +176,11 @@ export class PeerLinks {
     return { receivedBytes: peer.session.receivedBytes, diagnosis: `TCP port ${this.settings.port} ${symptom}` };
   }
 
+  /** See `Bindings.prepare`. */
+  async prepare(address: string, link: number): Promise<void> {
+    await this.listeners?.prepare(address, link);
+  }
+
   /** Applies a new list of nodes and addresses. */
   setNodes(nodes: NodeAddresses): void {
     const oldNodes = this.nodes;
@@ -299,6 +305,7 @@ export class PeerLinks {
         keyFor: (identity) => this.keyFor(identity),
         accept: (socket, identity) => {
           if (identity.name === JOINING_NODE_NAME) this.settings.joinServer?.accept(socket, identity);
+          else if (identity.name === PROBE_NAME) socket.on("error", () => socket.destroy()).end(PROBE_ANSWER, () => socket.destroy());
           else this.accept(socket, link, identity.keyId);
         },
       };
@@ -309,7 +316,8 @@ export class PeerLinks {
   private keyFor(identity: PskIdentity): Buffer | undefined {
     if (identity.cluster !== this.settings.cluster) return undefined;
     if (identity.name === JOINING_NODE_NAME) return this.settings.joinServer?.keyFor(identity);
-    return Object.hasOwn(this.nodes, identity.name) ? this.acceptedKeys.get(identity.keyId) : undefined;
+    const isKnown = identity.name === PROBE_NAME || Object.hasOwn(this.nodes, identity.name);
+    return isKnown ? this.acceptedKeys.get(identity.keyId) : undefined;
   }
 
   private accept(socket: TLSSocket, link: number, keyId: string): void {
@@ -361,7 +369,7 @@ export class PeerLinks {
   private dial(peer: Peer, link: number): void {
     const { port, self } = this.settings;
     const address = (name: NodeName) => this.nodes[name]?.addresses[link];
-    const [host, localAddress] = [address(peer.name), address(self)];
+    const [host, localAddress] = [address(peer.name), this.listeners?.at(link)?.address ?? address(self)];
     if (host === undefined || localAddress === undefined) return;
     const route = { host, port, localAddress };
     const socket = connect({ ...clientOptions(this.settings), ...route });

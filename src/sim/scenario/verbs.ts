@@ -31,6 +31,7 @@
  *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
  *   reset NODE...                             peers see its connections closed, but the daemon lives
  *   link-down NODE LINK | link-up NODE LINK   one interface
+ *   address NODE ADDRESS                      add an address to the machine
  *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
  *   witness kill|crash|start|rate=1.01        its process, power and clock
  *
@@ -167,6 +168,10 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   hang: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).hang()),
   release: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).release()),
   reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
+  address: (scenario, { positional }) =>
+    withoutOutput(() =>
+      scenario.world.machine(requireArgument(positional, 0)).extraAddresses.push(requireArgument(positional, 1)),
+    ),
   "link-down": (scenario, { positional }) =>
     withoutOutput(() =>
       scenario.world.setInterface(requireArgument(positional, 0), Number(requireArgument(positional, 1)), "down"),

@@ -2,6 +2,8 @@
  * Executes a core's effects in the simulated world. Every effect with a correlation id is answered exactly once, unless
  * its daemon has exited.
  */
+import { PREFLIGHT_TIMEOUT_MS } from "../../core/protocol/preflight.js";
+import { simulatePreflight } from "./preflight.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
@@ -93,6 +95,12 @@ export class Effects<State> {
           stored: true,
         });
         return;
+      case "run-preflight": {
+        const { timesOut, ...result } = simulatePreflight(this.world, daemon.node, effect.preflight);
+        const input = { kind: "preflight-finished", correlationId: effect.correlationId, ...result } as const;
+        this.loop.deliverAfter(timesOut ? PREFLIGHT_TIMEOUT_MS : 1, daemon, input);
+        return;
+      }
       case "reply":
         this.clients.reply(daemon, effect.id, effect.response);
         return;

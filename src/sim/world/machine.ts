@@ -109,6 +109,8 @@ export class Machine<State> {
   powerCycle = 0;
   powered = false;
   poweredSince: Millis = 0;
+  /** Addresses that were added to those in quorate.yaml. */
+  readonly extraAddresses: string[] = [];
   /** The numbers of the links whose interface is down. */
   noCarrier: readonly number[] = [];
   /** The machine's wall clock minus the world's. */

@@ -87,6 +87,7 @@ function warningLines(model: StatusModel): Line[] {
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...stallLines(model),
     ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
+    ...(state.mismatches ?? []).map(({ message }) => item(1, styled(message, "bad"))),
     ...(model.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
   ];
 }

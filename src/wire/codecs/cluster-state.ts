@@ -1,4 +1,5 @@
 /** Codecs for the cluster state that clients display (proto/cluster-state.proto). */
+import { MISMATCH_SETTINGS, type Mismatch } from "../../core/protocol/client-api.js";
 import * as enums from "#enums";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { FaultReport } from "../../core/membership/faults.js";
@@ -25,6 +26,7 @@ export const clusterState = record<ClusterState>({
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
   peers: list(record<PeerReport>({ node: text, version: text, clockAheadMs: number })),
   faults: optionalItems(list(record<FaultReport>({ node: text, message: text }))),
+  mismatches: optionalItems(list(record<Mismatch>({ node: text, setting: enumeration(enums.MismatchSetting, MISMATCH_SETTINGS), message: text }))),
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
   ),

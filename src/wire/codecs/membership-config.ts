@@ -13,6 +13,13 @@ import { nameList } from "./common.js";
 
 export const tieBreaker = union<TieBreaker>({ lowest: {}, highest: {}, nodes: { nodes: list(text) } });
 
+export const witnessOptions = record<WitnessOptions>({
+      address: text,
+      port: number,
+      algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
+      tieBreaker,
+    });
+
 const quorumOptions = record<QuorumOptions>({
   expectedVotes: optional(count),
   twoNode: flag,
@@ -21,12 +28,7 @@ const quorumOptions = record<QuorumOptions>({
   lastManStanding: flag,
   lastManStandingWindowMs: number,
   witness: optional(
-    record<WitnessOptions>({
-      address: text,
-      port: number,
-      algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
-      tieBreaker,
-    }),
+    witnessOptions,
   ),
 });
 

@@ -1,5 +1,7 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
 
+import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
+import { witnessOptions } from "./membership-config.js";
 import * as enums from "#enums";
 import type { IncomingMigration } from "../../core/cib/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
@@ -65,6 +67,14 @@ const statusChange = union<StatusChange>({
   leases: { status: optional(leaseStatus) },
 });
 
+const preflightPeer = record<PreflightPeer>({ node: name, address: text });
+
+const preflight = record<Preflight>({
+  id: text,
+  links: list(record<PreflightLink>({ link: count, address: text, peers: list(preflightPeer) })),
+  witness: optional(witnessOptions),
+});
+
 const powerCommandOrigin = record<PowerCommandOrigin>({
   attempt: text,
   target: text,
@@ -98,6 +108,8 @@ const sentMessage = union<SentMessage>({
   recovered: { view: viewId, number: count },
   acknowledge: { view: viewId, number: count, error: text },
   execute: { view: viewId, callId: count, operation: operationSpec, expectedRc: number, digest: text },
+  "run-preflight": { view: viewId, preflight },
+  "preflight-result": { view: viewId, id: text, problem: text },
   cancel: { view: viewId, resource: text, operation: text, interval: number },
   executed: { view: viewId, record: operationRecord },
   "execute-fence": { view: viewId, correlationId: count, run: fenceAgentSpec, origin: optional(powerCommandOrigin) },

@@ -40,6 +40,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     updateWitnessKey: async () => false,
     askWitness: () => Promise.reject(new Error("unexpected witness request")),
     setMembership: () => undefined,
+    runPreflight: async () => undefined,
     setRoute: noop,
     runAlert: () => undefined,
     announceAddresses: noop,

@@ -57,13 +57,13 @@ async function setUpNode(context: TestContext, change: (yaml: string) => string 
 }
 
 /** Starts a daemon and waits for its startup log line, after which its sockets exist. */
-async function startDaemon(context: TestContext, setup: NodeSetup) {
+async function startDaemon(context: TestContext, setup: NodeSetup, logLine = "starting quorated") {
   const daemon = quorated(context, "--config", setup.config);
   await new Promise<void>((resolve, reject) => {
     let log = "";
     daemon.child.stderr?.on("data", (chunk) => {
       log += chunk;
-      if (log.includes("starting quorated")) resolve();
+      if (log.includes(logLine)) resolve();
     });
     daemon.child.once("exit", (code) => reject(new Error(`quorated exited with ${code}: ${log}`)));
   });
@@ -165,7 +165,7 @@ test("a second daemon for the same node exits and names the first", async (conte
   client.close();
 });
 
-test("startup fails and releases the lock if the address is in use or not local", async (context) => {
+test("startup fails and releases the lock if the address is in use", async (context) => {
   const setup = await setUpNode(context);
   await startDaemon(context, setup);
   const other = await setUpNode(context, (yaml) =>
@@ -175,10 +175,17 @@ test("startup fails and releases the lock if the address is in use or not local"
   assert.equal(taken.code, 71);
   assert.match(taken.output, /does another program use port \d+\?/);
   assert.deepEqual(readdirSync(join(other.directory, "state")).includes("lock"), false);
-  const elsewhere = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
-  const absent = await quorated(context, "--config", elsewhere.config).exited;
-  assert.equal(absent.code, 71);
-  assert.match(absent.output, /none of this node's configured addresses exists on this machine/);
+});
+
+test("without its address, --check fails and the daemon waits until it is stopped", async (context) => {
+  const setup = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
+  const check = await quorated(context, "--config", setup.config, "--check").exited;
+  assert.equal(check.code, 78);
+  assert.match(check.output, /198.18.0.9, the address of lb1 in .*quorate.yaml, is not on this machine/);
+  const daemon = await startDaemon(context, setup, "waiting for the address 198.18.0.9");
+  daemon.child.kill("SIGTERM");
+  assert.equal((await daemon.exited).code, 0);
+  assert.equal(existsSync(join(setup.directory, "state", "lock")), false);
 });
 
 test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {

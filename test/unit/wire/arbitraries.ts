@@ -666,6 +666,17 @@ export const peerMessage = oneOf<SentMessage>({
   cancel: fc.record({ view: viewId, resource: text, operation: text, interval: number }),
   executed: fc.record({ view: viewId, record: operationRecord }),
   "execute-fence": fc.record({ view: viewId, correlationId: count, run: fenceAgentSpec }),
+  "run-preflight": fc.record({
+    view: viewId,
+    preflight: fc.record({
+      id: text,
+      links: fc.array(
+        fc.record({ link: fc.nat(7), address: text, peers: fc.array(fc.record({ node: name, address: text }), few) }),
+        few,
+      ),
+    }),
+  }),
+  "preflight-result": fc.record({ view: viewId, id: text, problem: text }),
   "executed-fence": fc.record({ view: viewId, correlationId: count, result: fenceAgentResult }),
   journal: fc.record({ view: viewId, entries: fc.array(journalEntry, few) }),
   "journal-spans": fc.record({ view: viewId, spans: fc.array(journalSpan, few) }),

@@ -8,7 +8,7 @@
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
 import { formatRoundedDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
-import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -40,7 +40,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
   return [
     {
       subject: "nodes",
-      problems: checkNodes(state),
+      problems: [...checkNodes(state), ...describeMismatches(state, "cluster", "protocol", "address")],
       okText: `${sortedKeys(state.layout.nodes).join(" ")} online, with quorum`,
     },
     { subject: "links", problems: checkLinks(state), okText: "all up in both directions" },
@@ -50,12 +50,12 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     checkTakeover(state),
     {
       subject: "token",
-      problems: state.stalls.map((stall) => describeStall(stall)),
+      problems: [...describeMismatches(state, "token"), ...state.stalls.map((stall) => describeStall(stall))],
       okText: "no node has stalled",
     },
     {
       subject: "key",
-      problems: [...(local.keyProblem ? [local.keyProblem] : []), ...keyRotationWarnings(state)],
+      problems: [...(local.keyProblem ? [local.keyProblem] : []), ...describeMismatches(state, "key", "key-file"), ...keyRotationWarnings(state)],
       okText: "readable by root only",
     },
     { subject: "disk", problems: checkDisk(local), okText: `${Math.round(local.freeBytes / 1e6)} MB free` },
@@ -63,12 +63,23 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
   ];
 }
 
-function checkNodes({ layout, status, quorate, quorumNote, faults = [] }: ClusterState): readonly string[] {
-  const offline = sortedKeys(layout.nodes).filter((node) => status.nodes[node]?.state !== "member");
+function describeMismatches({ mismatches = [] }: ClusterState, ...settings: Mismatch["setting"][]): readonly string[] {
+  return mismatches.filter(({ setting }) => settings.includes(setting)).map(({ message }) => message);
+}
+
+function checkNodes(state: ClusterState): readonly string[] {
+  const { layout, status, quorate, quorumNote, faults = [], mismatches = [] } = state;
+  const absent = sortedKeys(layout.nodes).filter((node) => status.nodes[node]?.state !== "member");
+  // The token and the key file are known from earlier heartbeats, and do not show that a node is still running.
+  const running = absent.filter((name) =>
+    mismatches.some(({ node, setting }) => node === name && setting !== "token" && setting !== "key-file"),
+  );
+  const offline = absent.filter((node) => !running.includes(node));
   const remedy = `start them with \`crm cluster start ${offline.join(" ")}\`, or remove them with \`crm cluster remove ${offline.join(" ")}\``;
   return [
     ...(quorate ? [] : [`no quorum: ${quorumNote}`]),
     ...faults.map(({ message }) => message),
+    ...(running.length > 0 ? [`running with other settings than ${state.self}: ${running.join(" ")}`] : []),
     ...(offline.length > 0 ? [`offline: ${offline.join(" ")}; ${remedy}`] : []),
   ];
 }

@@ -9,6 +9,7 @@
  * Never: a revision number is used twice.
  */
 
+import { findAddressConflicts } from "../../cib/address-conflicts.js";
 import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
 import { newestFeatureUsed } from "../../cib/feature-level.js";
@@ -67,16 +68,19 @@ export function findWriteObstacle(context: StepContext): string | undefined {
   return unconfirmedNode === undefined ? undefined : `${unconfirmedNode} is not confirmed down yet`;
 }
 
-/** Refuses a change that introduces a validation error. `nodes` lists the cluster's nodes after the change. */
+/** Refuses a change that introduces a validation error. `membership` is the one after the change. */
 export function validateRevision(
   context: StepContext,
   configuration: Configuration,
-  nodes: readonly NodeName[],
+  membership: MembershipConfig,
 ): Refusal | undefined {
+  const knownConflicts = findAddressConflicts(context.dc.revision.configuration, context.state.membershipConfig);
+  const conflict = findAddressConflicts(configuration, membership).find((each) => !knownConflicts.includes(each));
+  if (conflict) return { code: "invalid", message: conflict };
   const issues = validateChange(
     context.dc.revision.configuration,
     configuration,
-    { nodes },
+    { nodes: sortedKeys(membership.nodes) },
     { nodes: sortedKeys(context.state.nodeIds) },
   );
   const [problem, ...otherErrors] = issues.filter(isError);

@@ -31,6 +31,11 @@
  * its heartbeats therefore send it their newest revision.
  */
 
+import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
+import { validateMembership } from "../../quorum/membership-validation.js";
+import { journalRefusal } from "../journal/dc-events.js";
+import { findAddressObstacle, nodesMissingAddressChange, startPreflight, takeFinishedPreflight } from "./preflight.js";
+import type { MembershipChange } from "./state.js";
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
@@ -110,21 +115,46 @@ export function changeMembership(
   if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
-    validateRevision(context, removed.reduce(withoutNode, configuration), sortedKeys(target.nodes));
+    validateRevision(context, removed.reduce(withoutNode, configuration), target) ??
+    findAddressObstacle(context, target, request.force);
   if (obstacle) return obstacle;
   assumeDown(context, removed);
-  beginChange(context, {
+  const repairNotes = nodesMissingAddressChange(context, target).map(
+    (node) => `if ${node} cannot rejoin, update its quorate.yaml and run \`quorated --repair-addresses\` there`,
+  );
+  const change: MembershipChange = {
     requestId: request.attempt?.id,
     author: queued.author,
     comment: request.comment,
     configuration,
     target,
     credentials: removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.revision)) : credentials,
-    message: [...edited.notes, ...describeDroppedReferences(configuration, removed)].join("; "),
+    message: [...edited.notes, ...describeDroppedReferences(configuration, removed), ...repairNotes].join("; "),
     to: client,
     skipJoint: !isQuorate(context.state),
-  });
+  };
+  if (!startPreflight(context, change, request.force)) beginChange(context, change);
   return undefined;
+}
+
+/** Writes or refuses the change that the members have tested. Returns true if a test has ended. */
+export function completePreflight(context: StepContext): boolean {
+  const finished = takeFinishedPreflight(context);
+  if (!finished) return false;
+  const { change, problem } = finished;
+  const refusal: Refusal | undefined = problem
+    ? { code: "unsafe", message: `the change was not made: ${problem}` }
+    : checkQuorumForChange(context, change.target, change.skipJoint);
+  if (!refusal) {
+    beginChange(context, change);
+    return true;
+  }
+  context.trace("warn", "config.preflight-failed", {}, `membership change by ${change.author}: ${refusal.message}`);
+  const { command } = context.dc.journal;
+  if (command) journalRefusal(context, command, refusal);
+  if (!change.to) delayNextProposal(context);
+  replyToClient(context, change.to, { kind: "refused", ...refusal });
+  return true;
 }
 
 function removedNodes(edits: readonly MembershipEdit[]): readonly NodeName[] {
@@ -219,20 +249,6 @@ export function cancelWaitForAll(context: StepContext, client: RequestOrigin): R
 }
 
 // --- Joint consensus ---
-
-interface MembershipChange {
-  readonly requestId?: string | undefined;
-  readonly author: string;
-  readonly comment: string;
-  readonly configuration: Configuration;
-  readonly target: MembershipConfig;
-  readonly credentials?: Credentials | undefined;
-  /** The reply for the client `to`. An automatic change has no client. */
-  readonly message: string;
-  readonly to?: RequestOrigin;
-  /** Skips the joint revision, because the administrator has confirmed that all other nodes are down. */
-  readonly skipJoint: boolean;
-}
 
 function beginChange(
   context: StepContext,
@@ -388,6 +404,7 @@ export function maintainMembershipConfig(context: StepContext): void {
     proposeFinalRevision(context, client, message);
     return;
   }
+  if (commitAddressRepairs(context)) return;
   const current = currentMembershipConfig(context.state);
   if (!adaptsAutomatically(current) || findWriteObstacle(context)) return;
   const adaptation = adaptMembership(
@@ -406,6 +423,20 @@ export function maintainMembershipConfig(context: StepContext): void {
   beginChange(context, { ...change, message: "", skipJoint: false });
 }
 
+/** Makes this node's offline repair permanent, for the nodes that have joined. Returns true if it started a change. */
+function commitAddressRepairs(context: StepContext): boolean {
+  const { settings, revisions } = context.state;
+  const repairs = pendingRepairs(settings.addressRepair, revisions).filter(({ node }) => isMember(context, node));
+  if (repairs.length === 0 || findWriteObstacle(context)) return false;
+  const target = withRepairs(currentMembershipConfig(context.state), repairs);
+  if (validateMembership(target).length > 0) return false;
+  const nodes = repairs.map(({ node }) => node);
+  const comment = traceCause(context, cause("address-repair", [nodes], `repaired addresses of ${nodes.join(" ")}`));
+  const { configuration } = context.dc.revision;
+  const change = { author: "quorated", comment, configuration, target, message: "", skipJoint: false };
+  return startPreflight(context, change, false);
+}
+
 function adaptsAutomatically({ quorum, standing }: MembershipConfig): boolean {
   return quorum.lastManStanding || quorum.autoTieBreaker?.kind === "nodes" || standing !== undefined;
 }
@@ -414,10 +445,10 @@ function lastManStandingWindowEnd({ installedAt }: DcState, config: MembershipCo
   return installedAt + config.quorum.lastManStandingWindowMs;
 }
 
-/** Monotonic time at which a backoff or last_man_standing_window ends; Infinity if none is pending. */
+/** Monotonic time at which a backoff, preflight or last_man_standing_window ends; Infinity if none is pending. */
 export function reconfigurationDeadline(dc: DcState, config: MembershipConfig, steppedAt: number): number {
   const windowEnd = config.quorum.lastManStanding ? lastManStandingWindowEnd(dc, config) : 0;
-  const times = [dc.proposalRetryAt, windowEnd].filter((time) => time > steppedAt);
+  const times = [dc.proposalRetryAt, windowEnd, dc.preflight?.until ?? 0].filter((time) => time > steppedAt);
   return Math.min(Number.POSITIVE_INFINITY, ...times);
 }
 

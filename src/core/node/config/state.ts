@@ -1,6 +1,8 @@
 /** State of configuration commits, membership changes and cluster keys. */
 
-import type { ClusterKey, Keyring } from "../../cib/credentials.js";
+import type { Configuration } from "../../cib/configuration.js";
+import type { ViewId } from "../../model/view-id.js";
+import type { ClusterKey, Credentials, Keyring } from "../../cib/credentials.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { NodeName } from "../../model/names.js";
@@ -19,6 +21,8 @@ export interface ConfigSlice {
   /** Monotonic time at which each non-member was last sent the newest revision. */
   readonly revisionSentAt: Readonly<Record<NodeName, number>>;
   readonly keys: KeyState;
+  /** The test that the host is running for the DC. */
+  readonly runningPreflight: { readonly correlationId: number; readonly view: ViewId; readonly id: string } | undefined;
 }
 
 export interface ConfigDcSlice {
@@ -34,8 +38,34 @@ export interface ConfigDcSlice {
     | undefined;
   /** The reply to send for a membership change whose joint configuration is written and still lacks quorum. */
   readonly pendingReconfiguration: { readonly to?: RequestOrigin; readonly message: string } | undefined;
+  /** The change that the members are testing. `writing` is set meanwhile. */
+  readonly preflight: PendingPreflight | undefined;
   /** Monotonic time before which the DC proposes no membership or credential change on its own. */
   readonly proposalRetryAt: number;
+}
+
+export interface MembershipChange {
+  readonly requestId?: string | undefined;
+  readonly author: string;
+  readonly comment: string;
+  readonly configuration: Configuration;
+  readonly target: MembershipConfig;
+  readonly credentials?: Credentials | undefined;
+  /** The reply for the client `to`. An automatic change has no client. */
+  readonly message: string;
+  readonly to?: RequestOrigin;
+  /** Skips the joint revision, because the administrator has confirmed that all other nodes are down. */
+  readonly skipJoint: boolean;
+}
+
+interface PendingPreflight {
+  readonly id: string;
+  readonly change: MembershipChange;
+  readonly waitingFor: readonly NodeName[];
+  /** Monotonic time. */
+  readonly until: number;
+  /** The first problem that a member has reported, or "". */
+  readonly problem: string;
 }
 
 export function initialConfigState({ layout, clusterKey }: NodeSettings): ConfigSlice {
@@ -45,6 +75,7 @@ export function initialConfigState({ layout, clusterKey }: NodeSettings): Config
     membershipConfigSince: undefined,
     nodeIds: nodeIdsByName(layout),
     revisionSentAt: {},
+    runningPreflight: undefined,
     keys: { ring: { current: clusterKey ?? "0".repeat(64) } },
   };
 }
@@ -56,6 +87,7 @@ export function initialConfigDcState(now: Now): ConfigDcSlice {
     lastProposed: 0,
     awaitingWitnessAck: undefined,
     pendingReconfiguration: undefined,
+    preflight: undefined,
     proposalRetryAt: now.mono,
   };
 }

@@ -1,5 +1,6 @@
 /** Read-only queries on the node state that most subsystems need. */
 
+import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
 import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
 import type { Revision } from "../../cib/revision.js";
 import type { QuorumStatus } from "../../cib/status.js";
@@ -19,7 +20,8 @@ export function currentMembershipConfig(state: Pick<NodeState, "revisions" | "se
  * without a vote, until the removal is final, because it may have been restarted in another partition.
  */
 export function effectiveMembershipConfig(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
-  const config = currentMembershipConfig(state);
+  const repairs = pendingRepairs(state.settings.addressRepair, state.revisions);
+  const config = withRepairs(currentMembershipConfig(state), repairs);
   const leaving = nodesToRemove(newestRevision(state)).map(([node, entry]) => [node, { ...entry, votes: 0 }] as const);
   return leaving.length === 0 ? config : { ...config, nodes: { ...config.nodes, ...Object.fromEntries(leaving) } };
 }

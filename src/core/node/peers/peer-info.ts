@@ -1,5 +1,5 @@
 /**
- * Tracks each peer's software version, feature level and clock offset, from its heartbeats.
+ * Tracks each peer's software version, feature level, settings and clock offset, from its heartbeats.
  *
  * A delayed heartbeat looks like a clock that is behind. Clock skew is therefore reported only after every heartbeat
  * has shown it for some time, and a single heartbeat without skew clears it.
@@ -24,6 +24,8 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     clock: Math.max(0, Math.round(now.wall)),
     featureLevel: supportedLevel(state.settings.features),
     requiredLevel: newestRevision(state).featureLevel ?? BASE_FEATURE_LEVEL,
+    tokenMs: state.settings.tokenMs,
+    ...(state.hasWrongKeyFile && { hasWrongKeyFile: true }),
   };
 }
 
@@ -34,11 +36,12 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   const aheadMs = received.clock - context.now.wall;
   const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
   const hasSkewChanged = previous?.skew ? Math.abs(previous.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
-  const { version, featureLevel = BASE_FEATURE_LEVEL } = received;
+  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, hasWrongKeyFile } = received;
   const sameBuild = previous?.version === version && previous.featureLevel === featureLevel;
-  if (sameBuild && isSkewed === (previous.skew !== undefined) && !hasSkewChanged) return;
+  const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.hasWrongKeyFile === hasWrongKeyFile;
+  if (sameSettings && isSkewed === (previous.skew !== undefined) && !hasSkewChanged) return;
   const skew = isSkewed ? { skew: { aheadMs, since: previous?.skew?.since ?? context.now.mono } } : {};
-  setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, ...skew } } });
+  setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, ...skew } } });
 }
 
 /** One report for each peer that has sent a heartbeat, sorted by node name. */

@@ -9,7 +9,7 @@ import { type MembershipState, NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
-import type { ConnectionSample, DiskState, NodeSettings } from "../../protocol/host-io.js";
+import type { ConnectionSample, DiskState, HeartbeatHint, NodeSettings } from "../../protocol/host-io.js";
 
 export interface PeersSlice {
   readonly membership: MembershipState;
@@ -24,6 +24,11 @@ export interface PeersSlice {
   readonly progress: ProgressState;
   /** Version and clock offset of each peer from which a heartbeat was received. */
   readonly peerInfo: Readonly<Record<NodeName, PeerRecord>>;
+  /** Why heartbeats of a peer seem to be unusable, and the monotonic time of the last such hint (mismatches.ts). */
+  readonly hints: Readonly<Record<NodeName, HeartbeatHint>>;
+  readonly hintedAt: Readonly<Record<NodeName, number>>;
+  /** A restarted daemon would not find the cluster key in the key file. */
+  readonly hasWrongKeyFile: boolean;
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
@@ -37,6 +42,9 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
     stalls: NO_STALLS,
     progress: INITIAL_PROGRESS,
     peerInfo: {},
+    hints: {},
+    hintedAt: {},
+    hasWrongKeyFile: false,
   };
 }
 
@@ -97,6 +105,8 @@ const INITIAL_PROGRESS: ProgressState = {
 interface PeerRecord {
   readonly version: string;
   readonly featureLevel: number;
+  readonly tokenMs: Millis | undefined;
+  readonly hasWrongKeyFile: boolean | undefined;
   readonly skew?: {
     readonly aheadMs: Millis;
     /** Monotonic time at which the skew was first seen. */

@@ -65,7 +65,7 @@ function writeConfiguration(
   const nodeCount = Object.keys(context.state.nodeIds).length;
   const [limitIssue] = limitIssues(withSecretValues({ configuration, ...(secrets && { secrets }) }), nodeCount);
   if (limitIssue) return { code: "invalid", message: limitIssue.message };
-  const validationError = validateRevision(context, configuration, sortedKeys(context.state.nodeIds));
+  const validationError = validateRevision(context, configuration, context.state.membershipConfig);
   if (validationError) return validationError;
   const { missing } = referencedSecrets(configuration, secrets);
   if (missing !== undefined) {

@@ -1,0 +1,49 @@
+/**
+ * Finds addresses that the cluster both communicates over and manages as a resource. Stopping or moving such a resource
+ * would cut a healthy node off, and get it fenced.
+ */
+import { canonicalAddress } from "../model/ip-address.js";
+import { sortedKeys } from "../model/names.js";
+import { type Configuration, type Primitive, primitivesOf } from "./configuration.js";
+import type { MembershipConfig } from "./membership-config.js";
+
+/** The parameter that holds the addresses, by agent type. */
+const ADDRESS_PARAMETERS = new Map([
+  ["vip", "ip"],
+  ["IPaddr", "ip"],
+  ["IPaddr2", "ip"],
+  ["IPv6addr", "ipv6addr"],
+]);
+
+/** Returns one message for each conflict. */
+export function findAddressConflicts(configuration: Configuration, { nodes, quorum }: MembershipConfig): string[] {
+  const owners = new Map<string, string>();
+  for (const node of sortedKeys(nodes))
+    for (const address of nodes[node]?.addresses ?? []) owners.set(canonical(address), node);
+  if (quorum.witness && !owners.has(canonical(quorum.witness.address)))
+    owners.set(canonical(quorum.witness.address), "the witness");
+  return configuration.resources.flatMap(primitivesOf).flatMap((primitive) =>
+    managedAddresses(primitive, configuration)
+      .filter((address) => owners.has(address))
+      .map(
+        (address) =>
+          `${address} cannot be both the address of ${owners.get(address)} and managed by the resource ${primitive.id}, ` +
+          "which removes it when it stops or moves: use separate addresses",
+      ),
+  );
+}
+
+/** Includes the values that apply only under a rule. */
+function managedAddresses(primitive: Primitive, { templates }: Configuration): readonly string[] {
+  const template = templates?.find(({ id }) => id === primitive.template);
+  const parameter = ADDRESS_PARAMETERS.get((template ?? primitive).agent?.type);
+  if (parameter === undefined) return [];
+  const valuesOf = ({ params, paramSets = [] }: Pick<Primitive, "params" | "paramSets">) =>
+    [params, ...paramSets.map(({ values }) => values)].flatMap((values) => values[parameter] ?? []);
+  const inherited = template && primitive.params[parameter] === undefined ? valuesOf(template) : [];
+  return [...valuesOf(primitive), ...inherited].flatMap((value) => value.split(/[\s,]+/)).map(canonical);
+}
+
+function canonical(address: string): string {
+  return canonicalAddress(address.replace(/\/\d+$/, ""));
+}

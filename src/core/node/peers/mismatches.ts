@@ -1,0 +1,111 @@
+/**
+ * Reports settings that must be the same on all nodes, but are not.
+ *
+ * The token and the state of the key file come from authenticated heartbeats. A wrong key, cluster name or protocol
+ * shows only in datagrams that cannot be authenticated. These are kept as short-lived hints, at most one for each peer.
+ *
+ * Never: a hint affects anything but the display, or contradicts a peer whose heartbeats are being accepted.
+ */
+import { type ClusterKey, knownKeys } from "../../cib/credentials.js";
+import { nodesById } from "../../cib/membership-config.js";
+import { silenceMs } from "../../membership/state.js";
+import { memberNames } from "../../membership/view.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import { formatDuration, type Millis } from "../../model/duration.js";
+import { type NodeName, sortedKeys } from "../../model/names.js";
+import type { Mismatch } from "../../protocol/client-api.js";
+import type { HeartbeatHint } from "../../protocol/host-io.js";
+import { newestRevision } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { setPeersState } from "./writer.js";
+
+/** Hosts repeat a hint about once a second while its cause lasts. */
+const HINT_LIFETIME_MS: Millis = 5000;
+
+export function recordHint(context: StepContext, from: NodeName, hint: HeartbeatHint): void {
+  const { hints, hintedAt, nodeIds } = context.state;
+  if (from === context.self || !Object.hasOwn(nodeIds, from) || isRefuted(context, from, hint)) return;
+  setPeersState(context, {
+    hints: deepEqual(hints[from], hint) ? hints : { ...hints, [from]: hint },
+    hintedAt: { ...hintedAt, [from]: context.now.mono },
+  });
+}
+
+export function expireHints(context: StepContext): void {
+  const { hints, hintedAt, settings } = context.state;
+  const oldest = context.now.mono - Math.max(HINT_LIFETIME_MS, settings.tokenMs);
+  const entries = Object.entries(hints);
+  const kept = entries.filter(([node, hint]) => (hintedAt[node] ?? 0) > oldest && !isRefuted(context, node, hint));
+  if (kept.length < entries.length) setPeersState(context, { hints: Object.fromEntries(kept) });
+}
+
+/** An unexpected source address is harmless, as with NAT, if the peer receives this node's heartbeats. */
+function isRefuted({ state, now, self }: StepContext, node: NodeName, { setting }: HeartbeatHint): boolean {
+  const { membership, settings } = state;
+  if (setting === "address") return membership.peers[node]?.reachable.some((peer) => peer.node === self) ?? false;
+  return silenceMs(membership, node, now.mono) < settings.tokenMs;
+}
+
+/** A key that a rotation has replaced is still usable, because the state directory has its successor. */
+export function recordKeyFile(context: StepContext, key: ClusterKey | undefined): void {
+  const stored = knownKeys(newestRevision(context.state).credentials?.keys);
+  const { current } = context.state.keys.ring;
+  const isUsable = key === current || (key !== undefined && stored.includes(key) && stored.includes(current));
+  setPeersState(context, { hasWrongKeyFile: !isUsable });
+}
+
+/** Sorted by node name. */
+export function mismatchReports(state: NodeState): readonly Mismatch[] {
+  const { settings, hints, peerInfo } = state;
+  return sortedKeys(state.nodeIds).flatMap((node) => {
+    const { tokenMs = settings.tokenMs, hasWrongKeyFile } = peerInfo[node] ?? {};
+    const hint = hints[node];
+    if (hint) return [{ node, setting: hint.setting, message: describeHint(state, node, hint) }];
+    return [
+      ...(tokenMs === settings.tokenMs ? [] : [tokenMismatch(state, node, tokenMs)]),
+      ...((node === settings.self ? state.hasWrongKeyFile : hasWrongKeyFile) ? [keyFileMismatch(node)] : []),
+    ];
+  });
+}
+
+function tokenMismatch({ settings }: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
+  const message =
+    `${node} has token ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(settings.tokenMs)}, ` +
+    "so failover is unsafe; set the same token in quorate.yaml on all nodes and restart quorated";
+  return { node, setting: "token", message };
+}
+
+function keyFileMismatch(node: NodeName): Mismatch {
+  const message =
+    `the key file on ${node} does not hold the cluster key, so ${node} cannot rejoin after a restart; ` +
+    "copy the file from another node, with mode 600";
+  return { node, setting: "key-file", message };
+}
+
+function describeHint(state: NodeState, node: NodeName, hint: HeartbeatHint): string {
+  const { self, cluster } = state.settings;
+  switch (hint.setting) {
+    case "key":
+      return `${node} and ${self} appear to have different cluster keys; ${keyRemedy(state, node)}`;
+    case "cluster":
+      return `${node} appears to use another cluster name than ${cluster}; set the same \`cluster\` in quorate.yaml on all nodes`;
+    case "protocol":
+      return `${node} and ${self} appear to run incompatible versions; install the same version of Quorate on both`;
+    case "address": {
+      const path = `nodelist.node.${nodesById(state.membershipConfig).indexOf(node)}.ring${hint.link}_addr`;
+      return (
+        `${node} sends heartbeats from ${hint.address}, which is not its configured address; ` +
+        `if it has moved, run \`crm --force corosync set ${path} ${hint.address}\``
+      );
+    }
+  }
+}
+
+/** The node that is alone with its key presumably has the wrong one. */
+function keyRemedy({ membership, hints, settings: { self } }: NodeState, node: NodeName): string {
+  const copy = (from: string, to: string) => `copy the key file from ${from} to ${to} and restart quorated on ${to}`;
+  if (memberNames(membership.view).length > 1) return copy(self, node);
+  const others = Object.values(hints).filter(({ setting }) => setting === "key");
+  return others.length > 1 ? copy(node, self) : "copy the key file to the node where it is wrong, and restart quorated there";
+}

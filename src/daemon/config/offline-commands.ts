@@ -1,0 +1,119 @@
+/** `quorated --check` and `--repair-addresses`, which compare quorate.yaml, the state directory and the machine. */
+import { clusterProperty } from "../../core/cib/options/registry.js";
+import { join } from "node:path";
+import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
+import { pendingRepairs, withRepairs } from "../../core/cib/address-repair.js";
+import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import { formatVersion, type Revision } from "../../core/cib/revision.js";
+import { deepEqual } from "../../core/model/deep-equal.js";
+import { validateMembership } from "../../core/quorum/membership-validation.js";
+import type { DaemonSettings } from "../daemon.js";
+import { ExitCode, StartupError } from "../program.js";
+import { readAddressRepair, writeAddressRepair } from "../store/address-repair-file.js";
+import { HistoryFile } from "../store/history-file.js";
+import { findLockHolder, lockStateDirectory } from "../store/state-lock.js";
+import { bindError, isLocalAddress } from "../system/local-addresses.js";
+import { repairAdvice } from "./own-address.js";
+
+/** Returns the lines to print. Throws StartupError if the daemon could not join its cluster. Writes nothing. */
+export async function checkNode(settings: DaemonSettings): Promise<readonly string[]> {
+  const { config, configFile, self } = settings;
+  const history = await readHistory(settings);
+  const newest = history.at(-1);
+  const repairs = pendingRepairs(await readAddressRepair(config.stateDir), history);
+  const effective = newest?.layout ? withRepairs(newest.layout, repairs) : config.membership;
+  const source = newest?.layout ? `revision ${formatVersion(newest.version)} in ${config.stateDir}` : configFile;
+  const differences = describeMembershipChanges(config.membership, effective);
+  const warnings = [
+    ...(differences.length > 0 ? [`${source} takes precedence over the file: ${differences.join("; ")}`] : []),
+    ...(newest ? findAddressConflicts(newest.configuration, effective) : []),
+  ];
+  const addresses = effective.nodes[self]?.addresses;
+  const missing = (addresses ?? []).filter((address) => !isLocalAddress(address));
+  const absences = missing.map(
+    (address) => `${address}, the address of ${self} in ${source}, is not on this machine or its interface is down`,
+  );
+  const isCutOff = missing.length === addresses?.length;
+  if (!isCutOff) warnings.push(...absences);
+  const errors = [
+    ...(addresses ? [] : [`${self} was removed from the cluster, according to ${source}; use \`crm cluster join\``]),
+    ...(isCutOff ? [`${absences.join("; ")}; ${repairAdvice(settings)}`] : []),
+    ...(await findBindProblems(settings, (addresses ?? []).filter(isLocalAddress))),
+  ];
+  const lines = [...errors, ...warnings.map((text) => `warning: ${text}`)].map((text) => `${configFile}: ${text}`);
+  if (errors.length > 0) throw new StartupError(ExitCode.configuration, lines.join("\n"));
+  return [...lines, `${configFile}: valid; this machine is ${self}`];
+}
+
+async function findBindProblems({ config }: DaemonSettings, addresses: readonly string[]): Promise<string[]> {
+  if ((await findLockHolder(config.stateDir)) !== undefined) return [];
+  const errors = await Promise.all(addresses.map((address) => bindError(address, config.port)));
+  return errors.flatMap((error) => (error ? [`${error.message}; does another program use port ${config.port}?`] : []));
+}
+
+/**
+ * Makes the daemon use the addresses in quorate.yaml instead of the stored ones. Returns the lines to print. Throws
+ * StartupError, or StateDirectoryInUse while the daemon runs.
+ */
+export async function repairAddresses(settings: DaemonSettings): Promise<readonly string[]> {
+  const { config, configFile } = settings;
+  const newest = (await readHistory(settings)).at(-1);
+  if (!newest?.layout) {
+    requireUsable(settings, config.membership, newest);
+    return [`nothing to repair: no addresses are stored on this node, so those in ${configFile} apply`];
+  }
+  const { layout } = newest;
+  const nodes = Object.entries(layout.nodes).flatMap(([node, { addresses: stored }]) => {
+    const addresses = config.membership.nodes[node]?.addresses ?? stored;
+    return deepEqual(addresses, stored) ? [] : [{ node, stored, addresses }];
+  });
+  const repaired = withRepairs(layout, nodes);
+  const lock = await lockStateDirectory(config.stateDir);
+  try {
+    requireUsable(settings, repaired, newest);
+    await writeAddressRepair(config.stateDir, { since: newest.version, nodes });
+  } finally {
+    await lock.release();
+  }
+  if (nodes.length === 0) return [`nothing to repair: the stored addresses are those in ${configFile}`];
+  return [
+    ...describeMembershipChanges(layout, repaired),
+    "Start quorated now. Stopped nodes need the same repair; on running nodes, `crm status` shows what to do.",
+    ...splitBrainWarning(repaired, newest),
+  ];
+}
+
+function requireUsable(settings: DaemonSettings, repaired: MembershipConfig, newest: Revision | undefined): void {
+  const { config, configFile, self } = settings;
+  const otherDifferences = describeMembershipChanges(repaired, config.membership);
+  const problems = [
+    ...otherDifferences.map(
+      (text) => `${text}: only addresses can be repaired offline; undo this in the file, and use crm to change it`,
+    ),
+    ...validateMembership(repaired).map(({ message }) => message),
+    ...(newest ? findAddressConflicts(newest.configuration, repaired) : []),
+  ];
+  const own = repaired.nodes[self]?.addresses ?? [];
+  if (!own.some(isLocalAddress)) problems.push(`${own.join(" or ")}, the address of ${self}, is not on this machine`);
+  if (problems.length === 0) return;
+  const lines = problems.map((text) => `${configFile}: ${text}`);
+  throw new StartupError(ExitCode.configuration, [...lines, "nothing was changed"].join("\n"));
+}
+
+/** With these settings, any node that starts without contact to its peers takes over their resources. */
+function splitBrainWarning({ quorum }: MembershipConfig, { configuration }: Revision): readonly string[] {
+  const actsAlone = quorum.twoNode && !quorum.waitForAll;
+  if (!actsAlone && clusterProperty(configuration, "no-quorum-policy") !== "ignore") return [];
+  const setting = actsAlone ? "two_node without wait_for_all" : "no-quorum-policy=ignore";
+  return [
+    `warning: with ${setting}, this node fences the nodes that it cannot reach and starts their resources. ` +
+      "Give all nodes the new addresses before you start it.",
+  ];
+}
+
+/** Oldest first. Empty for a new node. */
+async function readHistory({ config, self }: DaemonSettings): Promise<readonly Revision[]> {
+  const path = join(config.stateDir, "history");
+  return (await HistoryFile.load(path, { cluster: config.cluster, node: self })).revisions;
+}

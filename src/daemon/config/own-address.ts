@@ -1,0 +1,36 @@
+/** Handles a machine that lacks its configured addresses. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import type { NodeName } from "../../core/model/names.js";
+import type { Logger } from "../log.js";
+import { bindError } from "../system/local-addresses.js";
+
+const POLL_MS = 200;
+const REMINDER_MS = 30_000;
+
+interface LocalNode {
+  readonly self: NodeName;
+  readonly configFile: string;
+}
+
+export function repairAdvice({ configFile }: Pick<LocalNode, "configFile">): string {
+  return `if the address has changed, stop quorated, correct ${configFile} and run \`quorated --repair-addresses\``;
+}
+
+/**
+ * Resolves once one of the node's addresses can be bound. At boot, DHCP or duplicate address detection may take a
+ * while. Rejects with an AbortError if `signal` interrupts the wait.
+ */
+export async function waitForOwnAddress(node: LocalNode, { nodes }: MembershipConfig, logger: Logger, signal?: AbortSignal): Promise<void> {
+  const addresses = nodes[node.self]?.addresses ?? [];
+  const isMissing = async (address: string) => (await bindError(address, 0))?.code === "EADDRNOTAVAIL";
+  let remindAt = 0;
+  while (addresses.length > 0 && (await Promise.all(addresses.map(isMissing))).every(Boolean)) {
+    if (performance.now() >= remindAt) {
+      const text = `waiting for the address ${addresses.join(" or ")}, which is not on this machine yet`;
+      logger.warn({ addresses }, `${text}; ${repairAdvice(node)}`);
+      remindAt = performance.now() + REMINDER_MS;
+    }
+    await delay(POLL_MS, undefined, { signal });
+  }
+}

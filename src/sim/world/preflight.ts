@@ -1,0 +1,25 @@
+/** The simulated test of a membership change. Addresses exist only here: the network connects nodes by name. */
+import type { NodeName } from "../../core/model/names.js";
+import type { Preflight } from "../../core/protocol/preflight.js";
+import type { WorldState } from "./state.js";
+
+/** Returns the first problem, and whether a real host would find it only after its timeout. */
+export function simulatePreflight<State>(
+  world: WorldState<State>,
+  node: NodeName,
+  { links, witness }: Preflight,
+): { readonly problem?: string; readonly timesOut?: true } {
+  const own = [...world.addressesOf(node), ...world.machine(node).extraAddresses];
+  const missing = links.find(({ address }) => !own.includes(address));
+  if (missing) return { problem: `${node} does not have the address ${missing.address}` };
+  for (const { link, peers } of links) {
+    const unreachable = peers.find((peer) => {
+      const path = world.network.links(node, peer.node)[link];
+      return !path || path.cut || path.tcp !== "open";
+    });
+    if (unreachable) return { problem: `${node} cannot reach ${unreachable.node}`, timesOut: true };
+  }
+  if (witness && (world.witness.state !== "running" || world.witness.link(node).cut))
+    return { problem: `${node} cannot reach the witness`, timesOut: true };
+  return {};
+}
