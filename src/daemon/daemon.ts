@@ -6,11 +6,7 @@
  * are queued in the loop.
  */
 
-import type { DeliverHint } from "./links/heartbeat-hints.js";
-import { runPreflight } from "./links/preflight.js";
-import { readAddressRepair } from "./store/address-repair-file.js";
 import type { AddressRepair } from "../core/cib/address-repair.js";
-import { waitForOwnAddress } from "./config/own-address.js";
 import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
@@ -18,19 +14,23 @@ import type { NodeSettings } from "../core/protocol/host-io.js";
 import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
 import { MembershipFileSync } from "./config/membership-file-sync.js";
+import { waitForOwnAddress } from "./config/own-address.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
+import type { DeliverHint } from "./links/heartbeat-hints.js";
 import { HeartbeatLinks } from "./links/heartbeat-links.js";
 import { JoinServer, newToken } from "./links/join-server.js";
 import { probeMachine } from "./links/machine-probe.js";
 import { PeerLinks } from "./links/peer-links.js";
+import { runPreflight } from "./links/preflight.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
 import { type EffectHost, Loop } from "./loop.js";
+import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
 import { claimDirectory } from "./system/claim-directory.js";
 import { rebootMachine } from "./system/reboot.js";
@@ -175,7 +175,11 @@ export class Daemon {
     return executor;
   }
 
-  private nodeSettings({ incarnation }: StoreProxy, watchdog: WatchdogDevice | undefined, addressRepair: AddressRepair | undefined): NodeSettings {
+  private nodeSettings(
+    { incarnation }: StoreProxy,
+    watchdog: WatchdogDevice | undefined,
+    addressRepair: AddressRepair | undefined,
+  ): NodeSettings {
     const { config, self, version } = this.settings;
     const { cluster, tokenMs, membership } = config;
     return {

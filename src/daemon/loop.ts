@@ -8,7 +8,6 @@
  * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
-import type { Preflight } from "../core/protocol/preflight.js";
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
@@ -39,6 +38,7 @@ import type {
   WitnessQueryOutcome,
 } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
+import type { Preflight } from "../core/protocol/preflight.js";
 import type { WitnessRequest } from "../core/witness/messages.js";
 import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";

@@ -1,6 +1,5 @@
 /** The `quorated` program: reads the configuration and runs one node. Exit codes are in program.ts. */
 
-import { checkNode, repairAddresses } from "./config/offline-commands.js";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { formatProblem } from "../formats/common/problem.js";
@@ -8,6 +7,7 @@ import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorat
 import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine } from "./config/local-node.js";
+import { checkNode, repairAddresses } from "./config/offline-commands.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
 import {
@@ -47,7 +47,10 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     .description("Run the Quorate cluster daemon on this node.")
     .option("--config <file>", "The node's configuration file.", DEFAULT_CONFIG)
     .option("--check", "Check the configuration, the stored addresses and the key against this machine, then exit.")
-    .option("--repair-addresses", "While the daemon is stopped: use the file's node addresses instead of the stored ones.")
+    .option(
+      "--repair-addresses",
+      "While the daemon is stopped: use the file's node addresses instead of the stored ones.",
+    )
     .option("--witness-key", "Print the key that quorate-witness needs for this cluster, then exit.")
     .option("--stop", "Stop the running daemon and wait until it has moved its resources away.")
     .option(

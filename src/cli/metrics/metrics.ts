@@ -5,9 +5,9 @@
  * alerts match a resource that runs nowhere.
  */
 
-import { MISMATCH_SETTINGS } from "../../core/protocol/client-api.js";
 import { Gauge, Registry } from "prom-client";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
+import { MISMATCH_SETTINGS } from "../../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
 import { nodeBackends } from "../../status/backends.js";
 import { DEFAULT_DISPLAY } from "../../status/display-options.js";
@@ -82,7 +82,10 @@ const METRICS: readonly Metric[] = [
     samples: ({ view, state: { mismatches = [] } }) =>
       view.nodes.flatMap(({ name: node }) =>
         MISMATCH_SETTINGS.map(
-          (setting): Sample => [{ node, setting }, mismatches.some((each) => each.node === node && each.setting === setting)],
+          (setting): Sample => [
+            { node, setting },
+            mismatches.some((each) => each.node === node && each.setting === setting),
+          ],
         ),
       ),
   },

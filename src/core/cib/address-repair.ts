@@ -25,14 +25,18 @@ interface RepairedNode {
 }
 
 /** The repairs that no later revision has superseded. `history` is sorted, oldest first. */
-export function pendingRepairs(repair: AddressRepair | undefined, history: readonly Revision[]): readonly RepairedNode[] {
+export function pendingRepairs(
+  repair: AddressRepair | undefined,
+  history: readonly Revision[],
+): readonly RepairedNode[] {
   const [oldest, newest] = [history[0], history.at(-1)];
   if (!repair || !oldest || !newest || compareVersions(oldest.version, repair.since) > 0) return [];
   const later = revisionChain(history, newest).filter(
     ({ version }, index, chain) => compareVersions(version, repair.since) >= 0 && !chain[index - 1]?.revertsParent,
   );
   return repair.nodes.filter(
-    ({ node, stored }) => later.length > 0 && later.every(({ layout }) => deepEqual(layout?.nodes[node]?.addresses, stored)),
+    ({ node, stored }) =>
+      later.length > 0 && later.every(({ layout }) => deepEqual(layout?.nodes[node]?.addresses, stored)),
   );
 }
 

@@ -1,6 +1,5 @@
 /** Routes peer messages, and the continuations of acknowledged broadcasts, to the subsystems that handle them. */
 
-import { recordPreflightResult, runPreflight } from "./config/preflight.js";
 import { findRevision } from "../cib/history.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
@@ -8,6 +7,7 @@ import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
 import type { PeerMessage } from "../protocol/peer-messages.js";
 import { commitRevision, markWriteInDoubt, onRollbackWritten } from "./config/commit.js";
 import { maintainCredentials } from "./config/credentials.js";
+import { recordPreflightResult, runPreflight } from "./config/preflight.js";
 import { handleRevisionNotice, onFinalRevisionWritten, onJointRevisionWritten } from "./config/reconfiguration.js";
 import { replyToClient } from "./context/reply.js";
 import type { StepContext } from "./context/step-context.js";

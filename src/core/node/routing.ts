@@ -1,7 +1,5 @@
 /** Routes each input from the host to the subsystem that handles it. Peer messages go on to message-routing.ts. */
 
-import { reportPreflight } from "./config/preflight.js";
-import { expireHints, recordHint, recordKeyFile } from "./peers/mismatches.js";
 import { maskExitReason } from "../access/secret-masking.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
@@ -13,6 +11,7 @@ import type { NodeInput } from "../protocol/host-io.js";
 import { markWriteInDoubt } from "./config/commit.js";
 import { listJoinTokens } from "./config/credentials.js";
 import { onKeyGenerated, onWitnessKeyUpdated } from "./config/key-rotation.js";
+import { reportPreflight } from "./config/preflight.js";
 import { onNoticedRevisionPersisted, sendRevisionToNonMember } from "./config/reconfiguration.js";
 import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
@@ -36,6 +35,7 @@ import { handleAcknowledgement, handleMessage } from "./message-routing.js";
 import { checkRequiredLevel } from "./peers/compatibility.js";
 import { extendReservation, onEpochsPersisted } from "./peers/epoch-reservation.js";
 import { receiveOnLink, updateCarrier } from "./peers/links.js";
+import { expireHints, recordHint, recordKeyFile } from "./peers/mismatches.js";
 import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";

@@ -1,6 +1,5 @@
 /** The cluster state that this node shows to its clients. */
 
-import { mismatchReports } from "./peers/mismatches.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { withoutExpiredLeases } from "../membership/faults.js";
 import { actingView } from "../membership/membership.js";
@@ -9,6 +8,7 @@ import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
+import { mismatchReports } from "./peers/mismatches.js";
 import { stallReports } from "./peers/pause-detection.js";
 import { peerReports } from "./peers/peer-info.js";
 import { faultReports } from "./peers/progress.js";

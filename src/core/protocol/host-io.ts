@@ -8,9 +8,8 @@
  *   - complete every effect that has a `correlationId` exactly once, in a later step, with an input of the same id.
  */
 
-import type { Preflight } from "./preflight.js";
-import type { AddressRepair } from "../cib/address-repair.js";
 import type { AlertRun } from "../alerts/alert-runs.js";
+import type { AddressRepair } from "../cib/address-repair.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
@@ -28,6 +27,7 @@ import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js"
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Request, Response } from "./client-api.js";
 import type { PeerMessage, StorageHealth } from "./peer-messages.js";
+import type { Preflight } from "./preflight.js";
 
 export type NodeInput =
   /** The timer has expired. Hosts may deliver this early or late. */

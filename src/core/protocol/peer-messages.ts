@@ -6,7 +6,6 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type { Preflight } from "./preflight.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -21,6 +20,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 import type { Request, Response } from "./client-api.js";
+import type { Preflight } from "./preflight.js";
 
 export type PeerMessage =
   | MembershipMessage

@@ -1,10 +1,11 @@
 /** `quorated --check` and `--repair-addresses`, which compare quorate.yaml, the state directory and the machine. */
-import { clusterProperty } from "../../core/cib/options/registry.js";
+
 import { join } from "node:path";
 import { findAddressConflicts } from "../../core/cib/address-conflicts.js";
 import { pendingRepairs, withRepairs } from "../../core/cib/address-repair.js";
 import { describeMembershipChanges } from "../../core/cib/membership-changes.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
+import { clusterProperty } from "../../core/cib/options/registry.js";
 import { formatVersion, type Revision } from "../../core/cib/revision.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
 import { validateMembership } from "../../core/quorum/membership-validation.js";

@@ -21,7 +21,12 @@ export function repairAdvice({ configFile }: Pick<LocalNode, "configFile">): str
  * Resolves once one of the node's addresses can be bound. At boot, DHCP or duplicate address detection may take a
  * while. Rejects with an AbortError if `signal` interrupts the wait.
  */
-export async function waitForOwnAddress(node: LocalNode, { nodes }: MembershipConfig, logger: Logger, signal?: AbortSignal): Promise<void> {
+export async function waitForOwnAddress(
+  node: LocalNode,
+  { nodes }: MembershipConfig,
+  logger: Logger,
+  signal?: AbortSignal,
+): Promise<void> {
   const addresses = nodes[node.self]?.addresses ?? [];
   const isMissing = async (address: string) => (await bindError(address, 0))?.code === "EADDRNOTAVAIL";
   let remindAt = 0;

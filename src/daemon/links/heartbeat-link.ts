@@ -6,7 +6,7 @@
  *
  * The object outlives its socket, because the nonce counter must never restart while the daemon runs.
  */
-import { isProbe } from "./probe.js";
+
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
@@ -16,6 +16,7 @@ import { type Logger, RateLimitedLog } from "../log.js";
 import { FailureBudget } from "./failure-budget.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
 import { type DropReason, HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
+import { isProbe } from "./probe.js";
 
 /** After this many bad datagrams, only those from a peer's address and port are examined for the rest of the second. */
 const MAX_DROPS_PER_SECOND = 500;

@@ -1,5 +1,5 @@
 /** Sends each heartbeat over all links, and delivers received heartbeats with their link number. */
-import { type DeliverHint, HeartbeatHints } from "./heartbeat-hints.js";
+
 import type { Socket } from "node:dgram";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -7,6 +7,7 @@ import { heartbeatCodec } from "../../wire/message-codecs.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import type { Logger } from "../log.js";
 import { Bindings } from "./binding.js";
+import { type DeliverHint, HeartbeatHints } from "./heartbeat-hints.js";
 import { HeartbeatLink, type LinkObserver } from "./heartbeat-link.js";
 import { HeartbeatReader } from "./heartbeat-reader.js";
 import { type NodeAddresses, nodeIdsByName } from "./node-addresses.js";

@@ -10,7 +10,6 @@
  * Nothing here blocks. `send` writes to bounded per-peer buffers, so a slow peer or a dead link does not affect others.
  */
 
-import { PROBE_ANSWER, PROBE_NAME } from "./probe.js";
 import { connect, type TLSSocket } from "node:tls";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { ConnectionSample } from "../../core/protocol/host-io.js";
@@ -24,6 +23,7 @@ import { Bindings } from "./binding.js";
 import type { NodeAddresses } from "./node-addresses.js";
 import { type ConnectionEvents, PeerConnection } from "./peer-connection.js";
 import { PeerSession } from "./peer-session.js";
+import { PROBE_ANSWER, PROBE_NAME } from "./probe.js";
 import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
 
@@ -305,7 +305,8 @@ export class PeerLinks {
         keyFor: (identity) => this.keyFor(identity),
         accept: (socket, identity) => {
           if (identity.name === JOINING_NODE_NAME) this.settings.joinServer?.accept(socket, identity);
-          else if (identity.name === PROBE_NAME) socket.on("error", () => socket.destroy()).end(PROBE_ANSWER, () => socket.destroy());
+          else if (identity.name === PROBE_NAME)
+            socket.on("error", () => socket.destroy()).end(PROBE_ANSWER, () => socket.destroy());
           else this.accept(socket, link, identity.keyId);
         },
       };

@@ -4,8 +4,9 @@
  * The tests use the sockets, ports and keys of real traffic. Both ends of a path run the same test at the same time:
  * each sends probe datagrams and waits for those of the other, and each opens a TLS connection to the other.
  */
-import { once } from "node:events";
+
 import type { Socket } from "node:dgram";
+import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ConnectionOptions, connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
@@ -32,12 +33,18 @@ export interface PreflightHost extends PskSettings {
 }
 
 /** Resolves with the first problem, or with undefined if all tests pass. Never rejects. */
-export async function runPreflight(host: PreflightHost, { id, links, witness }: Preflight): Promise<string | undefined> {
+export async function runPreflight(
+  host: PreflightHost,
+  { id, links, witness }: Preflight,
+): Promise<string | undefined> {
   const deadline = performance.now() + PREFLIGHT_TIMEOUT_MS;
   const tests = links.map(async (link) => {
     const socket = await listen(host, link);
     const results = await Promise.allSettled(
-      link.peers.flatMap((peer) => [testUdp(host, id, socket, link, peer, deadline), testTcp(host, link, peer, deadline)]),
+      link.peers.flatMap((peer) => [
+        testUdp(host, id, socket, link, peer, deadline),
+        testTcp(host, link, peer, deadline),
+      ]),
     );
     const failure = results.find((result) => result.status === "rejected");
     if (failure) throw failure.reason;

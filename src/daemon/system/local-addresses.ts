@@ -8,7 +8,9 @@ import { canonicalAddress } from "../../core/model/ip-address.js";
  */
 export function isLocalAddress(address: string): boolean {
   const local = Object.values(networkInterfaces()).flatMap((all) => all ?? []);
-  return address.startsWith("127.") || local.some((each) => canonicalAddress(each.address) === canonicalAddress(address));
+  return (
+    address.startsWith("127.") || local.some((each) => canonicalAddress(each.address) === canonicalAddress(address))
+  );
 }
 
 /** Briefly listens on a TCP port, or on any free one if `port` is 0. Resolves with the error if that fails. */

@@ -36,7 +36,11 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "node votes": (node, votes) =>
     changeMembership([{ kind: "node-votes", node, votes: Number(votes) }], `votes of ${node}`),
   "node addresses": (node, addresses = "", [, , force]) =>
-    changeMembership([{ kind: "node-addresses", node, addresses: addresses.split(",") }], `addresses of ${node}`, force === "-F"),
+    changeMembership(
+      [{ kind: "node-addresses", node, addresses: addresses.split(",") }],
+      `addresses of ${node}`,
+      force === "-F",
+    ),
   "node delete": (node, force) => changeMembership([{ kind: "remove-node", node }], `delete ${node}`, force === "-F"),
   "cluster add": (node, addresses = "") =>
     changeMembership([{ kind: "add-node", node, addresses: addresses.split(",") }], `add ${node}`),

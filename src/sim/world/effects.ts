@@ -2,8 +2,7 @@
  * Executes a core's effects in the simulated world. Every effect with a correlation id is answered exactly once, unless
  * its daemon has exited.
  */
-import { PREFLIGHT_TIMEOUT_MS } from "../../core/protocol/preflight.js";
-import { simulatePreflight } from "./preflight.js";
+
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
@@ -14,6 +13,7 @@ import { runSchedulerJob } from "../../core/planner/scheduler-job.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { DiskRecord, NodeEffect, WatchdogAction } from "../../core/protocol/host-io.js";
 import type { PeerMessage } from "../../core/protocol/peer-messages.js";
+import { PREFLIGHT_TIMEOUT_MS } from "../../core/protocol/preflight.js";
 import { heartbeatCodec, peerMessageCodec } from "../../wire/message-codecs.js";
 import { Violation } from "../checks/violation.js";
 import type { Clients } from "./clients.js";
@@ -21,6 +21,7 @@ import type { DaemonLoop } from "./daemon-loop.js";
 import { type FenceDevices, fenceTarget } from "./fence-devices.js";
 import type { Lifecycle } from "./lifecycle.js";
 import type { Daemon, Machine } from "./machine.js";
+import { simulatePreflight } from "./preflight.js";
 import type { WorldState } from "./state.js";
 import { transmit } from "./wire.js";
 

@@ -1,9 +1,10 @@
 /** Codecs for the cluster state that clients display (proto/cluster-state.proto). */
-import { MISMATCH_SETTINGS, type Mismatch } from "../../core/protocol/client-api.js";
+
 import * as enums from "#enums";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { FaultReport } from "../../core/membership/faults.js";
 import type { ClusterState, PeerReport, StallReport, WitnessStatus } from "../../core/protocol/client-api.js";
+import { MISMATCH_SETTINGS, type Mismatch } from "../../core/protocol/client-api.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
 import { view } from "./common.js";
 import { membershipConfig } from "./membership-config.js";
@@ -26,7 +27,11 @@ export const clusterState = record<ClusterState>({
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
   peers: list(record<PeerReport>({ node: text, version: text, clockAheadMs: number })),
   faults: optionalItems(list(record<FaultReport>({ node: text, message: text }))),
-  mismatches: optionalItems(list(record<Mismatch>({ node: text, setting: enumeration(enums.MismatchSetting, MISMATCH_SETTINGS), message: text }))),
+  mismatches: optionalItems(
+    list(
+      record<Mismatch>({ node: text, setting: enumeration(enums.MismatchSetting, MISMATCH_SETTINGS), message: text }),
+    ),
+  ),
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
   ),

@@ -43,6 +43,13 @@ export const heartbeat = record<Heartbeat>({
   ),
   downLinks: list(record<DownLinks>({ node: name, links: list(count) })),
   peerInfo: optional(
-    record<PeerInfo>({ version: text, clock: count, featureLevel: optional(count), requiredLevel: optional(count), tokenMs: optional(number), hasWrongKeyFile: optional(flag) }),
+    record<PeerInfo>({
+      version: text,
+      clock: count,
+      featureLevel: optional(count),
+      requiredLevel: optional(count),
+      tokenMs: optional(number),
+      hasWrongKeyFile: optional(flag),
+    }),
   ),
 });

@@ -14,11 +14,11 @@ import { nameList } from "./common.js";
 export const tieBreaker = union<TieBreaker>({ lowest: {}, highest: {}, nodes: { nodes: list(text) } });
 
 export const witnessOptions = record<WitnessOptions>({
-      address: text,
-      port: number,
-      algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
-      tieBreaker,
-    });
+  address: text,
+  port: number,
+  algorithm: enumeration(enums.WitnessAlgorithm, ["ffsplit", "lms"]),
+  tieBreaker,
+});
 
 const quorumOptions = record<QuorumOptions>({
   expectedVotes: optional(count),
@@ -27,9 +27,7 @@ const quorumOptions = record<QuorumOptions>({
   autoTieBreaker: optional(tieBreaker),
   lastManStanding: flag,
   lastManStandingWindowMs: number,
-  witness: optional(
-    witnessOptions,
-  ),
+  witness: optional(witnessOptions),
 });
 
 export const membershipConfig = record<MembershipConfig>({

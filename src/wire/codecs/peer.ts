@@ -1,7 +1,5 @@
 /** Codecs for the messages between daemons (proto/peer.proto). */
 
-import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
-import { witnessOptions } from "./membership-config.js";
 import * as enums from "#enums";
 import type { IncomingMigration } from "../../core/cib/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
@@ -9,6 +7,7 @@ import type { StatusChange } from "../../core/cib/status-changes.js";
 import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
 import type { ViewId } from "../../core/model/view-id.js";
 import type { LastSeen, MemberReport, PeerExitReport, PeerMessage } from "../../core/protocol/peer-messages.js";
+import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
 import {
   type Codec,
   count,
@@ -26,6 +25,7 @@ import {
 import { request, response } from "./client-api.js";
 import { member, revisionVersion, stringMap, viewId } from "./common.js";
 import { journalEntry, journalNote, journalSpan } from "./journal.js";
+import { witnessOptions } from "./membership-config.js";
 import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import {

@@ -55,7 +55,11 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     },
     {
       subject: "key",
-      problems: [...(local.keyProblem ? [local.keyProblem] : []), ...describeMismatches(state, "key", "key-file"), ...keyRotationWarnings(state)],
+      problems: [
+        ...(local.keyProblem ? [local.keyProblem] : []),
+        ...describeMismatches(state, "key", "key-file"),
+        ...keyRotationWarnings(state),
+      ],
       okText: "readable by root only",
     },
     { subject: "disk", problems: checkDisk(local), okText: `${Math.round(local.freeBytes / 1e6)} MB free` },
@@ -69,7 +73,9 @@ function describeMismatches({ mismatches = [] }: ClusterState, ...settings: Mism
 
 function checkNodes(state: ClusterState): readonly string[] {
   const { layout, status, quorate, quorumNote, faults = [], mismatches = [] } = state;
-  const absent = sortedKeys(layout.nodes).filter((node) => status.nodes[node]?.state !== "member");
+  const absent = sortedKeys(layout.nodes).filter(
+    (node) => node !== state.self && status.nodes[node]?.state !== "member",
+  );
   // The token and the key file are known from earlier heartbeats, and do not show that a node is still running.
   const running = absent.filter((name) =>
     mismatches.some(({ node, setting }) => node === name && setting !== "token" && setting !== "key-file"),

@@ -20,7 +20,11 @@ import type { MembershipChange } from "./state.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 
 /** Refuses the address changes that no test can cover. */
-export function findAddressObstacle(context: StepContext, target: MembershipConfig, force: boolean): Refusal | undefined {
+export function findAddressObstacle(
+  context: StepContext,
+  target: MembershipConfig,
+  force: boolean,
+): Refusal | undefined {
   const current = currentMembershipConfig(context.state);
   const reassigned = findReassignedAddress(current, target);
   if (reassigned) {

@@ -32,10 +32,6 @@
  */
 
 import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
-import { validateMembership } from "../../quorum/membership-validation.js";
-import { journalRefusal } from "../journal/dc-events.js";
-import { findAddressObstacle, nodesMissingAddressChange, startPreflight, takeFinishedPreflight } from "./preflight.js";
-import type { MembershipChange } from "./state.js";
 import type { Configuration } from "../../cib/configuration.js";
 import { type Credentials, withRotationRequested } from "../../cib/credentials.js";
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
@@ -51,6 +47,7 @@ import { cause, traceCause } from "../../model/trace.js";
 import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
+import { validateMembership } from "../../quorum/membership-validation.js";
 import { haveSameQuorums } from "../../quorum/quorum.js";
 import {
   currentMembershipConfig,
@@ -65,6 +62,7 @@ import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { markFenced } from "../fencer/dispatch.js";
+import { journalRefusal } from "../journal/dc-events.js";
 import { reconfigureLinks } from "../peers/links.js";
 import { markAllSeen } from "../peers/membership.js";
 import { evaluateViewQuorum, hasQuorum } from "../quorum/quorum-status.js";
@@ -82,6 +80,8 @@ import {
   rollBackRevision,
   validateRevision,
 } from "./commit.js";
+import { findAddressObstacle, nodesMissingAddressChange, startPreflight, takeFinishedPreflight } from "./preflight.js";
+import type { MembershipChange } from "./state.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */

@@ -1,12 +1,12 @@
 /** State of configuration commits, membership changes and cluster keys. */
 
 import type { Configuration } from "../../cib/configuration.js";
-import type { ViewId } from "../../model/view-id.js";
 import type { ClusterKey, Credentials, Keyring } from "../../cib/credentials.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
+import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
 

@@ -107,5 +107,7 @@ function keyRemedy({ membership, hints, settings: { self } }: NodeState, node: N
   const copy = (from: string, to: string) => `copy the key file from ${from} to ${to} and restart quorated on ${to}`;
   if (memberNames(membership.view).length > 1) return copy(self, node);
   const others = Object.values(hints).filter(({ setting }) => setting === "key");
-  return others.length > 1 ? copy(node, self) : "copy the key file to the node where it is wrong, and restart quorated there";
+  return others.length > 1
+    ? copy(node, self)
+    : "copy the key file to the node where it is wrong, and restart quorated there";
 }

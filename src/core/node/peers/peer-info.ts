@@ -41,7 +41,9 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.hasWrongKeyFile === hasWrongKeyFile;
   if (sameSettings && isSkewed === (previous.skew !== undefined) && !hasSkewChanged) return;
   const skew = isSkewed ? { skew: { aheadMs, since: previous?.skew?.since ?? context.now.mono } } : {};
-  setPeersState(context, { peerInfo: { ...peerInfo, [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, ...skew } } });
+  setPeersState(context, {
+    peerInfo: { ...peerInfo, [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, ...skew } },
+  });
 }
 
 /** One report for each peer that has sent a heartbeat, sorted by node name. */

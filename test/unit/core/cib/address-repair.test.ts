@@ -10,7 +10,10 @@ const REPAIR = { since: { epoch: 1, number: 1 }, nodes: [{ node: "lb1", stored: 
 
 function revision(number: number, address: string, revertsParent = false): Revision {
   const layout = { nodes: { lb1: { id: 1, addresses: [address], votes: 1 } }, quorum: DEFAULT_QUORUM };
-  const [version, parent] = [{ epoch: 1, number }, { epoch: 1, number: number - 1 }];
+  const [version, parent] = [
+    { epoch: 1, number },
+    { epoch: 1, number: number - 1 },
+  ];
   return { ...NO_REVISION, version, parent, layout, revertsParent };
 }
 
