@@ -5,7 +5,7 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
-import { isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
+import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
@@ -37,6 +37,9 @@ const PROVES_ACTIVE: readonly string[] = ["start", "migrate_from", "monitor", "p
 const APPLIES_PARAMS: readonly string[] = ["start", "migrate_from", "reload-agent"];
 /** Operations that use the parameters of the active resource, even if the configuration has changed since. */
 const USES_ACTIVE_PARAMS: readonly string[] = ["stop", "demote"];
+/** Each report aborts the transition, and a reason may contain a measurement that differs at every run. */
+const WARNING_UPDATE_INTERVAL_MS = 10_000;
+
 /** Exit codes that mean that the resource is active. */
 const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
@@ -216,7 +219,13 @@ function restartDigestFields(
 }
 
 function sameResult(a: OperationRecord | undefined, b: OperationRecord): boolean {
-  return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId;
+  return a?.outcome === b.outcome && a.rc === b.rc && a.callId === b.callId && !hasNewWarning(a, b);
+}
+
+/** The reason of a degraded result tells the user what to do, so the status must not keep an outdated one. */
+function hasNewWarning(previous: OperationRecord, record: OperationRecord): boolean {
+  const isDue = Math.abs(record.lastRcChange - previous.lastRcChange) >= WARNING_UPDATE_INTERVAL_MS;
+  return isDegraded(record) && record.exitReason !== previous.exitReason && isDue;
 }
 
 function reportResult(context: StepContext, key: string, record: OperationRecord, isFirstRun: boolean): void {
