@@ -75,7 +75,7 @@ record_connections() {
   now
   load_state recorded-at
   [ "$now" -ge "$((${state_value:-0} + 1000))" ] || return 0
-  save_state recorded-at "$now"
+  try_save_state recorded-at "$now"
   list_connections | awk -v file="$ocf_state_dir/vip-$ocf_instance.connections" '
     BEGIN { while ((getline < file) > 0) previous[$0]; close(file); printf "" > file }
     { print > file }

@@ -136,7 +136,11 @@ server_ready() {
 }
 
 could_start() {
-  check_configuration "$1" && ports_are_free "$1"
+  check_configuration "$1" || return 1
+  ! ports_are_free "$1" || return 0
+  # A start may be running at the same time, and a server listens before it writes its pid file.
+  wait_until 100 server_runs
+  ports_are_free "$1"
 }
 
 # A rejection counts only if there is an alternative: its cause may have passed, and only a start would tell.

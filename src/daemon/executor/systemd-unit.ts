@@ -13,6 +13,7 @@ import { BusFailure } from "../../agents/systemd/systemd-bus.js";
 import { isSystemdRunning, unitName } from "../../agents/systemd/unit-name.js";
 import { isIdle, isSteady, type JobOutcome, SystemdUnits, type UnitState } from "../../agents/systemd/units.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { processStartTime } from "../system/process-start-time.js";
 import type { AgentResult } from "./agent-process.js";
@@ -104,9 +105,7 @@ export class SystemdExecutor {
   private async start(unit: string, deadline: number): Promise<UnitResult> {
     const state = await this.units.state(unit, deadline);
     if (state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
-    if (unit.endsWith(".service")) addDropIn(unit, NO_RESTART);
-    await this.addShutdownOrder(unit, state, deadline);
-    await this.units.reloadIfNeeded(unit, deadline);
+    await this.claimUnit(unit, state, deadline);
     const outcome = await this.units.start(unit, deadline);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
@@ -127,6 +126,18 @@ export class SystemdExecutor {
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
     await this.releaseUnit(unit, deadline);
     return exited(OcfRc.ok);
+  }
+
+  /** Adds the drop-ins. The unit can run without them, so a full or read-only /run must not prevent the start. */
+  private async claimUnit(unit: string, state: UnitState, deadline: number): Promise<void> {
+    try {
+      if (unit.endsWith(".service")) addDropIn(unit, NO_RESTART);
+      await this.addShutdownOrder(unit, state, deadline);
+      await this.units.reloadIfNeeded(unit, deadline);
+    } catch (error) {
+      // The last text is systemd's, which refuses to reload if /run is nearly full.
+      if (!/ENOSPC|EROFS|not enough space/i.test(errorSummary(error))) throw error;
+    }
   }
 
   /**

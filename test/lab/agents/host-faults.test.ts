@@ -110,6 +110,12 @@ await inLab(import.meta.url, () => {
     await expect(subject, "monitor", 0);
   });
 
+  serverTest(haproxy, "a stats socket that was removed is no failure", async (subject) => {
+    await expect(subject, "start", 0);
+    rmSync(join(subject.directory, "stats.sock"));
+    await expect(subject, "monitor", DEGRADED, /was removed or replaced/);
+  });
+
   serverTest(haproxy, "logs to a syslog socket outside its chroot", async (subject) => {
     const [root, socket] = [join(subject.directory, "root"), join(subject.directory, "log")];
     mkdirSync(join(root, subject.directory), { recursive: true });
