@@ -14,7 +14,9 @@ run_handover() {
   parse_centiseconds "$OCF_RESKEY_drain_timeout"
   handover_action=$1
   shift
-  handover_output=$(node "$handover_launcher" vip-handover "$handover_action" "$handover_state" "$((cs * 10))" "$@")
+  # New connections wait while it runs, so it must not queue behind a busy server.
+  handover_output=$(nice -n -10 node "$handover_launcher" vip-handover "$handover_action" "$handover_state" \
+    "$((cs * 10))" "$@")
   set -- "$?"
   [ "$1" = 0 ] || : "${handover_output:=moved without connection handover (plain move): node exited with code $1}"
   [ -z "$handover_output" ] || set_exit_reason "$handover_output"
