@@ -8,6 +8,7 @@ import { parseQuorateYaml } from "../formats/node-config/quorate-yaml.js";
 import { readClusterKey } from "./config/cluster-key.js";
 import { findLocalNode, thisMachine } from "./config/local-node.js";
 import { checkNode, repairAddresses } from "./config/offline-commands.js";
+import { waitUntilRecognized } from "./config/own-address.js";
 import { Daemon, type DaemonSettings } from "./daemon.js";
 import { openLog } from "./log.js";
 import {
@@ -59,7 +60,8 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     )
     .option("--crash", "Kill the running daemon, for testing. The node counts as lost unless it is restarted in time.");
   return runProgram<Options>(command, argv, async (options) => {
-    const settings = await readSettings(options.config);
+    const startsDaemon = Object.keys(options).every((name) => name === "config");
+    const settings = await readSettings(options.config, startsDaemon);
     if (options.check) await printResult(settings, checkNode);
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
@@ -97,13 +99,14 @@ function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
   return witnessKey(config.cluster, clusterKey).toString("hex");
 }
 
-async function readSettings(file: string): Promise<DaemonSettings> {
+async function readSettings(file: string, mayWait: boolean): Promise<DaemonSettings> {
   const advice = "create a cluster with `crm cluster init`, or join one with `crm cluster join`";
   const text = await readConfigFile(PROGRAM, file, advice);
   const parsed = parseQuorateYaml(text, file);
   if (parsed.kind === "problems") {
     throw new StartupError(ExitCode.configuration, parsed.problems.map(formatProblem).join("\n"));
   }
+  if (mayWait) await waitUntilRecognized(parsed.config);
   const self = findLocalNode(parsed.config, thisMachine());
   const key = await readClusterKey(parsed.config.keyFile);
   const errors = [self, key].flatMap((each) => (each.ok ? [] : [`${file}: ${each.reason}`]));

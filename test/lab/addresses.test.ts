@@ -79,6 +79,19 @@ await inLab(import.meta.url, () => {
     await assertNobodyFenced();
   });
 
+  test("a link is added and removed online, unless the remaining one is broken", async () => {
+    const add = ["corosync", "link", "add", ...cluster.nodes.map(({ name }, index) => `${name}=198.18.7.${index + 1}`)];
+    assert.match((await lb1.command("crm", ...add)).stderr, /is not an address of/);
+    for (const [index, node] of cluster.nodes.entries()) await changeAddress(node, "add", `198.18.7.${index + 1}`);
+    await cluster.crm(...add);
+    await lb3.machine.runOrFail(["nft", FIREWALL.replace("RULE", "ip daddr 198.18.0.203 drop")]);
+    assert.match((await lb1.command("crm", "corosync", "link", "remove", "1")).stderr, /check the firewall/);
+    await lb3.machine.runOrFail(["nft", "delete table inet test"]);
+    await cluster.crm("corosync", "link", "remove", "1");
+    await cluster.crm("configure", "property", "stonith-max-attempts=5");
+    await assertNobodyFenced();
+  });
+
   test("a node that was renumbered while it was down waits, and rejoins after a repair", async () => {
     await lb3.stopDaemon();
     await lb3.machine.runOrFail(["sh", "-c", "echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind"]);

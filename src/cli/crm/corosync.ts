@@ -8,7 +8,7 @@ import { quorumToolLines } from "../../status/text/quorum-lines.js";
 import { qdeviceLines } from "../../status/text/witness-lines.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { membershipChangeRequest } from "./cluster/membership-requests.js";
+import { linkEdits, membershipChangeRequest } from "./cluster/membership-requests.js";
 import type { Commands } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
 
@@ -56,6 +56,21 @@ export const COROSYNC: Commands = {
       const change = parseCorosyncChange(layout, args[0] ?? "", args[1] ?? "");
       if (change.kind === "refused") throw usageError(change.reason);
       const message = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
+      if (message) session.info(message);
+      return ExitCode.ok;
+    },
+  },
+  link: {
+    arguments: "<add|remove> <argument...>",
+    summary: "Add a link, given as NODE=ADDRESS for every node, or remove the last link, given by its number.",
+    run: async ({ args, session, line }) => {
+      const edits = linkEdits((await session.state()).layout, args);
+      const message = await session.request({
+        kind: "change-membership",
+        edits,
+        force: session.options.force,
+        comment: line,
+      });
       if (message) session.info(message);
       return ExitCode.ok;
     },

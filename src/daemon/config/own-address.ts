@@ -1,9 +1,13 @@
 /** Handles a machine that lacks its configured addresses. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { NodeName } from "../../core/model/names.js";
+import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
 import type { Logger } from "../log.js";
 import { bindError } from "../system/local-addresses.js";
+import { findLocalNode, thisMachine } from "./local-node.js";
 
 const POLL_MS = 200;
 const REMINDER_MS = 30_000;
@@ -38,4 +42,15 @@ export async function waitForOwnAddress(
     }
     await delay(POLL_MS, undefined, { signal });
   }
+}
+
+/**
+ * A node that is recognized only by its address cannot tell its own name until that address appears. Waits for it if
+ * the daemon has run here before, which rules out a file that was never meant for this machine.
+ */
+export async function waitUntilRecognized(config: QuorateConfig): Promise<void> {
+  const first = findLocalNode(config, thisMachine());
+  if (first.ok || !existsSync(join(config.stateDir, "epoch"))) return;
+  process.stderr.write(`quorated: waiting for the address of this node: ${first.reason}\n`);
+  while (!findLocalNode(config, thisMachine()).ok) await delay(POLL_MS);
 }

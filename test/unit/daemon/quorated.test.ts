@@ -186,6 +186,8 @@ test("without its address, --check fails and the daemon waits until it is stoppe
   daemon.child.kill("SIGTERM");
   assert.equal((await daemon.exited).code, 0);
   assert.equal(existsSync(join(setup.directory, "state", "lock")), false);
+  writeFileSync(setup.config, readFileSync(setup.config, "utf8").replace("node: lb1\n", ""));
+  await startDaemon(context, setup, "waiting for the address of this node");
 });
 
 test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {

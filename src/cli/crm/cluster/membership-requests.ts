@@ -1,7 +1,9 @@
 /**
  * Parses command arguments into changes of the membership configuration: nodes, addresses, votes and quorum options.
  */
+
 import type { Values } from "../../../core/cib/configuration.js";
+import { linkCount, type MembershipConfig } from "../../../core/cib/membership-config.js";
 import { QUORUM_OPTION_NAMES, QUORUM_OPTIONS, UNSUPPORTED_OPTIONS } from "../../../core/cib/options/quorum-options.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { Request } from "../../../core/protocol/client-api.js";
@@ -22,6 +24,24 @@ export function addNodeEdit(args: readonly string[]): MembershipEdit {
     ...(id === undefined ? {} : { id: parseWholeNumber("the node ID", id) }),
     ...(votes === undefined ? {} : { votes: parseWholeNumber("the number of votes", votes) }),
   };
+}
+
+/** `add NODE=ADDRESS...` or `remove LINK`. All nodes change together, because they must have the same links. */
+export function linkEdits(membership: MembershipConfig, [verb, ...args]: readonly string[]): readonly MembershipEdit[] {
+  const nodes = Object.entries(membership.nodes);
+  if (verb === "remove") {
+    const last = linkCount(membership) - 1;
+    if (last === 0) throw usageError("the only link cannot be removed");
+    if (args.join(" ") !== String(last)) throw usageError(`only the last link can be removed: remove ${last}`);
+    return nodes.map(([node, { addresses }]) => ({ kind: "node-addresses", node, addresses: addresses.slice(0, -1) }));
+  }
+  if (verb !== "add") throw usageError(`unknown argument '${verb}', known: add, remove`);
+  return nodes.map(([node, { addresses }]) => {
+    const address = args.find((each) => each.startsWith(`${node}=`))?.slice(node.length + 1);
+    if (address && args.length === nodes.length)
+      return { kind: "node-addresses", node, addresses: [...addresses, address] };
+    throw usageError(`specify one address for each node: add ${nodes.map(([name]) => `${name}=ADDRESS`).join(" ")}`);
+  });
 }
 
 /** Parses a non-negative integer. `label` names the value in the usage error. */

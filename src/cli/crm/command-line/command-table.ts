@@ -58,7 +58,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     remove: ["delete"],
     ...withoutAliases("crash_test geo_init geo_join geo_init_arbitrator"),
   },
-  corosync: withoutAliases("status show get set edit diff log push pull reload add-node del-node"),
+  corosync: withoutAliases("status show get set link edit diff log push pull reload add-node del-node"),
   cib: withoutAliases("new use commit diff delete reset list import"),
   cibstatus: withoutAliases("load save origin show node op quorum ticket run simulate"),
   ra: { ...withoutAliases("classes list providers validate"), info: ["meta"] },

@@ -54,6 +54,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "cluster quorum": ["crm cluster quorum", "crm cluster quorum set wait_for_all 1"],
   "cluster add": ["crm cluster add lb4 192.0.2.4,198.51.100.4"],
   "fence test": ["crm fence test lb1 --ask-only", "crm fence test lb1"],
+  "corosync link": ["crm corosync link add lb1=192.0.2.1 lb2=192.0.2.2", "crm corosync link remove 1"],
   "corosync set": ["crm corosync set quorum.two_node 1"],
   "history log": ["crm history log lb1 --from 2h", "crm history log --from 2026-11-21T09:20 --to 2026-11-21T09:40"],
   "history transition": ["crm history transition", "crm history transition -2"],
