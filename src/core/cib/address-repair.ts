@@ -42,8 +42,11 @@ export function pendingRepairs(
 
 /** Returns `config` itself if there are no repairs. */
 export function withRepairs(config: MembershipConfig, repairs: readonly RepairedNode[]): MembershipConfig {
-  return repairs.reduce((result, { node, addresses }) => {
-    const entry = result.nodes[node];
-    return entry ? { ...result, nodes: { ...result.nodes, [node]: { ...entry, addresses } } } : result;
-  }, config);
+  if (repairs.length === 0) return config;
+  const nodes = { ...config.nodes };
+  for (const { node, addresses } of repairs) {
+    const entry = nodes[node];
+    if (entry) nodes[node] = { ...entry, addresses };
+  }
+  return { ...config, nodes };
 }
