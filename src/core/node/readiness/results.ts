@@ -135,6 +135,9 @@ function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) =
   const selected = heldFailures.filter(isSelected);
   if (selected.length === 0) return;
   setReadinessState(context, { heldFailures: heldFailures.filter((held) => !isSelected(held)) });
-  for (const { correlationId, result } of selected)
-    handleOperationFinished(context, correlationId, notReady ? { ...result, notReady } : result);
+  for (const { resource, correlationId, result } of selected) {
+    // The journal should name the cause even if the operation only said "not running".
+    const exitReason = result.exitReason || (getCheck(context, resource)?.problem?.reason ?? "");
+    handleOperationFinished(context, correlationId, notReady ? { ...result, notReady, exitReason } : result);
+  }
 }
