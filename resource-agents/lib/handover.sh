@@ -25,7 +25,8 @@ run_handover() {
 
 # Sets $drainer to the pid of the drain process. Returns 1 if there is none.
 find_drainer() {
-  load_state drainer && drainer=${state_value% *} && read_process "$drainer" && [ "$process_start" = "${state_value#* }" ]
+  load_state drainer && drainer=${state_value% *} && read_process "$drainer" &&
+    [ "$process_start" = "${state_value#* }" ]
 }
 
 drainer_gone() {

@@ -71,7 +71,7 @@ export function relayRules({ id, address, nic }: Hold): string {
   return relayTable + counterTable;
 }
 
-/** New holder. A SYN or SYN-ACK starts a new connection, so it ends the forwarding of an old one with the same ports. */
+/** New holder. A SYN or SYN-ACK starts a new connection, which replaces an old one with the same ports. */
 export function forwardRules({ id, address, nic, nextHop, connections, deadline }: Forward, now: Millis): string {
   const { ip, ttl, connection, connectionType } = syntax(address);
   const options = `flags dynamic, timeout; timeout ${seconds(deadline - now)}; size ${connections.length + 1};`;
