@@ -42,7 +42,7 @@ link_commands() {
 
 copy_programs
 link_commands
-cp systemd/* "$root/usr/lib/systemd/system"
+cp systemd/*.{service,target} "$root/usr/lib/systemd/system"
 # postinst creates this copy of the programs.
 sed -i 's|^ExecStart=quorated|ExecStart=/usr/lib/quorate-runtime/current/bin/quorated.js|' "$root/usr/lib/systemd/system/quorated.service"
 install -D -t "$root/usr/lib/systemd/system-generators" systemd/quorate-generator

@@ -27,11 +27,14 @@ export interface LoadSettings {
   readonly rate: number;
   /** The number of keep-alive connections; 0 opens one per request. */
   readonly keepAlive: number;
+  /** The time after which a request counts as failed; default 2000. */
+  readonly timeoutMs?: Millis;
 }
 
 /** Starts the load and returns a function that stops it. */
-export function startLoad({ machine, host, port, rate, keepAlive }: LoadSettings): () => Promise<LoadResult> {
-  const args = [host, port, rate, keepAlive].map(String);
+export function startLoad(settings: LoadSettings): () => Promise<LoadResult> {
+  const { machine, host, port, rate, keepAlive, timeoutMs = 2000 } = settings;
+  const args = [host, port, rate, keepAlive, timeoutMs].map(String);
   const load = machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
   let text = "";
   load.stdout?.on("data", (chunk) => {

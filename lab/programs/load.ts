@@ -1,19 +1,20 @@
 /**
- * `load.js HOST PORT RATE CONNECTIONS` requests /load RATE times per second over CONNECTIONS keep-alive connections, or
- * over a new connection each if that is 0. At the end of standard input it prints a LoadResult as JSON.
+ * `load.js HOST PORT RATE CONNECTIONS [TIMEOUT]` requests /load RATE times per second over CONNECTIONS keep-alive
+ * connections, or over a new connection each if that is 0. At the end of standard input it prints a LoadResult as
+ * JSON.
  *
- * The load is open-loop. A request fails unless it gets a complete 200 response within two seconds, and is never
+ * The load is open-loop. A request fails unless it gets a complete 200 response within TIMEOUT ms (2000), and is never
  * retried. A connection that is closed between requests is replaced.
  */
 import { connect, type Socket } from "node:net";
 import { monotonicMs } from "../common/monotonic.js";
 import type { LoadResult } from "../measure/load.js";
 
-const [host = "", port = "80", rate = "2000", connectionLimit = "0"] = process.argv.slice(2);
+const [host = "", port = "80", rate = "2000", connectionLimit = "0", timeout = "2000"] = process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
 const keepAlive = Number(connectionLimit) > 0;
 const REQUEST = `GET /load HTTP/1.1\r\nHost: ${host}\r\n${keepAlive ? "" : "Connection: close\r\n"}\r\n`;
-const TIMEOUT_MS = 2000;
+const TIMEOUT_MS = Number(timeout);
 
 const result = { sent: 0, succeeded: 0, failed: 0, firstError: "", lateMs: 0, worstMs: 0 };
 const startMs = monotonicMs();

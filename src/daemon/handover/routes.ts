@@ -13,6 +13,8 @@ import { run, spawnCommand, tryRun } from "./commands.js";
 
 /** `ip -4 route show table 5405` and `ip -6 route show table 5405` list the addresses being drained on a node. */
 const HOLD_TABLE = "5405";
+/** `ip` looks up protocol names in /etc/protocols, which minimal installations lack. */
+const TCP = 6;
 /** Leaves the drain process time to reset the connections before the kernel removes the address. */
 const LIFETIME_MARGIN_S = 5;
 
@@ -123,7 +125,7 @@ export function isResolved({ nextHop, nic }: Forward): boolean {
 /** The second rule keeps the connections that local programs had already opened to the address. */
 function policyRules({ address, nic }: Hold): readonly string[] {
   return [`iif ${nic}`, `from ${address} iif lo`].map(
-    (from) => `priority 1 ${from} to ${address} ipproto tcp table ${HOLD_TABLE}`,
+    (from) => `priority 1 ${from} to ${address} ipproto ${TCP} table ${HOLD_TABLE}`,
   );
 }
 
