@@ -120,7 +120,10 @@ export class Daemon {
     const repair = await readAddressRepair(config.stateDir);
     const loop = new Loop(this.nodeSettings(store, watchdog, repair), store.disk);
     this.loop = loop;
-    await waitForOwnAddress(this.settings, loop.state().layout, this.logger, this.callbacks.interrupted);
+    await waitForOwnAddress(this.settings, loop.state().layout, this.logger, {
+      signal: this.callbacks.interrupted,
+      onWaiting: () => notifier.reportWaitingForAddress(),
+    });
     const links = await this.openLinks(loop, store.incarnation);
     const lifetimes = new AddressLifetimes();
     this.closers.unshift(() => lifetimes.close());

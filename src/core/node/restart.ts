@@ -22,12 +22,12 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { type Cause, cause } from "../model/trace.js";
 import { sameViewId } from "../model/view-id.js";
-import { evaluateQuorum } from "../quorum/quorum.js";
 import { isAttributeSet } from "../scheduler/observe/nodes.js";
-import { currentMembershipConfig, newestRevision } from "./context/queries.js";
+import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { unextendedAddresses, usesLeases } from "./executor/address-leases.js";
 import { writeJournal } from "./journal/replication.js";
+import { strandedBy } from "./quorum/departures.js";
 import { grantedWitnessVotes } from "./quorum/witness-client.js";
 import { changeStatus } from "./replication/broadcast.js";
 import { beginShutdown } from "./shutdown.js";
@@ -37,6 +37,8 @@ import { setShutdownDcState, setShutdownState } from "./writer.js";
 
 /** A cluster may never become idle, and a node that left may never return. After this time, neither is waited for. */
 const IDLE_TIMEOUT_MS: Millis = 30_000;
+/** How long a restart waits for the nodes that its peers need for quorum. */
+const QUORUM_TIMEOUT_MS: Millis = 90_000;
 /** In token timeouts: the time that the other members get to extend their leases, and the limit for this node's own. */
 const PEER_EXTENSION_TOKENS = 1;
 const OWN_EXTENSION_TOKENS = 5;
@@ -96,13 +98,18 @@ function findObstacle(context: StepContext, older: readonly NodeName[]): Cause |
 }
 
 /** Once a leased address has expired the service is down, so its holder asks the peers to wait no longer than that. */
-function restartTimeoutMs({ state, self }: StepContext): Millis {
+function restartTimeoutMs(context: StepContext): Millis {
+  const { state, self } = context;
   const { configuration } = newestRevision(state);
   const timeoutMs = clusterProperty(configuration, "daemon-restart-timeout");
-  const attributes = { ...configuration.nodes[self]?.attributes, ...state.status.nodes[self]?.attributes };
-  const inMaintenance = isAttributeSet(attributes.maintenance) || clusterProperty(configuration, "maintenance-mode");
   const holdsLease = Object.keys(state.leases.held).length > 0;
-  return holdsLease && !inMaintenance ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
+  return holdsLease && !isInMaintenance(context, self) ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
+}
+
+function isInMaintenance({ state }: StepContext, node: NodeName): boolean {
+  const { configuration } = newestRevision(state);
+  const attributes = { ...configuration.nodes[node]?.attributes, ...state.status.nodes[node]?.attributes };
+  return isAttributeSet(attributes.maintenance) || clusterProperty(configuration, "maintenance-mode");
 }
 
 /** Agents are killed when the daemon exits. That is harmless only for recurring monitors. */
@@ -133,12 +140,13 @@ function exitForRestart(context: StepContext): void {
 export function handleRestartRequest(context: StepContext, node: NodeName, timeoutMs: Millis): void {
   const request = { node, timeoutMs, receivedAt: context.now.mono };
   setShutdownDcState(context, { restartRequests: [...context.dc.restartRequests, request] });
+  warnAboutQuorum(context, node);
 }
 
 /** Grants the oldest request that disturbs nothing. Called after every step of a DC whose view is ready. */
 export function grantNextRestart(context: StepContext): void {
   const { restartRequests } = context.dc;
-  const request = restartRequests.find((each) => isQuiet(context, each) && !wouldResetPeers(context, each.node));
+  const request = restartRequests.find((each) => isQuiet(context, each) && !mustWaitForNodes(context, each));
   if (!request) return;
   setShutdownDcState(context, { restartRequests: restartRequests.filter((each) => each !== request) });
   const { node, timeoutMs } = request;
@@ -163,11 +171,23 @@ function isLeavingOrAwaited({ state, attributes, awaited, restartTimeoutMs }: No
   return restartTimeoutMs !== undefined || attributes.shutdown !== undefined;
 }
 
-/** A member with an armed watchdog is reset if it loses quorum, so such a restart waits until more nodes are online. */
-function wouldResetPeers(context: StepContext, node: NodeName): boolean {
-  const { state, dc } = context;
-  const members = memberNames(dc.view).filter((member) => member !== node);
-  if (!members.some((member) => state.status.nodes[member]?.watchdogMs)) return false;
-  const config = currentMembershipConfig(state);
-  return !evaluateQuorum({ members, config, allSeen: true, witnessVotes: grantedWitnessVotes(context) }).quorate;
+/**
+ * A restart that costs members with an armed watchdog their quorum stops all resources, so it first waits for more
+ * nodes. It cannot be refused: systemd would eventually kill the daemon, and then every node would be reset. Only
+ * maintenance prolongs the wait, because resources that keep running would get their node reset.
+ */
+function mustWaitForNodes(context: StepContext, { node, receivedAt }: RestartRequest): boolean {
+  const stranded = strandedBy(context, [node], grantedWitnessVotes(context));
+  if (stranded.length === 0) return false;
+  return context.now.mono - receivedAt < QUORUM_TIMEOUT_MS || stranded.some((each) => isInMaintenance(context, each));
+}
+
+function warnAboutQuorum(context: StepContext, node: NodeName): void {
+  const stranded = strandedBy(context, [node], grantedWitnessVotes(context));
+  if (stranded.length === 0) return;
+  const outcome = stranded.some((each) => isInMaintenance(context, each))
+    ? "or end maintenance"
+    : `or all resources will be stopped for the restart in ${QUORUM_TIMEOUT_MS / 1000} s`;
+  const text = `restart of ${node} delayed: ${stranded.join(", ")} would lose quorum; start the offline nodes, ${outcome}`;
+  context.trace("warn", "dc.restart-delayed", { node, stranded }, text);
 }

@@ -8,7 +8,6 @@
 import { pendingMigrationsTo, reprobeChanges, unconfirmedAtTarget, unconfirmedFromSource } from "../cib/migrations.js";
 import type { NodeStatus } from "../cib/status.js";
 import { actingView } from "../membership/membership.js";
-import { memberNames } from "../membership/view.js";
 import type { NodeName } from "../model/names.js";
 import { cause } from "../model/trace.js";
 import { tryView } from "../scheduler/checked-view.js";
@@ -21,6 +20,7 @@ import { reactToOwnFencing } from "./fencer/fence-reaction.js";
 import { disarmWatchdog } from "./fencer/watchdog.js";
 import { recordLocalEvent, writeJournal } from "./journal/replication.js";
 import { leaveSilently } from "./peers/membership.js";
+import { membersShuttingDown, strandedByShutdowns } from "./quorum/departures.js";
 import { changeStatus } from "./replication/broadcast.js";
 import { driveMembership, leaveView } from "./view-changes.js";
 import { setShutdownDcState, setShutdownState } from "./writer.js";
@@ -55,6 +55,11 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
   }
   const set = { shutdown: String(Math.floor(context.now.wall / 1000)) };
   changeStatus(context, [{ kind: "attributes", node, set, remove: [] }], { kind: "nothing" });
+  const stranded = strandedByShutdowns(context);
+  if (stranded.length > 0) {
+    const text = `stopping all resources: without ${node}, ${stranded.join(", ")} would be reset for lack of quorum`;
+    context.trace("warn", "dc.stopping-before-quorum-loss", { node, stranded }, text);
+  }
   abortTransition(context, cause("shutdown", [node], `${node} requested shutdown`));
 }
 
@@ -85,8 +90,7 @@ export function completeShutdown(context: StepContext): void {
 /** Grants shutdown to one node on which nothing is active, the DC last. Call only when the cluster is idle. */
 export function grantNextShutdown(context: StepContext): void {
   const status = context.state.status;
-  const leaving = memberNames(context.dc.view).filter((node) => status.nodes[node]?.attributes.shutdown !== undefined);
-  const drained = leaving
+  const drained = membersShuttingDown(context)
     .filter((name) => isDrained(context, name))
     .sort((a, b) => Number(a === context.self) - Number(b === context.self));
   const migrations = drained.flatMap((node) => unconfirmedAtTarget(status.nodes, node));

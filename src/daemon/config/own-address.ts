@@ -7,6 +7,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { QuorateConfig } from "../../formats/node-config/quorate-config.js";
 import type { Logger } from "../log.js";
 import { bindError } from "../system/local-addresses.js";
+import { notifyWaitingForAddress } from "../system/service-notifier.js";
 import { findLocalNode, thisMachine } from "./local-node.js";
 
 const POLL_MS = 200;
@@ -29,7 +30,7 @@ export async function waitForOwnAddress(
   node: LocalNode,
   { nodes }: MembershipConfig,
   logger: Logger,
-  signal?: AbortSignal,
+  { signal, onWaiting }: { readonly signal: AbortSignal | undefined; readonly onWaiting: () => void },
 ): Promise<void> {
   const addresses = nodes[node.self]?.addresses ?? [];
   const isMissing = async (address: string) => (await bindError(address, 0))?.code === "EADDRNOTAVAIL";
@@ -38,6 +39,7 @@ export async function waitForOwnAddress(
     if (performance.now() >= remindAt) {
       const text = `waiting for the address ${addresses.join(" or ")}, which is not on this machine yet`;
       logger.warn({ addresses }, `${text}; ${repairAdvice(node)}`);
+      onWaiting();
       remindAt = performance.now() + REMINDER_MS;
     }
     await delay(POLL_MS, undefined, { signal });
@@ -52,5 +54,6 @@ export async function waitUntilRecognized(config: QuorateConfig): Promise<void> 
   const first = findLocalNode(config, thisMachine());
   if (first.ok || !existsSync(join(config.stateDir, "epoch"))) return;
   process.stderr.write(`quorated: waiting for the address of this node: ${first.reason}\n`);
+  notifyWaitingForAddress();
   while (!findLocalNode(config, thisMachine()).ok) await delay(POLL_MS);
 }

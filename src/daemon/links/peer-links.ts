@@ -22,7 +22,7 @@ import { type Logger, RateLimitedLog } from "../log.js";
 import { Bindings } from "./binding.js";
 import type { NodeAddresses } from "./node-addresses.js";
 import { type ConnectionEvents, PeerConnection } from "./peer-connection.js";
-import { PeerSession } from "./peer-session.js";
+import { PeerSession, STREAM_RESTARTED } from "./peer-session.js";
 import { PROBE_ANSWER, PROBE_NAME } from "./probe.js";
 import { type ListenerHost, PskListener } from "./psk-listener.js";
 import { acceptedMessageKeys, clientKeyId, clientOptions, type PskSettings } from "./tls-psk.js";
@@ -455,7 +455,7 @@ export class PeerLinks {
     const refused = this.checkHello(hello, peer);
     if (refused !== undefined || !peer || !info) return refused ?? "unknown";
     const { streamKey } = peer.session;
-    const resumeError = peer.session.resume(hello, info.announcedStream ?? peer.session.outgoing.stream);
+    const resumeError = peer.session.resume(hello, info.announcedStream);
     // Frames of the previous streams may still be in flight and must not be mistaken for new ones.
     if (peer.session.streamKey !== streamKey) this.disconnect(peer, "the peer has restarted");
     if (resumeError !== undefined) return resumeError;
@@ -512,7 +512,9 @@ export class PeerLinks {
     this.connectionInfo.delete(connection);
     const peer = info?.peer;
     if (!info || !peer) {
-      this.limitedLog.warn(`lost ${connection.remoteAddress}`, { reason }, `connection closed during setup: ${reason}`);
+      const text = `connection closed during setup: ${reason}`;
+      // handleDialClosed logs the routine case.
+      if (reason !== STREAM_RESTARTED) this.limitedLog.warn(`lost ${connection.remoteAddress}`, { reason }, text);
       return;
     }
     if (peer.connections.get(info.link) === connection) peer.connections.delete(info.link);

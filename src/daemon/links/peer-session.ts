@@ -7,6 +7,9 @@
  */
 import { OutgoingStream } from "./outgoing-stream.js";
 
+/** Routine when a hello is the first news of a peer's restart. The next dial succeeds. */
+export const STREAM_RESTARTED = "the message stream was restarted during the handshake";
+
 /** One side's position in the session, as sent in its hello. */
 export interface SessionPosition {
   readonly incarnation: number;
@@ -64,14 +67,14 @@ export class PeerSession {
 
   /**
    * Resumes from the peer's position, or returns the reason why that is impossible. `announcedStream` is the stream
-   * number that we sent on this connection; no other stream may use the connection.
+   * number that we sent on this connection, if any yet; no other stream may use the connection.
    */
-  resume(peerPosition: SessionPosition, announcedStream: number): string | undefined {
+  resume(peerPosition: SessionPosition, announcedStream: number | undefined): string | undefined {
     if (peerPosition.incarnation < this.peerIncarnation)
       return "outdated incarnation: a newer one is known for this node";
     this.observeIncarnation(peerPosition.incarnation);
     if (peerPosition.stream < this.peerStream) return "outdated message stream: a newer one is known for this daemon";
-    if (announcedStream !== this.outgoing.stream) return "the message stream was restarted during the handshake";
+    if (announcedStream !== undefined && announcedStream !== this.outgoing.stream) return STREAM_RESTARTED;
     if (peerPosition.stream !== this.peerStream) {
       this.peerStream = peerPosition.stream;
       this.received = 0;

@@ -4,7 +4,7 @@
  * Node.js cannot send on a Unix datagram socket, so systemd-notify does. One long-running shell starts it, because
  * starting a process from here would block the main thread in the middle of a view change.
  */
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { Logger } from "../log.js";
@@ -12,6 +12,16 @@ import type { Logger } from "../log.js";
 const SCRIPT = 'while read -r status; do systemd-notify --ready --status="$status"; done';
 /** Bounds how often the cluster state is computed for the status line. */
 const UPDATE_DELAY_MS = 500;
+
+const WAITING_STATUS = "Waiting for the address of this node";
+
+/** Like `ServiceNotifier.reportWaitingForAddress`, before the daemon has a logger. */
+export function notifyWaitingForAddress(): void {
+  if (!process.env.NOTIFY_SOCKET) return;
+  execFile("systemd-notify", ["--ready", `--status=${WAITING_STATUS}`], (error) => {
+    if (error) process.stderr.write(`quorated: cannot notify systemd: ${error.message}\n`);
+  });
+}
 
 export class ServiceNotifier {
   private readonly input: Writable | undefined;
@@ -30,7 +40,15 @@ export class ServiceNotifier {
 
   /** The first report also tells systemd that the daemon is ready. */
   report(state: ClusterState): void {
-    const status = statusLine(state);
+    this.send(statusLine(state));
+  }
+
+  /** Counts as ready. The wait has no limit, and systemd would otherwise restart the daemon after each start timeout. */
+  reportWaitingForAddress(): void {
+    this.send(WAITING_STATUS);
+  }
+
+  private send(status: string): void {
     if (status !== this.status) this.input?.write(`${status}\n`);
     this.status = status;
   }

@@ -190,6 +190,24 @@ test("without its address, --check fails and the daemon waits until it is stoppe
   await startDaemon(context, setup, "waiting for the address of this node");
 });
 
+test("a daemon that waits for its address tells systemd, whose start timeout would restart it", async (context) => {
+  const setup = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
+  const notes = join(setup.directory, "notes");
+  writeFileSync(join(setup.directory, "systemd-notify"), `#!/bin/sh\necho "$*" >>${notes}\n`, { mode: 0o755 });
+  const env = { ...process.env, NOTIFY_SOCKET: "@unused", PATH: `${setup.directory}:${process.env.PATH}` };
+  const named = readFileSync(setup.config, "utf8");
+  for (const yaml of [named, named.replace("node: lb1\n", "")]) {
+    writeFileSync(setup.config, yaml);
+    writeFileSync(notes, "");
+    const child = spawn(process.execPath, [PROGRAM, "--config", setup.config], { stdio: "ignore", env });
+    context.after(() => child.kill("SIGKILL"));
+    while (readFileSync(notes, "utf8") === "") await delay(50, undefined, { signal: context.signal });
+    assert.equal(readFileSync(notes, "utf8"), "--ready --status=Waiting for the address of this node\n");
+    child.kill("SIGTERM");
+    await once(child, "exit");
+  }
+});
+
 test("a resource receives its secret parameters, and is stopped before the daemon exits", async (context) => {
   const setup = await setUpNode(context);
   const daemon = await startDaemon(context, setup);

@@ -12,6 +12,7 @@ import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
 import { readLocalHealth } from "./machine-facts.js";
+import { requireSafeRestart } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
@@ -126,7 +127,10 @@ async function stop({ session }: Invocation, service = localService()): Promise<
 }
 
 async function restart({ session }: Invocation, service: Service): Promise<void> {
-  if (await isDaemonReachable()) session.info("announcing the restart to the cluster");
+  if (await isDaemonReachable()) {
+    await requireSafeRestart(session);
+    session.info("announcing the restart to the cluster");
+  }
   await exitDaemonForRestart();
   await service.start();
   await waitUntilMember(session);

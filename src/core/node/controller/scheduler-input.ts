@@ -7,6 +7,7 @@ import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { type ClusterSnapshot, leaseInput } from "../../scheduler/snapshot.js";
 import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
+import { strandedByShutdowns } from "../quorum/departures.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 
 const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
@@ -14,7 +15,7 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalle
 export function currentSchedulerInput(context: StepContext): ClusterSnapshot {
   return {
     configuration: withSecretValues(context.dc.revision),
-    status: withUncommittedInStandby(context),
+    status: withImpliedStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
     ...leaseInput(context.state.status, context.state.membershipConfig),
@@ -26,12 +27,15 @@ export function currentSchedulerInput(context: StepContext): ClusterSnapshot {
 /**
  * A node whose membership is not committed is probed, but scheduled as if in standby. A node that already runs
  * resources is exempt: a DC that knew its membership to be committed placed them there.
+ *
+ * So is a member that a shutdown will leave without quorum. Its watchdog would reset it in the middle of a slow stop.
  */
-function withUncommittedInStandby(context: StepContext): ClusterStatus {
+function withImpliedStandby(context: StepContext): ClusterStatus {
   const { status } = context.state;
-  const standby = findUncommittedMembers(context).flatMap((node) => {
+  const stranded = strandedByShutdowns(context);
+  const standby = [...findUncommittedMembers(context), ...stranded].flatMap((node) => {
     const nodeStatus = status.nodes[node];
-    if (nodeStatus?.state !== "member" || !runsNothing(nodeStatus)) return [];
+    if (nodeStatus?.state !== "member" || !(stranded.includes(node) || runsNothing(nodeStatus))) return [];
     return [[node, { ...nodeStatus, attributes: { ...nodeStatus.attributes, standby: "on" } }] as const];
   });
   if (standby.length === 0) return status;

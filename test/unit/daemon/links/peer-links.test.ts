@@ -173,6 +173,25 @@ test("messages queued for a dead daemon do not reach its successor", async () =>
   await Promise.all([lb1.links.close(), after.links.close()]);
 });
 
+for (const [staying, restarting] of [
+  ["lb1", "lb2"],
+  ["lb2", "lb1"],
+] as const) {
+  test(`${staying} and a restarted ${restarting} reconnect without a warning`, async (context) => {
+    const port = await freePort();
+    const peer = await startNode(settings(staying, port));
+    const before = await startNode(settings(restarting, port, { incarnation: 5 }));
+    before.links.send([staying], numberedMessage(1));
+    await peer.inbox.take();
+    await before.links.close();
+    const after = await startNode(settings(restarting, port, { incarnation: 6 }));
+    context.after(() => Promise.all([peer.links.close(), after.links.close()]));
+    after.links.send([staying], numberedMessage(2));
+    await peer.inbox.take();
+    assert.doesNotMatch(JSON.stringify([peer.lines, after.lines]), /closed during setup/);
+  });
+}
+
 test("a daemon with an outdated incarnation is refused", async () => {
   const port = await freePort();
   const lb1 = await startNode(settings("lb1", port));

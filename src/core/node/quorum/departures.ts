@@ -1,0 +1,32 @@
+/** Applies quorum/stranded-members.ts to the DC's state. */
+import { memberNames } from "../../membership/view.js";
+import type { NodeName } from "../../model/names.js";
+import { strandedMembers } from "../../quorum/stranded-members.js";
+import { currentMembershipConfig, isQuorate } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+
+/** The members with an armed watchdog that have quorum now, but not without `leaving`. */
+export function strandedBy(
+  { state, dc }: StepContext,
+  leaving: readonly NodeName[],
+  witnessVotes: number,
+): readonly NodeName[] {
+  if (leaving.length === 0 || !isQuorate(state)) return [];
+  return strandedMembers({
+    members: memberNames(dc.view),
+    leaving,
+    status: state.status,
+    config: currentMembershipConfig(state),
+    witnessVotes,
+  });
+}
+
+/** Counts on a witness that has not failed: a vote that is merely late must not stop the resources. */
+export function strandedByShutdowns(context: StepContext): readonly NodeName[] {
+  const witnessVotes = context.state.witness.lastError ? 0 : Number.POSITIVE_INFINITY;
+  return strandedBy(context, membersShuttingDown(context), witnessVotes);
+}
+
+export function membersShuttingDown({ state, dc }: StepContext): readonly NodeName[] {
+  return memberNames(dc.view).filter((node) => state.status.nodes[node]?.attributes.shutdown !== undefined);
+}

@@ -1,0 +1,22 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { findRestartObstacle } from "../../../../../src/cli/crm/cluster/restart-check.js";
+import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
+import { clusterState } from "../../../status/cluster-states.js";
+
+function stateWith(online: readonly string[], watchdogMs: number): ClusterState {
+  const state = clusterState();
+  const members = online.map((node) => ({ node, incarnation: 1 }));
+  const nodes = Object.entries(state.status.nodes).map(([name, node]) => [name, { ...node, watchdogMs }]);
+  return {
+    ...state,
+    view: { id: { epoch: 1, node: "lb1", incarnation: 1 }, members },
+    status: { ...state.status, nodes: Object.fromEntries(nodes) },
+  };
+}
+
+test("a restart is refused only if it would cost an armed peer its quorum", () => {
+  assert.match(findRestartObstacle(stateWith(["lb1", "lb2"], 5000)) ?? "", /without lb1, lb2 would lose quorum/);
+  assert.equal(findRestartObstacle(stateWith(["lb1", "lb2", "lb3"], 5000)), undefined);
+  assert.equal(findRestartObstacle(stateWith(["lb1", "lb2"], 0)), undefined);
+});
