@@ -80,7 +80,7 @@ test("an error from the switch becomes the exit reason", async () => {
 });
 
 test("no fifo is left behind", () => {
-  assert.deepEqual(readdirSync(directory), ["requests"]);
+  assert.deepEqual(readdirSync(directory).sort(), ["history", "requests"]);
 });
 
 test("concurrent requests each get their own reply", async () => {
