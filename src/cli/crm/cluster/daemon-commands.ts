@@ -12,7 +12,7 @@ import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
 import { readLocalHealth } from "./machine-facts.js";
-import { requireSafeRestart } from "./restart-check.js";
+import { requireSafeRestart, waitUntilRejoined } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
@@ -127,12 +127,14 @@ async function stop({ session }: Invocation, service = localService()): Promise<
 }
 
 async function restart({ session }: Invocation, service: Service): Promise<void> {
-  if (await isDaemonReachable()) {
-    await requireSafeRestart(session);
+  const before = (await isDaemonReachable()) ? await session.liveState() : undefined;
+  if (before) {
+    await requireSafeRestart(session, before);
     session.info("announcing the restart to the cluster");
   }
   await exitDaemonForRestart();
   await service.start();
   await waitUntilMember(session);
+  if (before) await waitUntilRejoined(session, before);
   session.info(`restarted quorated ${service.description}`);
 }

@@ -1,16 +1,25 @@
-/** Refuses a restart that would stop all resources. The daemon cannot refuse, because systemd is waiting for its exit. */
+/**
+ * The checks around `crm cluster restart`. The daemon cannot refuse a restart itself, because systemd is waiting for
+ * its exit.
+ */
 import { memberNames } from "../../../core/membership/view.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { strandedMembers } from "../../../core/quorum/stranded-members.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
 
 /** Long enough for another node to finish its own restart. */
 const WAIT_MS: Millis = 60_000;
+const REJOIN_TIMEOUT_MS: Millis = 30_000;
 
-export async function requireSafeRestart(session: Session): Promise<void> {
-  const obstacle = findRestartObstacle(await session.liveState());
+/** Refuses a restart that would get this node fenced, or stop all resources. `before` is the current state. */
+export async function requireSafeRestart(session: Session, before: ClusterState): Promise<void> {
+  const keyProblem = findKeyProblem(before);
+  if (keyProblem) throw new CommandError(ExitCode.error, `not restarted: ${keyProblem}`);
+  const obstacle = findRestartObstacle(before);
   if (obstacle === undefined) return;
   session.info(`${obstacle}; waiting up to ${WAIT_MS / 1000} s for more nodes`);
   const refusal =
@@ -19,6 +28,25 @@ export async function requireSafeRestart(session: Session): Promise<void> {
   await waitForState(session.states(), WAIT_MS, refusal, (state) =>
     state.view && findRestartObstacle(state) === undefined ? state : undefined,
   );
+}
+
+/** A node that is alone may be restarting in order to correct its key. */
+export function findKeyProblem(state: ClusterState): string | undefined {
+  if (!hasPeers(state)) return undefined;
+  return state.mismatches?.find(({ node, setting }) => node === state.self && setting === "key-file")?.message;
+}
+
+/** A daemon that cannot reach its peers forms a view by itself, so being a member is not enough. */
+export async function waitUntilRejoined(session: Session, before: ClusterState): Promise<void> {
+  if (!hasPeers(before)) return;
+  const failure = `${before.self} has restarted but cannot reach the other nodes, which may fence it; see \`crm status\``;
+  await waitForState(session.states(), REJOIN_TIMEOUT_MS, failure, (state) =>
+    state.quorate || hasPeers(state) ? state : undefined,
+  );
+}
+
+function hasPeers({ view }: ClusterState): boolean {
+  return memberNames(view).length > 1;
 }
 
 export function findRestartObstacle(state: ClusterState): string | undefined {

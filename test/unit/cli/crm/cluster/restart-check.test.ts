@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { findRestartObstacle } from "../../../../../src/cli/crm/cluster/restart-check.js";
+import { findKeyProblem, findRestartObstacle } from "../../../../../src/cli/crm/cluster/restart-check.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
 import { clusterState } from "../../../status/cluster-states.js";
 
@@ -19,4 +19,11 @@ test("a restart is refused only if it would cost an armed peer its quorum", () =
   assert.match(findRestartObstacle(stateWith(["lb1", "lb2"], 5000)) ?? "", /without lb1, lb2 would lose quorum/);
   assert.equal(findRestartObstacle(stateWith(["lb1", "lb2", "lb3"], 5000)), undefined);
   assert.equal(findRestartObstacle(stateWith(["lb1", "lb2"], 0)), undefined);
+});
+
+test("a changed key file prevents the restart of a member, but not of a node that is alone", () => {
+  const wrongOn = (node: string) => ({ mismatches: [{ node, setting: "key-file", message: "wrong" }] as const });
+  assert.equal(findKeyProblem({ ...stateWith(["lb1", "lb2"], 0), ...wrongOn("lb1") }), "wrong");
+  assert.equal(findKeyProblem({ ...stateWith(["lb1", "lb2"], 0), ...wrongOn("lb2") }), undefined);
+  assert.equal(findKeyProblem({ ...stateWith(["lb1"], 0), ...wrongOn("lb1") }), undefined);
 });
