@@ -234,7 +234,10 @@ remove_from() {
 # network. Returns 1 if the setting cannot be enabled.
 keep_secondaries() {
   setting=/proc/sys/net/ipv4/conf/$1/promote_secondaries
-  { read -r promote_enabled <"$setting" && [ "$promote_enabled" = 1 ]; } 2>/dev/null && return 0
+  # In /proc/sys, `read` gets only the first byte and then reports a failure.
+  promote_enabled=
+  { read -r promote_enabled <"$setting"; } 2>/dev/null
+  [ "$promote_enabled" != 1 ] || return 0
   { echo 1 >"$setting"; } 2>/dev/null && return 0
   log_message "cannot set $setting: removing $address may also remove other addresses from $1"
   return 1

@@ -6,7 +6,7 @@
 # The agent has the parameters url and unit, and defines:
 #   has_backends        true if the active configuration passes requests to other servers
 #   list_certificates   a filter that prints the certificate files or directories of a configuration
-# It may redefine check_server and server_has_served.
+# It may redefine check_server, check_paths and server_has_served.
 #
 # Variables are shared with the agent and the other libraries:
 # shellcheck disable=SC2034,SC2154
@@ -136,11 +136,26 @@ server_ready() {
 }
 
 could_start() {
-  check_configuration "$1" || return 1
+  check_configuration "$1" && check_paths "$1" || return 1
   ! ports_are_free "$1" || return 0
   # A start may be running at the same time, and a server listens before it writes its pid file.
   wait_until 100 server_runs
   ports_are_free "$1"
+}
+
+# check_paths FILE: checks the paths that a start from FILE needs, but that the server's own test ignores. On failure,
+# sets $error_message and returns 1.
+check_paths() {
+  :
+}
+
+# could_create FILE: false, with $error_message, unless FILE and its missing directories could be created.
+could_create() {
+  parent=$(dirname "$1")
+  until [ -e "$parent" ]; do parent=$(dirname "$parent"); done
+  [ -d "$parent" ] && [ -w "$parent" ] && return 0
+  error_message="cannot create $1: $parent is not a writable directory"
+  return 1
 }
 
 # A rejection counts only if there is an alternative: its cause may have passed, and only a start would tell.

@@ -90,8 +90,35 @@ await inLab(import.meta.url, () => {
     );
   }
 
-  const [haproxy, nginx] = SERVERS;
-  assert.ok(haproxy && nginx);
+  const [haproxy, nginx, httpd] = SERVERS;
+  assert.ok(haproxy && nginx && httpd);
+
+  for (const kind of [haproxy, httpd]) {
+    serverTest(kind, "creates the directory of its pid file, and is not ready if it cannot", async (subject) => {
+      const run = join(subject.directory, "run");
+      await withSmallFileSystem(run, async (disk) => {
+        const params = { pidfile: join(run, "new", "pid") };
+        for (const action of ["ready", "start", "stop"]) await expect(subject, action, 0, /^$/, params);
+        disk.makeReadOnly();
+        await expect(subject, "ready", 1, /new is not a writable directory/, params);
+        await expect(subject, "start", 1, /cannot write the pid file/, params);
+      });
+    });
+  }
+
+  serverTest(haproxy, "is not ready without its chroot, or if it cannot create its stats socket", async (subject) => {
+    const [root, run] = [join(subject.directory, "root"), join(subject.directory, "run")];
+    editConfiguration(subject, "defaults\n", `  chroot ${root}\ndefaults\n`);
+    await expect(subject, "ready", 1, /chroot .* does not exist/);
+    mkdirSync(root);
+    editConfiguration(subject, "/stats.sock", "/run/stats.sock");
+    await expect(subject, "ready", 0);
+    await withSmallFileSystem(run, async (disk) => {
+      disk.makeReadOnly();
+      await expect(subject, "ready", 1, /run is not a writable directory/);
+      await expect(subject, "start", 1, /stats\.sock|failed to start/);
+    });
+  });
 
   serverTest(haproxy, "reports another HAProxy that joins its port, but not its own sockets", async (subject) => {
     editConfiguration(subject, /( {2}bind .*\n)/, "$1$1");

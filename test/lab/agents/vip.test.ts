@@ -296,6 +296,23 @@ await inLab(import.meta.url, () => {
     await vip("stop", second);
   });
 
+  test("IPv6: ready fails exactly when the interface cannot have the address", async () => {
+    const params = { ip: "fd00:19::101", nic: "noipv6" };
+    await node.runOrFail(["ip", "link", "add", "noipv6", "up", "type", "veth", "peer", "name", "peer6"]);
+    await node.runOrFail(["ip", "link", "set", "peer6", "up"]);
+    await eventually("the interface is ready", async () => (await vip("ready", params)).code === 0);
+    for (const [command, reason] of [
+      ["sysctl net.ipv6.conf.noipv6.disable_ipv6=1", /IPv6 is disabled on noipv6/],
+      ["ip link set noipv6 mtu 1200", /MTU is at least 1280/],
+    ] as const) {
+      await node.runOrFail(command.split(" "));
+      assert.match((await vip("ready", params)).reason, reason);
+      assert.deepEqual(await exitCodes(["ready", "start"], params), [1, 1]);
+      assert.equal((await vip("ready", { ...params, ip: "198.19.0.101" })).code, 0);
+    }
+    await node.runOrFail(["ip", "link", "delete", "noipv6"]);
+  });
+
   test("IPv6: the address is usable at once, and is never chosen as a source address", async () => {
     const ip = "fd00:18::101";
     await vip("start", { ip });
