@@ -168,6 +168,7 @@ export class Daemon {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-exited", resource }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
+      carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
       handoverData: (resource, text) => loop.input({ kind: "handover-data", resource, text }),
       addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
     };

@@ -116,6 +116,10 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       );
       triggerMonitor(context, input.resource);
       return;
+    case "address-lost-carrier":
+      // The token is how long the administrator wants an interruption of the network to be tolerated.
+      triggerMonitor(context, input.resource, context.state.settings.tokenMs);
+      return;
     case "address-removed":
       handleAddressLost(context, input.resource, input.description);
       return;

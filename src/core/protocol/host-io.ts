@@ -64,6 +64,8 @@ export type NodeInput =
   | { readonly kind: "process-exited"; readonly resource: ResourceId }
   /** An IP address of a running resource was removed from its interface. `description` is for display. */
   | { readonly kind: "address-removed"; readonly resource: ResourceId; readonly description: string }
+  /** The interface that has an IP address of a running resource lost its carrier. */
+  | { readonly kind: "address-lost-carrier"; readonly resource: ResourceId }
   /** The agent of a running resource changed its handover data. Delivered before the operation's result. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** A request from a local client. The core responds with exactly one `reply` of the same id. */

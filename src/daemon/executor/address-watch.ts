@@ -1,5 +1,5 @@
 /**
- * Reports immediately when a resource's address is removed from its interface, or when that interface comes back up.
+ * Reports immediately when a resource's address is removed from its interface, or when that interface's carrier changes.
  *
  * Agents list their addresses in the watch file. Events come from the kernel (system/network-monitor.ts), and only
  * while at least one address is watched. Recurring monitors catch any event that is missed.
@@ -18,6 +18,8 @@ export interface WatchedAddress {
 export interface AddressEvents {
   /** Called once per resource. `description` is for the log. */
   readonly removed: (resource: ResourceId, description: string) => void;
+  /** An interface that carries one of the resource's addresses has lost carrier, or was set down. */
+  readonly linkDown: (resource: ResourceId) => void;
   /** An interface that carries one of the resource's addresses has regained carrier. */
   readonly linkUp: (resource: ResourceId) => void;
 }
@@ -70,10 +72,11 @@ export class AddressWatch {
   }
 
   private handleLinkState(nic: string, up: boolean): void {
+    const wasUp = !this.downInterfaces.delete(nic);
     if (!up) this.downInterfaces.add(nic);
-    else if (this.downInterfaces.delete(nic)) {
-      for (const resource of this.findResources((entry) => entry.nic === nic)) this.events.linkUp(resource);
-    }
+    if (up === wasUp) return;
+    const report = up ? this.events.linkUp : this.events.linkDown;
+    for (const resource of this.findResources((entry) => entry.nic === nic)) report(resource);
   }
 
   private findResources(predicate: (entry: WatchedAddress) => boolean): readonly ResourceId[] {

@@ -42,6 +42,7 @@ export function runExecutorWorker(): void {
   const { main, logger } = connectToMain<ExecutorEvents>(service);
   const alerts = new AlertRunner(logger);
   const events: ExecutorCallbacks = {
+    carrierLost: (...args) => main.notify("carrierLost", ...args),
     processGone: (...args) => main.notify("processGone", ...args),
     addressGone: (...args) => main.notify("addressGone", ...args),
     handoverData: (...args) => main.notify("handoverData", ...args),

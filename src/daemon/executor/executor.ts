@@ -63,6 +63,8 @@ const STARTING_OPERATIONS: ReadonlySet<string> = new Set(["start", "promote", "m
 export interface ExecutorCallbacks {
   readonly processGone: (resource: ResourceId) => void;
   readonly addressGone: (resource: ResourceId, description: string) => void;
+  /** The interface of one of the resource's addresses has lost carrier. */
+  readonly carrierLost?: (resource: ResourceId) => void;
   /** The agent has written handover data, which must be sent to the other nodes. */
   readonly handoverData: (resource: ResourceId, text: string) => void;
   /** Replaces the resource's addresses whose leases may be renewed. Resolves once the change has taken effect. */
@@ -117,6 +119,7 @@ export class Executor {
     this.processes = new ProcessWatch(callbacks.processGone);
     this.addresses = new AddressWatch({
       removed: callbacks.addressGone,
+      linkDown: (resource) => callbacks.carrierLost?.(resource),
       linkUp: (resource) => this.announce(resource),
     });
     const { temporary, watch, handoverData } = this.directories;

@@ -148,6 +148,18 @@ await inLab(import.meta.url, () => {
     assert.deepEqual(lab().errors, []);
   });
 
+  test("addresses fail over after a lasting loss of carrier, without waiting for their hourly monitor", async () => {
+    const old = holder;
+    await lab().network.unplug(old.port(1));
+    await cluster.waitFor(
+      "the group has moved",
+      (status) => ![undefined, old.name].includes(activeNode(status, "web")),
+    );
+    await lab().network.plug(old.port(1));
+    await eventually("the old holder is ready", async () => !(await cluster.status()).includes("cannot take over"));
+    holder = cluster.node(activeNode(await cluster.waitUntilSettled(), "web") ?? "").machine;
+  });
+
   test("no node takes an address that another host uses, and the status and history name that host", async () => {
     const clientAddress = client.addresses[1] ?? "";
     await cluster.crm("configure", "primitive", "double", "ocf:quorate:vip", `ip=${clientAddress}`);

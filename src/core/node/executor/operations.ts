@@ -281,11 +281,12 @@ export function runDueMonitors(context: StepContext): void {
   }
 }
 
-/** Runs the resource's recurring monitors now, for example because its process has exited. */
-export function triggerMonitor(context: StepContext, resource: ResourceId): void {
+/** Runs the resource's recurring monitors within `delayMs`, for example because its process has exited. */
+export function triggerMonitor(context: StepContext, resource: ResourceId, delayMs = 0): void {
   for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
-    const next = recurring.running ? { ...recurring, rerun: true } : { ...recurring, due: context.now.mono };
+    const due = Math.min(recurring.due, context.now.mono + delayMs);
+    const next = recurring.running ? { ...recurring, rerun: true } : { ...recurring, due };
     setRecurring(context, key, next);
   }
   runDueMonitors(context);
