@@ -262,6 +262,8 @@ export class Loop {
       case "lease":
         host.setAddressLifetime(effect.resource, effect.seconds);
         break;
+      case "use-lease-gate":
+        break;
       case "handover-data":
         host.storeHandoverData(effect.resource, effect.text);
         break;

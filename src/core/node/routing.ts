@@ -120,6 +120,8 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       // The token is how long the administrator wants an interruption of the network to be tolerated.
       triggerMonitor(context, input.resource, context.state.settings.tokenMs);
       return;
+    case "lease-gate":
+      return;
     case "address-removed":
       handleAddressLost(context, input.resource, input.description);
       return;

@@ -66,6 +66,12 @@ export type NodeInput =
   | { readonly kind: "address-removed"; readonly resource: ResourceId; readonly description: string }
   /** The interface that has an IP address of a running resource lost its carrier. */
   | { readonly kind: "address-lost-carrier"; readonly resource: ResourceId }
+  /**
+   * Whether this node's lease gate is confirmed. It starts unconfirmed, and this is delivered on every change. Without
+   * `problem`, every leased address here is silent `GATE_MARGIN_MS` after its latest `gateUntil`, whatever happens to
+   * the daemon. `problem` names the cause and the remedy; only the address lifetime can then be relied on.
+   */
+  | { readonly kind: "lease-gate"; readonly problem?: string }
   /** The agent of a running resource changed its handover data. Delivered before the operation's result. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** A request from a local client. The core responds with exactly one `reply` of the same id. */
@@ -132,8 +138,17 @@ export type NodeEffect =
    * `disarm` stops it before the daemon exits; `empty` records that no resources are left running on this node.
    */
   | { readonly kind: "watchdog"; readonly action: WatchdogAction; readonly empty?: true }
-  /** Sets the kernel lifetime of the resource's IP addresses. 0 removes them now, and Infinity makes them permanent. */
-  | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds: number }
+  /**
+   * Sets the kernel lifetime of the resource's IP addresses. 0 removes them now, and Infinity makes them permanent.
+   *
+   * The gate passes the addresses' packets until the monotonic time `gateUntil`, which replaces the previous one.
+   * Without `gateUntil` the addresses are not gated: emit that when the resource has stopped or migrated away, too.
+   * To gate a start, emit this before its `run-operation`, and renew it while the operation runs. Keep passing
+   * `gateUntil` while the gate is unconfirmed (the end of the longer lease), so that the host can recover.
+   */
+  | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds: number; readonly gateUntil?: Millis }
+  /** Sets up the lease gate, or removes it. Initially there is none. The host responds with `lease-gate` inputs. */
+  | { readonly kind: "use-lease-gate"; readonly enabled: boolean }
   /** Replaces the local agent's handover data with data from another node. */
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Reboots this machine immediately. Any later effects of the step apply only if the reboot fails. */
@@ -270,3 +285,12 @@ export interface WatchdogSettings {
 
 /** A host includes this in the error of a failed write if a restart might nevertheless find the record on disk. */
 export const WRITE_IN_DOUBT = "the write may have reached the disk";
+
+/**
+ * A confirmed gate is closed this long after `gateUntil`. The host accounts for its own delays, and the kernel rounds
+ * timeouts down, so this covers only one late tick of the kernel's clock at the lowest rate, 100 Hz.
+ */
+export const GATE_MARGIN_MS: Millis = 10;
+
+/** The gate may close this long before `gateUntil` (or a tenth of the time left, if that is more), so renew earlier. */
+export const GATE_EARLY_MS: Millis = 20;

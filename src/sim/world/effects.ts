@@ -112,6 +112,8 @@ export class Effects<State> {
       case "watchdog":
         this.#controlWatchdog(machine, daemon, effect.action, effect.empty ?? false);
         return;
+      case "use-lease-gate":
+        break;
       case "lease":
         machine.resources.lease(effect.resource, effect.seconds);
         return;
