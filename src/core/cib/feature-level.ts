@@ -27,6 +27,8 @@ const FEATURES: readonly Feature[] = [
   { level: 3, name: "readiness-check-interval", path: ["configuration", "properties", "readiness-check-interval"] },
   // Only a cluster with this property writes the journal event `retry`.
   { level: 4, name: "failure-retry-max-delay", path: ["configuration", "properties", "failure-retry-max-delay"] },
+  { level: 5, name: "two-node-mode", path: ["configuration", "properties", "two-node-mode"] },
+  { level: 5, name: "two-node-gateway", path: ["configuration", "properties", "two-node-gateway"] },
 ];
 
 /** The level of a build that has these features. */

@@ -2,6 +2,7 @@
 import { parseBoolean } from "../../model/boolean.js";
 import { formatDuration, parseDuration } from "../../model/duration.js";
 import { assertNever, invariant } from "../../model/invariant.js";
+import { isHostAddress, parseIpAddress } from "../../model/ip-address.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
@@ -14,6 +15,7 @@ export type ValueKind =
   | { readonly kind: "duration"; readonly min: number; readonly derivable?: true; readonly orZero?: true }
   | { readonly kind: "enum"; readonly values: readonly string[] }
   | { readonly kind: "role" }
+  | { readonly kind: "addresses" }
   | { readonly kind: "text" };
 
 /** The type of a parsed value. Durations are milliseconds. */
@@ -26,6 +28,7 @@ type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (i
       duration: number;
       enum: string;
       role: Role;
+      addresses: string;
       text: string;
     }[K["kind"]];
 
@@ -124,11 +127,18 @@ function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> 
       return valueKind.values.find((word) => word === text);
     case "role":
       return parseRole(text);
+    case "addresses":
+      return text.split(/[\s,]+/).every(isHostAddressText) ? text : undefined;
     case "text":
       return text;
     default:
       return assertNever(valueKind);
   }
+}
+
+function isHostAddressText(text: string): boolean {
+  const address = parseIpAddress(text);
+  return address !== undefined && isHostAddress(address);
 }
 
 function atLeast(number: number | undefined, min: number): number | undefined {
@@ -156,6 +166,8 @@ export function describeExpected(valueKind: ValueKind): string {
       return `one of ${valueKind.values.join(", ")}`;
     case "role":
       return `one of ${ROLES.join(", ")}`;
+    case "addresses":
+      return "IP addresses, separated by spaces or commas";
     case "text":
       return "text";
     default:

@@ -87,6 +87,20 @@ export const CLUSTER_PROPERTIES = [
     { ignoresRules: true },
   ),
   option(
+    "two-node-mode",
+    oneOf("consistency", "availability"),
+    "consistency",
+    "What a cluster of two nodes without a witness does with leased addresses when the peer is lost. consistency waits for fencing. availability takes over without it, as VRRP does, so both nodes may hold an address during a network split. No effect on other clusters.",
+    { ignoresRules: true },
+  ),
+  option(
+    "two-node-gateway",
+    { kind: "addresses" },
+    "",
+    "Addresses that break the tie in two-node-mode=availability: a node that reaches none of them yields to one that does. Defaults to the default gateway of the leased address's interface.",
+    { ignoresRules: true },
+  ),
+  option(
     "symmetric-cluster",
     BOOLEAN,
     "true",

@@ -54,6 +54,8 @@ function boundaryValues(kind: ValueKind): Record<string, unknown> {
   const refused = (...texts: string[]) => Object.fromEntries(["", ...texts].map((text) => [text, undefined]));
   const valueIf = (allowed: boolean | undefined, value: number) => (allowed ? value : undefined);
   switch (kind.kind) {
+    case "addresses":
+      return { ...refused("router", "192.0.2.1/24", "224.0.0.1"), "192.0.2.1, fe80::1": "192.0.2.1, fe80::1" };
     case "boolean":
       return { ...refused("-1", "2", "INFINITY"), 0: false, 1: true, OFF: false, Yes: true, n: false, true: true };
     case "integer":
