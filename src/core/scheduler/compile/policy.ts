@@ -2,7 +2,7 @@
 import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
-import type { PrimitiveSettings } from "../resolve/settings.js";
+import { needsFencing, type PrimitiveSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
 import { lastStartCallId } from "./history.js";
 import type { InstancePolicy } from "./model.js";
@@ -10,10 +10,6 @@ import type { Source } from "./source.js";
 
 /** Cluster-wide conditions that the policy of each instance depends on. */
 const clusterConditions = memoize((context: CompileContext) => ({
-  lacksFenceDevice:
-    context.settings.options["stonith-enabled"] &&
-    !context.input.haveWatchdog &&
-    !context.settings.primitives.some(({ isFenceDevice }) => isFenceDevice),
   blockedGroups: new Set(
     context.observation.instances
       .filter((instance) => multipleActivePolicy(context, instance) === "block")
@@ -24,7 +20,7 @@ const clusterConditions = memoize((context: CompileContext) => ({
 /** Why no action may change the instance (Pacemaker Explained, "Resource Meta-Attributes"). */
 export function findFixedReason(context: CompileContext, instance: ObservedInstance): Source | undefined {
   const { resource, active } = instance;
-  const { lacksFenceDevice, blockedGroups } = clusterConditions(context);
+  const { blockedGroups } = clusterConditions(context);
   if (instance.blocked) {
     return { kind: "failure", node: (active.find(({ failure }) => failure) ?? active[0])?.node ?? 0 };
   }
@@ -40,7 +36,17 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
   if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group))) {
     return { kind: "multiple-active", policy: "block" };
   }
-  return lacksFenceDevice ? { kind: "no-fence-device" } : undefined;
+  return waitsForFenceDevice(context, instance) ? { kind: "no-fence-device" } : undefined;
+}
+
+/**
+ * Quorate rule: in a cluster with leases, only the resources that need fencing wait for a device. A deleted resource is
+ * stopped wherever leases are possible, because it may have been the last leased address.
+ */
+function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
+  if (!settings.options["stonith-enabled"] || settings.hasFenceDevice) return false;
+  if (kind === "orphan") return input.leases === undefined;
+  return !settings.hasLeases || needsFencing(resource);
 }
 
 /** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */
@@ -63,7 +69,7 @@ export function multipleActivePolicy(
 ): PrimitiveSettings["multipleActive"] | undefined {
   if (active.length <= (migration ? 2 : 1)) return undefined;
   // A resource that does not wait for fencing is expected to run elsewhere while its old node is still unclean.
-  const awaitsFencing = resource.requires === "fencing" || resource.requires === "unfencing";
+  const awaitsFencing = needsFencing(resource);
   // Quorate rule: a pending stop counts as done, so that the outcome does not depend on when its result arrives.
   // Quorate rule: a failed stop on the source of a migration is no reason to restart the instance on the target.
   const counted = active.filter(

@@ -5,7 +5,7 @@
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
-import { ExecutionStatus } from "../input.js";
+import { isStarting } from "../observe/lost-nodes.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
@@ -73,10 +73,7 @@ export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
 function mayOutliveLease({ input, observation }: Model, instance: ObservedInstance, node: number): boolean {
   if (instance.resource.requires !== "lease") return false;
   const state = input.states.find(({ name }) => name === at(observation.nodes, node).name);
-  const records = state?.histories.find(({ resource }) => resource === instance.historyId)?.operations ?? [];
-  return records.some(
-    ({ operation, status }) => status === ExecutionStatus.pending && ["start", "migrate_from"].includes(operation),
-  );
+  return state?.histories.some((history) => history.resource === instance.historyId && isStarting(history)) ?? false;
 }
 
 function requiresFencing({ input }: Model, { resource: { requires } }: ObservedInstance): boolean {
@@ -147,6 +144,8 @@ function mayRunUnnoticed(model: Model, step: LifeCycleStep, { node, reported }: 
   if (node.presence === "awaited") return true;
   if (requires === "lease" && node.presence === "offline") return model.input.leases === "running";
   if (!node.unclean) return false;
+  // Quorate rule: a leased address must not wait for fencing because of the stateless resources that it depends on.
+  if (model.settings.hasLeases && requires === "quorum" && node.presence === "offline") return false;
   return requiresFencing(model, instance) || !reported.has(instance.historyId);
 }
 

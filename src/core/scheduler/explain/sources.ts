@@ -156,6 +156,11 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
     case "no-quorum":
       return { text: `the partition has no quorum (no-quorum-policy=${source.policy})` };
     case "no-fence-device":
+      if (context.model.settings.hasLeases)
+        return {
+          text: `${name} needs fencing, but no fence device is configured`,
+          command: `crm configure primitive NAME stonith:AGENT params ...  # or, if it may run on two nodes at once: crm resource meta ${resource.id} set requires quorum`,
+        };
       return {
         text: "stonith-enabled is true, but no fence device is configured",
         command: "crm configure primitive NAME stonith:AGENT params ...",

@@ -1,6 +1,7 @@
 /** Lists the instances of all resources, and attributes every history and fail count in the status to one of them. */
 import type { ResourceId } from "../../model/names.js";
-import type { NodeStateInput, OperationHistory, ResourceHistory } from "../input.js";
+import type { NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "../input.js";
+import { isHistoryObsolete } from "./lost-nodes.js";
 import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
 import { type FailCounter, readCounters } from "./failures.js";
 import { computeLocalStatus, isNeverStarted, type LocalStatus } from "./local-status.js";
@@ -23,8 +24,8 @@ const NUMBERED_ID = /^(.+):(\d+)$/;
 const NO_COUNTERS: readonly FailCounter[] = [];
 
 /** The configured instances in configuration order, then the orphans, active or not. */
-export function reportedInstances(settings: Settings, nodes: readonly ReportingNode[]): readonly ReportedInstance[] {
-  const registry = new InstanceRegistry(settings);
+export function reportedInstances(input: ScheduleInput, settings: Settings, nodes: readonly ReportingNode[]): readonly ReportedInstance[] {
+  const registry = new InstanceRegistry(input, settings);
   const migrated = migratedResources(nodes);
   for (const node of nodes) registry.addReports(node, migrated);
   return registry.all();
@@ -43,7 +44,7 @@ class InstanceRegistry {
   private readonly configured = new Map<ResourceId, readonly ReportedInstance[]>();
   private readonly orphans = new Map<ResourceId, ReportedInstance>();
 
-  constructor(private readonly settings: Settings) {
+  constructor(private readonly input: ScheduleInput, private readonly settings: Settings) {
     for (const resource of settings.primitives) this.configured.set(resource.id, instantiate(resource, settings.nodes));
   }
 
@@ -57,10 +58,11 @@ class InstanceRegistry {
       const report = { node, nodeSettings, history, counters: counters.get(instance) ?? NO_COUNTERS };
       return computeLocalStatus(instance.resource, report, this.settings.now);
     };
-    const presumedStopped = node.presence === "offline" && !this.settings.options["stonith-enabled"];
     for (const recorded of state?.histories ?? []) {
-      const history = presumedStopped ? { ...recorded, operations: [] } : recorded;
-      const instance = this.find(history.resource, node.index) ?? this.orphan(history);
+      const instance = this.find(recorded.resource, node.index) ?? this.orphan(recorded);
+      const isObsolete =
+        node.presence === "offline" && isHistoryObsolete(this.input, this.settings, instance.resource, recorded);
+      const history = isObsolete ? { ...recorded, operations: [] } : recorded;
       if (
         instance.kind !== "orphan" &&
         isNeverStarted(instance.resource, history) &&

@@ -2,6 +2,7 @@
 import { parseBoolean } from "../../model/boolean.js";
 import type { NodeStateInput, ScheduleInput } from "../input.js";
 import type { NodeSettings, Settings } from "../resolve/settings.js";
+import { isExemptFromFencing } from "./lost-nodes.js";
 import type { ObservedNode, Presence, UncleanCause } from "./observation.js";
 
 interface Membership {
@@ -21,6 +22,8 @@ export function observeNode(
   const fencing = settings.options["stonith-enabled"];
   const membership = fencing ? membershipWithFencing(settings, state, shutdown) : membershipWithoutFencing(state);
   let { presence, unclean } = membership;
+  if ((unclean?.kind === "lost" || unclean?.kind === "unseen") && isExemptFromFencing(settings, state))
+    unclean = undefined;
   if (
     fencing &&
     (isFencingRequested(input, name) || (presence !== "offline" && isAttributeSet(attributes.terminate)))

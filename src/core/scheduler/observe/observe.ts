@@ -30,7 +30,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
     const state = states.get(nodeSettings.name);
     return { node: observeNode(input, settings, nodeSettings, state), nodeSettings, state };
   });
-  const reported = reportedInstances(settings, reporting).map((each) => keepStartFailures(each, settings.now));
+  const reported = reportedInstances(input, settings, reporting).map((each) => keepStartFailures(each, settings.now));
   const nodes = escalateFailures(
     reporting.map(({ node }) => node),
     reported,

@@ -22,6 +22,7 @@ export function resolve(input: ScheduleInput): Settings {
     operationDefaults: toAttributeSets(configuration.opDefaults, configuration.opDefaultSets),
     splitOptions: optionSplitter(),
     unfencing: false,
+    leasesReplaceFencing: false,
   });
   primitives.forEach(refuseRemote);
   for (const state of input.states) refuseRemoteState(state);
@@ -33,7 +34,9 @@ export function resolve(input: ScheduleInput): Settings {
     resources,
     primitives,
     resourcesById: new Map(resources.flatMap(withDescendants).map((resource) => [resource.id, resource])),
-    hasFenceDevice: input.haveWatchdog || primitives.some(({ isFenceDevice }) => isFenceDevice),
+    hasFenceDevice: hasFenceDevice(input, primitives),
+    hasLeases: hasLeases(primitives),
+    leasesReplaceFencing: scope.leasesReplaceFencing,
     unfencing: scope.unfencing,
     nextRuleChange: nextRuleChange(configuration, now),
     orphan: (id, agent) => ({
@@ -44,8 +47,8 @@ export function resolve(input: ScheduleInput): Settings {
 }
 
 /**
- * Unfencing changes the default of `requires`, but only the resolved resources show whether it is in use. If it is,
- * they are resolved a second time.
+ * Unfencing changes the default of `requires`, and leases that of `on-fail`, but only the resolved resources show whether
+ * they are in use. If so, the resources are resolved a second time.
  */
 function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "primitives"> & { scope: ClusterScope } {
   const resources = scope.input.configuration.resources.map((resource) => resolveResource(resource, scope));
@@ -53,7 +56,19 @@ function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "pr
   const unfencing =
     scope.options["stonith-enabled"] &&
     primitives.some(({ providesUnfencing, meta }) => providesUnfencing || meta.requires === "unfencing");
-  return unfencing && !scope.unfencing ? resolveResources({ ...scope, unfencing }) : { scope, resources, primitives };
+  const leasesReplaceFencing =
+    scope.options["stonith-enabled"] && hasLeases(primitives) && !hasFenceDevice(scope.input, primitives);
+  if (unfencing === scope.unfencing && leasesReplaceFencing === scope.leasesReplaceFencing)
+    return { scope, resources, primitives };
+  return resolveResources({ ...scope, unfencing, leasesReplaceFencing });
+}
+
+function hasFenceDevice({ haveWatchdog }: ScheduleInput, primitives: Settings["primitives"]): boolean {
+  return haveWatchdog || primitives.some(({ isFenceDevice }) => isFenceDevice);
+}
+
+function hasLeases(primitives: Settings["primitives"]): boolean {
+  return primitives.some(({ requires }) => requires === "lease");
 }
 
 function withDescendants(resource: ResourceSettings): readonly ResourceSettings[] {

@@ -31,6 +31,7 @@ export interface ClusterScope {
   readonly operationDefaults: readonly AttributeSet[];
   readonly splitOptions: OptionSplitter;
   readonly unfencing: boolean;
+  readonly leasesReplaceFencing: boolean;
 }
 
 /** The options written on one resource and its template. */
@@ -142,7 +143,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
     now,
     agent,
-    fencingEnabled: scope.options["stonith-enabled"],
+    fencingEnabled: scope.options["stonith-enabled"] && !scope.leasesReplaceFencing,
     splitOptions: scope.splitOptions,
     defaults: scope.operationDefaults,
     parametersOn: common.parametersOn,

@@ -27,6 +27,10 @@ export interface Settings {
   readonly resourcesById: ReadonlyMap<ResourceId, ResourceSettings>;
   /** A fence device is configured, or the nodes have a watchdog. */
   readonly hasFenceDevice: boolean;
+  /** A resource has `requires=lease`, and leases can be relied on. */
+  readonly hasLeases: boolean;
+  /** Fencing is enabled without a device, and there are leases: only the resources that need fencing wait for one. */
+  readonly leasesReplaceFencing: boolean;
   /** Fencing is enabled, and a fence device provides unfencing or a resource requires it. */
   readonly unfencing: boolean;
   /**
@@ -162,4 +166,9 @@ export interface OperationSettings {
 export function primitivesIn(resource: ResourceSettings): readonly PrimitiveSettings[] {
   if (resource.kind === "clone") return primitivesIn(resource.child);
   return resource.kind === "group" ? resource.members : [resource];
+}
+
+/** Whether the resource may be recovered from a lost node only after that node has been fenced. */
+export function needsFencing({ requires }: PrimitiveSettings): boolean {
+  return requires === "fencing" || requires === "unfencing";
 }

@@ -3,6 +3,7 @@
  * (Pacemaker Explained, "Resource Meta-Attributes").
  */
 import type { ObservedNode } from "../observe/observation.js";
+import { needsFencing } from "../resolve/settings.js";
 import { activations, isPresumedStopped, type Replay, type RoleChange, type Timeline } from "./replay.js";
 import { unsafeAction, type Violation } from "./violation.js";
 
@@ -21,6 +22,12 @@ export function* checkFencing(replay: Replay): Iterable<Violation> {
   }
 }
 
+/** Reads the input, because such a node need not be unclean. */
+function possibleLeaseHolders({ input, observation }: Replay["model"]): ObservedNode[] {
+  const isDown = (node: ObservedNode) => input.states.find(({ name }) => name === node.name)?.expected === "down";
+  return observation.nodes.filter((node) => node.presence === "offline" && !isDown(node));
+}
+
 function unmetRequirement(
   { model, precedence, fencing, unfencing }: Replay,
   { instance }: Timeline,
@@ -31,6 +38,7 @@ function unmetRequirement(
   const { requires } = instance.resource;
   const needsUnfencing = effect === "start" && requires === "unfencing" && observation.nodes[node]?.unfence;
   if (needsUnfencing && !precedence.precedes(unfencing[node], action)) return "does not wait for unfencing";
+  if (needsFencing(instance.resource) && !settings.hasFenceDevice) return "needs a fence device";
   if (requires === "nothing" || instance.resource.isFenceDevice) return undefined;
   // This partition may restart or move what it already runs, unless that may have migrated away.
   const owned = (observation.instancesOf.get(instance.resource.id) ?? [])
@@ -39,6 +47,12 @@ function unmetRequirement(
   if (owned.some(({ failure }) => failure?.record.operation !== "migrate_to")) return undefined;
   if (owned.length === 0 && !input.quorate && settings.options["no-quorum-policy"] !== "ignore") return "needs quorum";
   if (instance.kind === "anonymous" && effect === "start") return undefined;
+  if (requires === "lease" && input.leases === "running") {
+    const holder = possibleLeaseHolders(model)
+      .filter((other) => !model.instances[instance.index]?.undiscovered.has(other.index))
+      .find((other) => !precedence.precedes(fencing[other.index], action));
+    if (holder) return `can run before the lease of ${holder.name} has expired`;
+  }
   const unfenced = lost
     .filter((other) => !model.instances[instance.index]?.undiscovered.has(other.index))
     .find((other) => !isPresumedStopped(model, instance, other) && !precedence.precedes(fencing[other.index], action));

@@ -1,0 +1,55 @@
+/**
+ * Quorate rules for a lost node in a cluster that has leased addresses: which of its resources count as stopped without
+ * fencing, and when it need not be fenced at all.
+ *
+ * Nothing here changes the status. The node stays `lost`, so it is unclean again as soon as the configuration has a
+ * fence device, or a resource that needs fencing and could be active there.
+ */
+import { ExecutionStatus, type NodeStateInput, type ResourceHistory, type ScheduleInput } from "../input.js";
+import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
+
+const ACTIVATIONS = ["start", "migrate_from"];
+
+/** Whether the history of a resource on an offline node is disregarded. A start still waits for running leases. */
+export function isHistoryObsolete(
+  input: ScheduleInput,
+  settings: Settings,
+  resource: PrimitiveSettings,
+  history: ResourceHistory,
+): boolean {
+  if (!settings.options["stonith-enabled"]) return true;
+  if (!settings.hasLeases) return false;
+  if (resource.requires === "lease") {
+    if (isStarting(history)) return false;
+    return settings.leasesReplaceFencing || input.leases === "over" || wasTakenOver(input, history);
+  }
+  if (settings.leasesReplaceFencing) return resource.orphan || !needsFencing(resource);
+  // The remaining instances of a clone with notifications must be told about the stop.
+  return !needsFencing(resource) && !resource.isFenceDevice && !resource.clone?.notify;
+}
+
+/** An agent that is still starting an address can add it after the lease has expired. */
+export function isStarting({ operations }: ResourceHistory): boolean {
+  return operations.some(
+    ({ operation, status }) => status === ExecutionStatus.pending && ACTIVATIONS.includes(operation),
+  );
+}
+
+/** The loss of a second node makes the leases run again, but does not bring back an address that has moved on. */
+function wasTakenOver({ states, globalCallIds }: ScheduleInput, { resource, operations }: ResourceHistory): boolean {
+  const lastCallId = Math.max(...operations.map(({ callId }) => callId));
+  const startedLater = (other: ResourceHistory) =>
+    other.resource === resource &&
+    other.operations.some(({ operation, callId }) => operation === "start" && callId > lastCallId);
+  return globalCallIds === true && states.some(({ histories }) => histories.some(startedLater));
+}
+
+/**
+ * Whether a lost or unseen node counts as cleanly offline: it cannot be fenced, and it has reported the state of every
+ * resource that needs fencing. If one of those is active there, observe.ts makes the node unclean after all.
+ */
+export function isExemptFromFencing(settings: Settings, state: NodeStateInput | undefined): boolean {
+  if (!settings.leasesReplaceFencing) return false;
+  const reported = new Set(state?.histories.map(({ resource }) => resource.replace(/:\d+$/, "")));
+  return settings.primitives.every((primitive) => !needsFencing(primitive) || reported.has(primitive.id));
+}
