@@ -7,10 +7,11 @@
  * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
+import { describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import type { PrimitiveSettings, Settings } from "../core/scheduler/resolve/settings.js";
+import { needsFencing, type PrimitiveSettings, type Settings } from "../core/scheduler/resolve/settings.js";
 import { hasArmedWatchdog } from "./membership.js";
 import type { StatusModel } from "./model.js";
 
@@ -35,6 +36,12 @@ export function assessClusterFencing({ state, view, now }: StatusModel): Fencing
       : { style: "bad", text: "off (unsafe)" };
   }
   if (view.resources.length === 0) return undefined;
+  if (view.settings.leasesReplaceFencing) {
+    const waiting = view.settings.primitives.filter(needsFencing).map(({ id }) => id);
+    return waiting.length === 0
+      ? { style: "good", text: "no device (not needed: addresses are leased)" }
+      : { style: "bad", text: describeWaitForDevice(waiting) };
+  }
   if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
   const nodesWithoutWatchdog = sortedKeys(state.layout.nodes).filter((node) => !hasArmedWatchdog(node, state));
   const withoutDevice = nodesWithoutWatchdog.filter((node) => !hasDevice(node, state));

@@ -16,6 +16,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import type { Action } from "../../core/scheduler/graph.js";
 import { type Placement, schedule } from "../../core/scheduler/schedule.js";
+import { leaseInput } from "../../core/scheduler/snapshot.js";
 import type { World } from "../world/world.js";
 
 /** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */
@@ -70,6 +71,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     status,
     nodeIds: nodeIdsByName(membership),
     quorate,
+    ...leaseInput(status, membership),
     dc: self,
     now,
   });

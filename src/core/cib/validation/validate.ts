@@ -7,9 +7,9 @@
  */
 
 import type { NodeName } from "../../model/names.js";
-import { allResources, type Configuration } from "../configuration.js";
+import { type Configuration } from "../configuration.js";
 import { isAgentPropertySet } from "../options/agent-properties.js";
-import { findOption, readOption } from "../options/option.js";
+import { findOption } from "../options/option.js";
 import {
   CLUSTER_PROPERTIES,
   IGNORED_PROPERTIES,
@@ -17,13 +17,13 @@ import {
   NODE_ATTRIBUTES,
   OPERATION_OPTIONS,
   RESOURCE_META,
-  usesWatchdogFencing,
 } from "../options/registry.js";
 import type { Path } from "../path.js";
 import { checkAcls } from "./acls.js";
 import { checkAlert } from "./alerts.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
 import { checkCycles } from "./cycles.js";
+import { warnOfMissingFencing } from "./fencing.js";
 import { type Issue, Issues, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
 import { checkId, checkOption, checkOptions, checkOptionValue, checkText, checkUserDefinedValues } from "./options.js";
@@ -155,18 +155,4 @@ function checkDuplicateIds(issues: Issues, configuration: Configuration): void {
     if (seen.has(id)) issues.keyError(path, `the id ${id} is used twice`);
     seen.add(id);
   }
-}
-
-/** With fencing enabled and no device, the resources of a lost node are never recovered automatically. */
-function warnOfMissingFencing(issues: Issues, configuration: Configuration): void {
-  const { properties, propertySets = [] } = configuration;
-  const mergedProperties = Object.assign({}, properties, ...[...propertySets].reverse().map(({ values }) => values));
-  if (!readOption(CLUSTER_PROPERTIES, mergedProperties, "stonith-enabled")) return;
-  const resources = allResources(configuration);
-  if (resources.length === 0) return;
-  if (resources.some((each) => each.kind === "primitive" && each.agent.class === "stonith")) return;
-  if (usesWatchdogFencing(configuration)) return;
-  const message =
-    "no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off";
-  issues.warning(["resources"], message);
 }

@@ -49,6 +49,7 @@ import { adaptMembership } from "../../quorum/adaptation.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../quorum/membership-edits.js";
 import { validateMembership } from "../../quorum/membership-validation.js";
 import { haveSameQuorums } from "../../quorum/quorum.js";
+import { tryView } from "../../scheduler/checked-view.js";
 import {
   currentMembershipConfig,
   currentQuorum,
@@ -61,6 +62,7 @@ import { replyToClient } from "../context/reply.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { markFenced } from "../fencer/dispatch.js";
 import { journalRefusal } from "../journal/dc-events.js";
 import { reconfigureLinks } from "../peers/links.js";
@@ -165,7 +167,7 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
   const { configuration } = context.dc.revision;
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
-    if (!force && !isKnownDown(context, node)) {
+    if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node)) {
       return `${node} may still be running: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
     }
     const references = nodeReferences(configuration, node);
@@ -178,6 +180,14 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
 
 function isKnownDown({ state }: StepContext, node: NodeName): boolean {
   return ["left", "fenced"].includes(state.status.nodes[node]?.state ?? "");
+}
+
+/** Whether an absent node can run nothing that needs fencing, and its leases have expired. */
+function isCoveredByLeases(context: StepContext, node: NodeName): boolean {
+  const input = currentSchedulerInput(context);
+  const view = tryView(input);
+  if (!view?.settings.leasesReplaceFencing || input.leases !== "over") return false;
+  return view.nodes.some(({ name, unclean }) => name === node && unclean === undefined);
 }
 
 function isMember({ dc }: StepContext, node: NodeName): boolean {

@@ -16,6 +16,7 @@ import type { FencerState } from "../../fencing/fencer-state.js";
 import type { Millis } from "../../model/duration.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
+import { tryView } from "../../scheduler/checked-view.js";
 import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
@@ -193,11 +194,14 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
  * Returns the remaining dc-deadtime in ms, or at most 0 if there is no need to wait. After a full cluster start, slow
  * nodes get this long to join before they are fenced and resources that they might be running are started elsewhere.
  */
-function remainingDeadtimeMs(context: StepContext, { configuration, status, quorate, now }: ClusterSnapshot): number {
+function remainingDeadtimeMs(context: StepContext, input: ClusterSnapshot): number {
+  const { configuration, status, quorate, now } = input;
   const hasUnseenNodes = Object.values(status.nodes).some((node) => node.state === "unseen");
   const deadtimeEndsAt = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
-  return hasUnseenNodes && mayRecover ? deadtimeEndsAt - context.now.mono : 0;
+  if (!hasUnseenNodes || !mayRecover || deadtimeEndsAt <= context.now.mono) return 0;
+  // Without a device no node is fenced, and whatever can start is protected by a lease or harmless to run twice.
+  return tryView(input)?.settings.leasesReplaceFencing ? 0 : deadtimeEndsAt - context.now.mono;
 }
 
 function logTransitionStart(context: StepContext, transition: Transition, plan: TransitionPlan, reason: string): void {

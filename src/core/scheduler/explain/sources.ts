@@ -303,7 +303,10 @@ export function describeFailure(context: ExplainContext, instance: number, node:
     failure?.recovery === "block" &&
     record.operation === "stop" &&
     resource.operation("stop", 0).meta["on-fail"] !== "block";
-  const unfenced = ` and stonith-enabled is false${effect}`;
+  const obstacle = context.model.settings.leasesReplaceFencing
+    ? "there is no fence device"
+    : "stonith-enabled is false";
+  const unfenced = ` and ${obstacle}${effect}`;
   const point = describeFailedOperation(
     context,
     instance,

@@ -1,10 +1,10 @@
 /** Lists the instances of all resources, and attributes every history and fail count in the status to one of them. */
 import type { ResourceId } from "../../model/names.js";
 import type { NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "../input.js";
-import { isHistoryObsolete } from "./lost-nodes.js";
 import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
 import { type FailCounter, readCounters } from "./failures.js";
 import { computeLocalStatus, isNeverStarted, type LocalStatus } from "./local-status.js";
+import { isHistoryObsolete } from "./lost-nodes.js";
 import type { InstanceIdentity, NodeIndex, ObservedNode } from "./observation.js";
 
 /** An instance with its status on each node that reports anything about it, in node order. */
@@ -24,7 +24,11 @@ const NUMBERED_ID = /^(.+):(\d+)$/;
 const NO_COUNTERS: readonly FailCounter[] = [];
 
 /** The configured instances in configuration order, then the orphans, active or not. */
-export function reportedInstances(input: ScheduleInput, settings: Settings, nodes: readonly ReportingNode[]): readonly ReportedInstance[] {
+export function reportedInstances(
+  input: ScheduleInput,
+  settings: Settings,
+  nodes: readonly ReportingNode[],
+): readonly ReportedInstance[] {
   const registry = new InstanceRegistry(input, settings);
   const migrated = migratedResources(nodes);
   for (const node of nodes) registry.addReports(node, migrated);
@@ -44,7 +48,10 @@ class InstanceRegistry {
   private readonly configured = new Map<ResourceId, readonly ReportedInstance[]>();
   private readonly orphans = new Map<ResourceId, ReportedInstance>();
 
-  constructor(private readonly input: ScheduleInput, private readonly settings: Settings) {
+  constructor(
+    private readonly input: ScheduleInput,
+    private readonly settings: Settings,
+  ) {
     for (const resource of settings.primitives) this.configured.set(resource.id, instantiate(resource, settings.nodes));
   }
 
