@@ -30,6 +30,8 @@ export interface LabSettings {
   /** The directory for disks, logs and the power switch. Kept when the lab closes. */
   readonly directory: string;
   readonly bootDelayMs?: Millis;
+  /** The time that the power switch takes to fence a machine; default 0. */
+  readonly fenceDelayMs?: Millis;
 }
 
 export class Lab {
@@ -47,6 +49,7 @@ export class Lab {
     this.powerSwitch = new PowerSwitch({
       directory: this.powerDirectory,
       plugs: this.machines,
+      fenceDelayMs: settings.fenceDelayMs ?? 0,
       onError: (error) => this.errors.push(error),
       ...(settings.bootDelayMs !== undefined && { bootDelayMs: settings.bootDelayMs }),
     });

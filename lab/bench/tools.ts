@@ -14,6 +14,7 @@ import type { Lab } from "../lab.js";
 import type { Machine } from "../namespaces/machine.js";
 import { SITE_ADDRESS } from "../services/site.js";
 import { defineBench, type Log } from "./bench.js";
+import { LEASED, UNFENCED } from "./peers/contenders.js";
 import { Pacemaker } from "./peers/pacemaker.js";
 import { serviceLines } from "./peers/service-lines.js";
 import type { StackSettings } from "./peers/stack.js";
@@ -52,7 +53,7 @@ export const tools = defineBench(
   async (lab, { runs: [runs = 0], idle: [idleSeconds = 0] }, log) => {
     const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
     writeFileSync(haproxyFile, HAPROXY_CONFIG);
-    const settings = { lab, profile: "unfenced", haproxyFile } as const;
+    const settings = { lab, profile: UNFENCED, haproxyFile };
     // Start Pacemaker first, because only machines created later share its overlay mounts.
     const pacemakerMachine = await startPacemaker(settings, log);
     const quorate = await startQuorate(lab, settings);
@@ -95,12 +96,8 @@ async function startPacemaker(settings: StackSettings, log: Log): Promise<Machin
 
 async function startQuorate(lab: Lab, settings: StackSettings): Promise<Machine> {
   const cluster = await Cluster.start(lab, { prefix: "q" });
-  const dialect = {
-    addressAgent: "ocf:quorate:vip",
-    unfencedAddress: "meta requires=lease",
-    unfencedOthers: "meta requires=quorum",
-  };
-  await cluster.load(serviceLines(settings, dialect).join("\n").replace(SITE_ADDRESS, QUORATE_ADDRESS), "service.crm");
+  const lines = serviceLines({ ...settings, profile: LEASED }, "ocf:quorate:vip");
+  await cluster.load(lines.join("\n").replace(SITE_ADDRESS, QUORATE_ADDRESS), "service.crm");
   await cluster.waitUntilSettled(TIMEOUT_MS);
   return cluster.node("q1").machine;
 }

@@ -30,6 +30,8 @@ export interface PowerSwitchSettings {
   readonly plugs: ReadonlyMap<string, Outlet>;
   /** The time that a reboot leaves the power off; default 1 s. */
   readonly bootDelayMs?: Millis;
+  /** The time that `off` and `reboot` take before the power goes, as with a slow BMC; default 0. */
+  readonly fenceDelayMs?: Millis;
   /** Called if a machine fails to boot after the reply was sent. */
   readonly onError: (error: Error) => void;
 }
@@ -92,6 +94,7 @@ export class PowerSwitch {
     clearTimeout(this.bootTimers.get(plug));
     this.bootTimers.delete(plug);
     if (action === "on") return outlet.powerOn();
+    if (this.settings.fenceDelayMs) await delay(this.settings.fenceDelayMs);
     await outlet.cutPower();
     if (action === "reboot") this.bootLater(plug, outlet);
   }

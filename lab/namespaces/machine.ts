@@ -259,7 +259,7 @@ export class Machine {
 }
 
 /** Derives the MAC address from the IP address, so that it survives power cycles. */
-function macAddress(address: string): string {
+export function macAddress(address: string): string {
   const bytes = address.split(".").map((byte) => Number(byte).toString(16).padStart(2, "0"));
   return ["02", "00", ...bytes].join(":");
 }

@@ -102,20 +102,22 @@ export class LabNetwork {
   }
 
   private ensureSwitch(link: number): Promise<void> {
-    const created = this.switches.get(link) ?? makeSwitch(switchName(link));
+    const created = this.switches.get(link) ?? makeSwitch(link);
     this.switches.set(link, created);
     return created;
   }
 }
 
-async function makeSwitch(name: string): Promise<void> {
+/** Without a MAC address of its own, a bridge would borrow that of a port, and lose it with that port. */
+async function makeSwitch(link: number): Promise<void> {
+  const name = switchName(link);
   await ip([
-    `link add name ${name} type bridge forward_delay 0 stp_state 0 mcast_snooping 0`,
+    `link add name ${name} address 02:00:00:00:00:0${link} type bridge forward_delay 0 stp_state 0 mcast_snooping 0`,
     `link set dev ${name} up`,
   ]);
 }
 
-function switchName(link: number): string {
+export function switchName(link: number): string {
   return link === 0 ? "lab-switch" : `lab-switch${link}`;
 }
 

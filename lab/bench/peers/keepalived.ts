@@ -13,7 +13,8 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { holdsAddress } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import { isTuned, MACHINE_NAMES, type Profile, type Stack, type StackSettings } from "./stack.js";
+import { isTuned, machineNames, type Profile } from "./contenders.js";
+import type { Stack, StackSettings } from "./stack.js";
 
 const TIMEOUT_MS = 60_000;
 const POLL_MS = 50;
@@ -22,7 +23,7 @@ export class Keepalived implements Stack {
   readonly machines: readonly Machine[];
 
   constructor(private readonly settings: StackSettings) {
-    this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
+    this.machines = machineNames(settings.profile).map((name) => settings.lab.addMachine(name, "node"));
     for (const [index, machine] of this.machines.entries()) {
       writeFileSync(configFile(machine), keepalivedConf(settings.profile, index));
       machine.boot = () => this.startMissingDaemons(machine);
@@ -82,7 +83,7 @@ vrrp_instance site {
   interface eth0
   virtual_router_id 51
   priority ${tuned ? 150 - 50 * index : 102 - index}
-  advert_int ${profile === "limit" ? 0.01 : tuned ? 0.1 : 1}
+  advert_int ${profile.timing === "limit" ? 0.01 : tuned ? 0.1 : 1}
   virtual_ipaddress {
     ${SITE_ADDRESS}/24
   }

@@ -3,7 +3,7 @@
  *
  * The work is split into batches. In each batch, one stack runs all scenarios once, in its own lab. The stacks
  * alternate, so background load affects them equally. Results are saved after each batch, and an interrupted benchmark
- * resumes when given the same `--out`.
+ * resumes when given the same `--out`. With `--labs`, several batches run at once and take turns (turns.ts).
  *
  * Exit code: 0, even if a stack did not recover; 1 if no lab can be created; 64 for a usage error.
  */
@@ -16,34 +16,47 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { labToolsMissing } from "../../common/tools.js";
 import { runIsolated, whyLabUnavailable } from "../../namespaces/isolation.js";
 import { formatNumber } from "../series.js";
-import type { Contender } from "./contenders.js";
-import { type PeersOptions, parseOptions, remainingBatches } from "./options.js";
+import { checkGoals } from "./goals.js";
+import { type Batch, type BatchSettings, type PeersOptions, parseOptions, remainingBatches } from "./options.js";
 import { METRICS, type Metric, type Outcome } from "./outcome.js";
 import { buildTables, formatReport, type RunResult } from "./report.js";
 import { SCENARIOS } from "./scenarios.js";
+import { formatSummary } from "./summary.js";
 import { timelineSvg } from "./timeline.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
 const TITLES = new Map(SCENARIOS.map(({ letter, title }) => [letter, title]));
 const RESULTS_FILE = "results.json";
+/** The quick mode starts no batch after this time, so that it ends within ten minutes. */
+const QUICK_LIMIT_MS = 9 * 60_000;
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
-async function runAll({ runs, contenders, letters }: PeersOptions, outputDirectory: string): Promise<void> {
-  const results = readSavedResults(outputDirectory);
-  const batches = remainingBatches({ runs, contenders, letters }, results);
+async function runAll(options: PeersOptions, outputDirectory: string): Promise<void> {
+  const results = options.quick ? [] : readSavedResults(outputDirectory);
+  const batches = [...remainingBatches(options, results)];
+  const total = batches.length;
   const beganMs = monotonicMs();
-  for (const [completed, { contender, run, pendingScenarios }] of batches.entries()) {
-    const remainingMs = ((monotonicMs() - beganMs) / completed) * (batches.length - completed);
-    console.log(
-      `run ${run} of ${runs}, ${contender.name}${completed === 0 ? "" : `; about ${Math.ceil(remainingMs / 60_000)} min left`}`,
-    );
-    const load = loadavg()[0] ?? 0;
-    const outcomes = await runBatch(contender, pendingScenarios);
-    results.push(...outcomes.map((outcome) => ({ contender: contender.name, run, load, ...outcome })));
-    writeResults(results, outputDirectory);
+  const lockFile = join(outputDirectory, "lock");
+  const nextBatch = () => (options.quick && monotonicMs() - beganMs > QUICK_LIMIT_MS ? undefined : batches.shift());
+  const runBatches = async () => {
+    for (let batch = nextBatch(); batch; batch = nextBatch()) {
+      const { contender, run } = batch;
+      const elapsed = Math.round((monotonicMs() - beganMs) / 1000);
+      console.log(`batch ${total - batches.length} of ${total} after ${elapsed} s: ${contender.name}, run ${run}`);
+      const load = loadavg()[0] ?? 0;
+      const outcomes = await runBatch(batch, { lockFile, busyMinutes: options.busyMinutes });
+      results.push(...outcomes.map((outcome) => ({ contender: contender.name, run, load, ...outcome })));
+      writeResults(results, outputDirectory);
+    }
+  };
+  await Promise.all(Array.from({ length: options.labs }, runBatches));
+  rmSync(lockFile, { force: true });
+  console.log(`${formatReport(results, TITLES).join("\n")}\n`);
+  for (const { isMet, contender, description, measured } of checkGoals(results)) {
+    console.log(`${isMet ? "met   " : "MISSED"} ${contender}: ${description}: ${measured}`);
   }
-  console.log(formatReport(results, TITLES).join("\n"));
+  if (batches.length > 0) console.log(`out of time: ${batches.length} of ${total} batches were not run`);
 }
 
 function readSavedResults(outputDirectory: string): RunResult[] {
@@ -52,17 +65,22 @@ function readSavedResults(outputDirectory: string): RunResult[] {
 }
 
 /** A lab ends at the first failed scenario, so the remaining scenarios run in a new one. */
-async function runBatch(contender: Contender, letters: readonly string[]): Promise<readonly Outcome[]> {
+async function runBatch(
+  { contender, pendingScenarios }: Batch,
+  shared: Pick<BatchSettings, "lockFile" | "busyMinutes">,
+): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
-  while (outcomes.length < letters.length) {
-    outcomes.push(...(await runInLab(contender.name, letters.slice(outcomes.length))));
+  while (outcomes.length < pendingScenarios.length) {
+    const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
+    const letters = pendingScenarios.slice(outcomes.length);
+    outcomes.push(...(await runInLab({ ...shared, directory, contender, letters })));
   }
   return outcomes;
 }
 
-async function runInLab(name: string, letters: readonly string[]): Promise<readonly Outcome[]> {
-  const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-  await runIsolated(BATCH_PROGRAM, [directory, name, ...letters], { graceMs: GRACE_MS });
+async function runInLab(settings: BatchSettings): Promise<readonly Outcome[]> {
+  const { directory, contender, letters } = settings;
+  await runIsolated(BATCH_PROGRAM, [JSON.stringify(settings)], { graceMs: GRACE_MS });
   const file = join(directory, "outcomes");
   const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
   const reported = lines.map((line) => JSON.parse(line) as Outcome);
@@ -71,7 +89,7 @@ async function runInLab(name: string, letters: readonly string[]): Promise<reado
   const outcomes = isComplete
     ? reported
     : [...reported, { scenario: letters[reported.length] ?? "", metrics: {}, error: "the lab exited unexpectedly" }];
-  for (const outcome of outcomes) console.log(`  ${formatOutcome(outcome)}`);
+  for (const outcome of outcomes) console.log(`  ${contender.name} ${formatOutcome(outcome)}`);
   if (outcomes.every(({ error }) => error === undefined)) rmSync(directory, { recursive: true, force: true });
   else console.log(`  logs: ${directory}`);
   return outcomes;
@@ -87,6 +105,10 @@ function writeResults(results: readonly RunResult[], outputDirectory: string): v
   const report = { bench: "peers", machine, tables: buildTables(results), results };
   writeFileSync(join(outputDirectory, RESULTS_FILE), `${JSON.stringify(report, undefined, 2)}\n`);
   writeFileSync(join(outputDirectory, "tables.txt"), `${formatReport(results, TITLES).join("\n")}\n`);
+  const introduction =
+    `Generated by \`npm run bench -- peers ${process.argv.slice(2).join(" ")}\` on ${new Date().toISOString().slice(0, 10)}, ` +
+    `with ${machine.processors} cores and Node.js ${machine.node}.`;
+  writeFileSync(join(outputDirectory, "README.md"), formatSummary(results, TITLES, introduction));
   writeFileSync(join(outputDirectory, "timeline.svg"), timelineSvg(results, TITLES));
 }
 
@@ -101,7 +123,7 @@ async function main(options: PeersOptions): Promise<number> {
     options.out === undefined ? mkdtempSync(join(tmpdir(), "quorate-peers-")) : resolve(options.out);
   mkdirSync(outputDirectory, { recursive: true });
   await runAll(options, outputDirectory);
-  console.log(`\nresults.json, tables.txt and timeline.svg are in ${outputDirectory}`);
+  console.log(`\nREADME.md, results.json, tables.txt and timeline.svg are in ${outputDirectory}`);
   return 0;
 }
 

@@ -6,9 +6,12 @@ import type { Window } from "../../measure/outage.js";
 export const METRICS = {
   downtime: "downtime, ms",
   downtimeAfterUndo: "downtime after the fault was undone, ms",
-  failed: "failed requests",
+  failed: "failed requests in the 10 s after the fault",
+  failedLater: "failed requests after that",
+  failedTotal: "failed requests",
   broken: "held connections broken, of 10",
-  conflict: "address on two nodes, ms",
+  conflict: "two nodes answered at once, ms",
+  moves: "moves of the address",
   started: "200 resources: commit to all started, ms",
   recovered: "200 resources: node lost to all recovered, ms",
   memory: "memory per node (PSS), MiB",
@@ -27,7 +30,7 @@ export type Metrics = Readonly<Partial<Record<Metric, number>>>;
 export interface Timeline {
   readonly durationMs: Millis;
   readonly outages: readonly Window[];
-  /** Periods in which two nodes held the address. */
+  /** Periods in which two nodes answered for the address. */
   readonly conflicts: readonly Window[];
 }
 

@@ -12,15 +12,14 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { PROJECT } from "../../common/project.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { overlaySystemDirectories } from "../../namespaces/system-overlay.js";
-import { dummyLines, type StackDialect, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
-import { type ClusterManager, MACHINE_NAMES, type Profile, type StackSettings } from "./stack.js";
+import { machineNames, type Profile } from "./contenders.js";
+import { dummyLines, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
+import type { ClusterManager, StackSettings } from "./stack.js";
 
 const TIMEOUT_MS = 180_000;
 const POLL_MS = 200;
 /** An absolute path, because `crm` on PATH may be Quorate's. */
 const CRMSH = "/usr/sbin/crm";
-
-const DIALECT: StackDialect = { addressAgent: "ocf:heartbeat:IPaddr2", unfencedAddress: "", unfencedOthers: "" };
 
 /** Gives the node its own shared memory, state and logs, initialised from the host's directories at first boot. */
 const MOUNT_SCRIPT = `
@@ -38,7 +37,7 @@ export class Pacemaker implements ClusterManager {
   private hasMoveConstraint = false;
 
   constructor(private readonly settings: StackSettings) {
-    this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
+    this.machines = machineNames(settings.profile).map((name) => settings.lab.addMachine(name, "node"));
     for (const machine of this.machines) {
       machine.boot = async () => {
         await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, machine.disk]);
@@ -55,7 +54,7 @@ export class Pacemaker implements ClusterManager {
     writeFileSync("/etc/corosync/corosync.conf", corosyncConf(this.machines, this.settings.profile));
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
     await this.settle();
-    await this.loadConfiguration(serviceLines(this.settings, DIALECT));
+    await this.loadConfiguration(serviceLines(this.settings, "ocf:heartbeat:IPaddr2"));
   }
 
   async settle(): Promise<void> {
@@ -91,7 +90,7 @@ export class Pacemaker implements ClusterManager {
   }
 
   addDummies(count: number): Promise<void> {
-    return this.loadConfiguration(dummyLines(count, this.settings.profile, DIALECT));
+    return this.loadConfiguration(dummyLines(count, this.settings.profile));
   }
 
   /** Any machine that is powered on. */
@@ -108,7 +107,7 @@ export class Pacemaker implements ClusterManager {
   /** Returns why the cluster is not idle, or "" if it is. */
   private async whyNotIdle(): Promise<string> {
     const status = await this.status();
-    const offline = MACHINE_NAMES.filter((name) => !isOnline(status, name));
+    const offline = machineNames(this.settings.profile).filter((name) => !isOnline(status, name));
     if (offline.length > 0) return `not online: ${offline.join(", ")}`;
     const busy = / pending="[^"]+"|<resource [^>]*(failed="true"|active="false")/.exec(
       status.replace(/<node [^>]*>/g, ""),
@@ -147,7 +146,7 @@ function corosyncConf(machines: readonly Machine[], profile: Profile): string {
     return `  node {\n    name: ${name}\n    nodeid: ${index + 1}\n    ring0_addr: ${address}\n  }`;
   });
   // Set token_coefficient to 0, or corosync would lengthen the token timeout for the third node.
-  const token = profile === "tuned" ? `\n  token: ${TUNED_TOKEN_MS}\n  token_coefficient: 0` : "";
+  const token = profile.timing === "tuned" ? `\n  token: ${TUNED_TOKEN_MS}\n  token_coefficient: 0` : "";
   return `totem {
   version: 2
   cluster_name: lab

@@ -1,27 +1,25 @@
-/** The Quorate stack. In the unfenced profile the address uses a lease, and other resources require only quorum. */
+/** The Quorate stack. */
 import type { Millis } from "../../../src/core/model/duration.js";
 import { Cluster } from "../../cluster/cluster.js";
+import { LabWitness } from "../../cluster/witness.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { dummyLines, type StackDialect, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
-import { type ClusterManager, MACHINE_NAMES, type Profile, type StackSettings } from "./stack.js";
+import { machineNames, type Profile } from "./contenders.js";
+import { dummyLines, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
+import type { ClusterManager, StackSettings } from "./stack.js";
 
 const TIMEOUT_MS = 120_000;
 
-const TOKENS_MS: Readonly<Partial<Record<Profile, Millis>>> = { tuned: TUNED_TOKEN_MS, quick: 200, limit: 60 };
-
-const DIALECT: StackDialect = {
-  addressAgent: "ocf:quorate:vip",
-  unfencedAddress: "meta requires=lease",
-  fastAddress: "conflict_wait=0",
-  unfencedOthers: "meta requires=quorum",
-};
+const TOKENS_MS: Readonly<Partial<Record<Profile["timing"], Millis>>> = { tuned: TUNED_TOKEN_MS, limit: 60 };
 
 export class Quorate implements ClusterManager {
+  readonly witness: Machine | undefined;
   private cluster: Cluster | undefined;
   private lines: readonly string[] = [];
 
-  constructor(private readonly settings: StackSettings) {}
+  constructor(private readonly settings: StackSettings) {
+    if (settings.profile.topology === "witness") this.witness = settings.lab.addMachine("witness", "web");
+  }
 
   get machines(): readonly Machine[] {
     return this.startedCluster.nodes.map(({ machine }) => machine);
@@ -29,11 +27,17 @@ export class Quorate implements ClusterManager {
 
   async start(): Promise<void> {
     const { lab, profile } = this.settings;
-    const tokenMs = TOKENS_MS[profile];
-    const token = tokenMs === undefined ? {} : { tokenMs };
-    this.cluster = await Cluster.start(lab, { size: MACHINE_NAMES.length, ...token });
+    const tokenMs = TOKENS_MS[profile.timing];
+    this.cluster = await Cluster.start(lab, {
+      size: machineNames(profile).length,
+      ...(tokenMs !== undefined && { tokenMs }),
+      ...(this.witness && { witness: { address: this.witness.address, algorithm: "ffsplit" } }),
+      twoNode: profile.topology === "pair",
+    });
+    if (this.witness) await new LabWitness(this.witness).start(this.cluster.node("lb1"));
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
-    await this.loadConfiguration(serviceLines(this.settings, DIALECT));
+    await this.loadConfiguration(serviceLines(this.settings, "ocf:quorate:vip"));
+    if (profile.timing === "fast") await this.cluster.crm("cluster", "timing", "fast");
   }
 
   async settle(): Promise<void> {
@@ -55,7 +59,7 @@ export class Quorate implements ClusterManager {
   }
 
   addDummies(count: number): Promise<void> {
-    return this.loadConfiguration(dummyLines(count, this.settings.profile, DIALECT));
+    return this.loadConfiguration(dummyLines(count, this.settings.profile));
   }
 
   private get startedCluster(): Cluster {

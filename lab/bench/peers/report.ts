@@ -1,8 +1,9 @@
 /**
  * Builds one table per scenario and metric. Each row shows a stack's median, minimum and maximum over all runs, and the
- * ratio of its median to Quorate's in the same profile. Pure.
+ * ratio of its median to keepalived's at the same timing. Pure.
  */
 import { formatNumber, summarize } from "../series.js";
+import { baselineOf, CONTENDERS, findContender } from "./contenders.js";
 import { METRICS, type Metric, type Outcome } from "./outcome.js";
 
 export interface RunResult extends Outcome {
@@ -14,13 +15,13 @@ export interface RunResult extends Outcome {
   readonly load: number;
 }
 
-interface Row {
+export interface Row {
   readonly contender: string;
   readonly median: number;
   readonly min: number;
   readonly max: number;
   readonly n: number;
-  /** Undefined if Quorate's median is missing or 0. */
+  /** Undefined if keepalived's median is missing or 0. */
   readonly ratio?: number;
 }
 
@@ -30,7 +31,6 @@ export interface Table {
   readonly rows: readonly Row[];
 }
 
-const REFERENCE = "quorate";
 const COLUMNS = ["median", "min", "max", "ratio", "n"];
 
 export function buildTables(allResults: readonly RunResult[]): readonly Table[] {
@@ -43,16 +43,15 @@ export function buildTables(allResults: readonly RunResult[]): readonly Table[] 
   return tables.filter(({ rows }) => rows.length > 0);
 }
 
-function buildRows(results: readonly RunResult[], metric: Metric): readonly Row[] {
-  const contenders = [...new Set(results.map(({ contender }) => contender))];
-  const rows = contenders.flatMap((contender) => {
+export function buildRows(results: readonly RunResult[], metric: Metric): readonly Row[] {
+  const rows = CONTENDERS.flatMap(({ name: contender }) => {
     const values = results.flatMap((each) => (each.contender === contender ? (each.metrics[metric] ?? []) : []));
     const summary = summarize(values);
     return summary ? [{ contender, ...summary, n: values.length }] : [];
   });
   return rows.map((row) => {
-    const profile = row.contender.split("-").at(-1);
-    const reference = rows.find(({ contender }) => contender === `${REFERENCE}-${profile}`)?.median;
+    const profile = findContender(row.contender);
+    const reference = rows.find(({ contender }) => profile && contender === baselineOf(profile))?.median;
     return reference ? { ...row, ratio: row.median / reference } : row;
   });
 }

@@ -1,9 +1,12 @@
 /** The scenarios of the comparison, in the order in which they run. `--only` selects them by letter. */
+import { availableParallelism } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 import type { Millis } from "../../../src/core/model/duration.js";
-import { LabError } from "../../common/command.js";
+import { LabError, runOrFail } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { signalProcess } from "../../namespaces/processes.js";
+import type { Contender } from "./contenders.js";
 import { measureIdleCost } from "./idle-cost.js";
 import { measureManyResources } from "./many-resources.js";
 import type { Outcome } from "./outcome.js";
@@ -15,15 +18,16 @@ import type { Testbed } from "./testbed.js";
 export interface Scenario {
   readonly letter: string;
   readonly title: string;
-  /** Runs only on stacks that have a DC and manage arbitrary resources. */
-  readonly needsClusterManager?: true;
+  /** Default: all contenders. */
+  readonly appliesTo?: (contender: Contender) => boolean;
   /** Runs only if named in `--only`, because it takes longer than all others together. */
   readonly optional?: true;
-  run(testbed: Testbed): Promise<Omit<Outcome, "scenario">>;
+  run(testbed: Testbed, options: { readonly busyMinutes: number }): Promise<Omit<Outcome, "scenario">>;
 }
 
 const LINK_CUT_MS: Millis = 10_000;
-const FROZEN_MS: Millis = 20_000;
+const FROZEN_MS: Millis = 12_000;
+const BUSY_LOOP = fileURLToPath(new URL("../../programs/busy-loop.js", import.meta.url));
 
 export const SCENARIOS: readonly Scenario[] = [
   { letter: "C", title: "a planned move", run: plannedMove },
@@ -32,7 +36,8 @@ export const SCENARIOS: readonly Scenario[] = [
     title: "HAProxy killed on the active node",
     run: async (testbed) => {
       const machine = testbed.activeMachine();
-      await waitRandomPhase();
+      // The fault must fall at a random phase of keepalived's check, which runs every 2 s.
+      await delay(Math.random() * 2000);
       return testbed.measureFault({ inject: async () => void machine.signalByName("haproxy", "SIGKILL") });
     },
   },
@@ -44,16 +49,39 @@ export const SCENARIOS: readonly Scenario[] = [
     run: (testbed) => measureIdleCost(testbed, 600_000),
   },
   {
+    letter: "K",
+    title: "no fault, while every core is busy",
+    optional: true,
+    run: (testbed, { busyMinutes }) => testbed.observe(() => keepCoresBusy(busyMinutes * 60)),
+  },
+  {
+    letter: "J",
+    title: "power cut of an idle node, which is not the DC",
+    run: (testbed) => loseIdleNode(testbed, false),
+  },
+  {
+    letter: "J-DC",
+    title: "power cut of an idle node, which is the DC",
+    appliesTo: hasDc,
+    run: (testbed) => loseIdleNode(testbed, true),
+  },
+  {
+    letter: "J-WITNESS",
+    title: "power cut of the witness",
+    appliesTo: ({ topology }) => topology === "witness",
+    run: (testbed) => testbed.measureFault({ inject: async () => testbed.stack.witness?.cutPower() }),
+  },
+  {
     letter: "D",
     title: "active node unplugged for 10 s or until the service recovers, then plugged in",
     run: linkCut("unplug"),
   },
   {
     letter: "D-SILENT",
-    title: "like D, but the switch drops the frames and every link stays up",
+    title: "silent cut: the switch drops the active node's frames for 10 s, and its link stays up",
     run: linkCut("isolate"),
   },
-  { letter: "E", title: "the stack's processes on the active node frozen for 20 s", run: freezeStack },
+  { letter: "E", title: "the stack's processes on the active node frozen for 12 s", run: freezeStack },
   {
     letter: "A",
     title: "power cut of the active node, which is not the DC",
@@ -62,7 +90,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     letter: "A-DC",
     title: "power cut of the active node, which is the DC",
-    needsClusterManager: true,
+    appliesTo: hasDc,
     run: (testbed) => powerCut(testbed, true),
   },
   {
@@ -73,7 +101,7 @@ export const SCENARIOS: readonly Scenario[] = [
   {
     letter: "H",
     title: "200 resources started, then recovered after a power cut",
-    needsClusterManager: true,
+    appliesTo: hasDc,
     run: measureManyResources,
   },
 ];
@@ -82,6 +110,26 @@ export function findScenario(letter: string): Scenario {
   const found = SCENARIOS.find((scenario) => scenario.letter === letter);
   if (!found) throw new LabError(`there is no scenario ${letter}`);
   return found;
+}
+
+export function scenariosFor(contender: Contender, letters: readonly string[]): readonly Scenario[] {
+  return SCENARIOS.filter(({ letter, appliesTo }) => letters.includes(letter) && (appliesTo?.(contender) ?? true));
+}
+
+function hasDc({ stack }: Contender): boolean {
+  return stack !== "keepalived";
+}
+
+function keepCoresBusy(seconds: number): Promise<unknown> {
+  const run = () => runOrFail([process.execPath, BUSY_LOOP, String(seconds)], { timeoutMs: (seconds + 60) * 1000 });
+  return Promise.all(Array.from({ length: availableParallelism() }, run));
+}
+
+async function loseIdleNode(testbed: Testbed, isDc: boolean) {
+  const { stack } = testbed;
+  if (isClusterManager(stack)) await placeAddress(testbed, stack, !isDc);
+  const victim = isDc && isClusterManager(stack) ? await stack.dc() : otherMachine(testbed, testbed.activeMachine());
+  return testbed.measureFault({ inject: () => victim.cutPower() });
 }
 
 async function plannedMove(testbed: Testbed) {
@@ -128,7 +176,6 @@ function freezeStack(testbed: Testbed) {
 async function powerCut(testbed: Testbed, onDc: boolean) {
   const { stack } = testbed;
   if (isClusterManager(stack)) await placeAddress(testbed, stack, onDc);
-  await waitRandomPhase();
   const machine = testbed.activeMachine();
   return testbed.measureFault({ inject: () => machine.cutPower() });
 }
@@ -146,9 +193,4 @@ function otherMachine(testbed: Testbed, excluded: Machine): Machine {
   const found = testbed.stack.machines.find((machine) => machine !== excluded);
   if (!found) throw new LabError(`there is no machine other than ${excluded.name}`);
   return found;
-}
-
-/** Waits so that the fault falls at a random phase of the periodic monitors and advertisements. */
-async function waitRandomPhase(): Promise<void> {
-  await delay(Math.random() * 2000);
 }

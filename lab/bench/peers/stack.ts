@@ -1,14 +1,16 @@
 /**
  * A stack is the software under comparison: Quorate, Pacemaker with corosync, or keepalived. Its job is to keep a
- * floating address on one of three machines, each running HAProxy in front of the same two web servers.
+ * floating address on one of two or three machines, each running HAProxy in front of the same two web servers.
  *
- * The benchmark observes a stack only from outside, through the kernels' address tables and a client's requests.
+ * The benchmark observes a stack only from outside, through its answers to ARP and a client's requests.
  */
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";
+import type { Profile } from "./contenders.js";
 
 export interface Stack {
   readonly machines: readonly Machine[];
+  readonly witness?: Machine | undefined;
   /** Powers the machines on and configures the service, which may not be up yet. */
   start(): Promise<void>;
   /**
@@ -31,25 +33,9 @@ export function isClusterManager(stack: Stack): stack is ClusterManager {
   return "dc" in stack;
 }
 
-/**
- * A configuration profile.
- * - `default`: default settings, with a fence device if the stack supports one.
- * - `unfenced`: default settings without a fence device.
- * - `tuned`: shorter timeouts.
- * - `quick`: the shortest timeouts that are stable on a busy host.
- * - `limit`: the shortest possible timeouts, for dedicated hosts and links.
- */
-export type Profile = "default" | "unfenced" | "tuned" | "quick" | "limit";
-
-export function isTuned(profile: Profile): boolean {
-  return profile !== "default" && profile !== "unfenced";
-}
-
 export interface StackSettings {
   readonly lab: Lab;
   readonly profile: Profile;
   /** The path of the HAProxy configuration, which all stacks share. */
   readonly haproxyFile: string;
 }
-
-export const MACHINE_NAMES = ["lb1", "lb2", "lb3"] as const;

@@ -1,22 +1,26 @@
 /**
- * Draws service availability as SVG: one bar per scenario and stack, showing the run with the median downtime. Pure.
+ * Draws service availability as SVG: one bar per scenario and stack, showing the run with the median downtime and its
+ * figures. Pure.
  */
 import { escapeText } from "../../../src/formats/xml/printer.js";
 import type { Window } from "../../measure/outage.js";
-import type { Timeline } from "./outcome.js";
+import { CONTENDERS } from "./contenders.js";
+import type { Metrics, Timeline } from "./outcome.js";
 import type { RunResult } from "./report.js";
 
-const LABEL_WIDTH = 160;
+const LABEL_WIDTH = 170;
+const FIGURES_WIDTH = 300;
 const BAR_WIDTH = 800;
+const MARGIN = 8;
 const ROW_HEIGHT = 18;
-const AXIS_TICKS = 5;
+const MAX_AXIS_TICKS = 12;
 const AVAILABLE_COLOR = "#8c8";
 const OUTAGE_COLOR = "#c33";
 const CONFLICT_COLOR = "#e90";
 const LEGEND = [
   [AVAILABLE_COLOR, "available"],
   [OUTAGE_COLOR, "unavailable"],
-  [CONFLICT_COLOR, "address on two nodes"],
+  [CONFLICT_COLOR, "two nodes answer"],
 ] as const;
 
 export function timelineSvg(allResults: readonly RunResult[], titles: ReadonlyMap<string, string>): string {
@@ -28,17 +32,17 @@ export function timelineSvg(allResults: readonly RunResult[], titles: ReadonlyMa
   for (const scenario of [...new Set(allResults.map((each) => each.scenario))].sort()) {
     const rows = medianTimelines(allResults.filter((each) => each.scenario === scenario));
     if (rows.length === 0) continue;
-    parts.push(drawText(0, top, `${scenario}: ${titles.get(scenario)}`, "bold"));
+    parts.push(drawText(MARGIN, top, `${scenario}: ${titles.get(scenario)}`, "bold"));
     const scale = BAR_WIDTH / Math.max(...rows.map(({ timeline }) => timeline.durationMs));
-    for (const { contender, timeline } of rows) {
+    for (const { contender, timeline, metrics } of rows) {
       top += ROW_HEIGHT;
-      parts.push(drawText(0, top, contender), ...drawBar(timeline, top, scale));
+      parts.push(drawText(MARGIN, top, contender), ...drawBar(timeline, top, scale), ...drawFigures(metrics, top));
     }
     top += ROW_HEIGHT;
     parts.push(...drawAxis(top, scale));
     top += 2 * ROW_HEIGHT;
   }
-  const size = `width="${LABEL_WIDTH + BAR_WIDTH + 2 * ROW_HEIGHT}" height="${top}"`;
+  const size = `width="${LABEL_WIDTH + BAR_WIDTH + FIGURES_WIDTH}" height="${top}"`;
   return `<svg xmlns="http://www.w3.org/2000/svg" ${size} font-family="sans-serif" font-size="12">
 <title>Service availability after each fault</title>
 <rect width="100%" height="100%" fill="white"/>
@@ -47,13 +51,22 @@ ${parts.join("\n")}
 `;
 }
 
-function medianTimelines(results: readonly RunResult[]): readonly { contender: string; timeline: Timeline }[] {
-  return [...new Set(results.map(({ contender }) => contender))].flatMap((contender) => {
+function medianTimelines(results: readonly RunResult[]): readonly (RunResult & { timeline: Timeline })[] {
+  return CONTENDERS.flatMap(({ name: contender }) => {
     const runs = results.filter((each) => each.contender === contender && each.timeline);
     const sorted = runs.sort((a, b) => (a.metrics.downtime ?? 0) - (b.metrics.downtime ?? 0));
-    const timeline = sorted[(sorted.length - 1) >> 1]?.timeline;
-    return timeline ? [{ contender, timeline }] : [];
+    const median = sorted[(sorted.length - 1) >> 1];
+    return median?.timeline ? [{ ...median, timeline: median.timeline }] : [];
   });
+}
+
+function drawFigures({ downtime = 0, failed, conflict }: Metrics, top: number): readonly string[] {
+  const left = LABEL_WIDTH + BAR_WIDTH + MARGIN;
+  return [
+    drawText(left, top, `${Math.round(downtime)} ms`, "bold"),
+    ...(failed === undefined ? [] : [drawText(left + 70, top, `${failed} failed`)]),
+    ...(conflict ? [drawText(left + 150, top, `two for ${Math.ceil(conflict)} ms`)] : []),
+  ];
 }
 
 /** Periods with two holders are a stripe at the bottom of the bar, because the service may still be available. */
@@ -74,9 +87,10 @@ function drawBox(x: number, line: number, width: number, color: string, height =
 }
 
 function drawAxis(top: number, scale: number): readonly string[] {
-  return Array.from({ length: AXIS_TICKS + 1 }, (_, index) => {
-    const x = (BAR_WIDTH / AXIS_TICKS) * index;
-    return drawText(LABEL_WIDTH + x, top, `${(x / scale / 1000).toFixed(1)} s`);
+  const seconds = BAR_WIDTH / scale / 1000;
+  const step = Math.ceil(seconds / MAX_AXIS_TICKS);
+  return Array.from({ length: Math.floor(seconds / step) + 1 }, (_, index) => {
+    return drawText(LABEL_WIDTH + index * step * 1000 * scale, top, `${index * step} s`);
   });
 }
 

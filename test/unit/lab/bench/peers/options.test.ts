@@ -7,7 +7,14 @@ test("a name also selects all names that extend it after a dash", () => {
   assert.deepEqual([...letters].sort(), ["A", "A-DC", "C"]);
   assert.deepEqual(
     contenders.map(({ name }) => name),
-    ["quorate-tuned", "keepalived-default", "keepalived-tuned", "keepalived-limit"],
+    [
+      "quorate-tuned",
+      "keepalived-default",
+      "keepalived-tuned",
+      "keepalived-limit",
+      "keepalived-pair-default",
+      "keepalived-pair-tuned",
+    ],
   );
 });
 
@@ -35,4 +42,22 @@ test("completed scenarios are not run again", () => {
 test("the long idle scenario runs only on request", () => {
   assert.ok(!parseOptions([]).letters.includes("I"));
   assert.deepEqual(parseOptions(["--only", "I"]).letters, ["I"]);
+});
+
+test("the quick mode cuts the power five times per stack, and runs each other fault once", () => {
+  const batches = remainingBatches(parseOptions(["--quick"]), []);
+  const lettersOf = (name: string) =>
+    batches.flatMap(({ contender, pendingScenarios }) => (contender.name === name ? pendingScenarios : [])).sort();
+  const powerCuts = ["A", "A", "A", "A", "A"];
+  assert.deepEqual(lettersOf("keepalived-default"), powerCuts);
+  assert.deepEqual(lettersOf("quorate-witness-fast"), [
+    ...powerCuts,
+    "A-DC",
+    "D-SILENT",
+    "E",
+    "J",
+    "J-DC",
+    "J-WITNESS",
+  ]);
+  assert.ok(!lettersOf("quorate-lease-fast").includes("J-WITNESS"));
 });
