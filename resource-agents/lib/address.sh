@@ -153,7 +153,7 @@ parse_placement() {
 }
 
 # Fails the action if another host answers for an address in $missing. Invalidates the neighbour entry, makes the kernel
-# resolve it again (ARP or neighbour solicitation), and deletes the result.
+# resolve it again (ARP or neighbour solicitation), and deletes the result. Sets $probed to the addresses checked.
 require_no_conflict() {
   parse_centiseconds "$OCF_RESKEY_conflict_wait"
   [ -n "$missing" ] && [ "$cs" -gt 0 ] || return 0
@@ -169,6 +169,7 @@ require_no_conflict() {
   done <<END
 $neighbour_entries
 END
+  probed=$missing
 }
 
 # run_ip_neigh COMMAND...: runs each `ip neigh` COMMAND for each address in $missing, with `ADDRESS dev NIC` in place of

@@ -18,6 +18,7 @@ import { waitForOwnAddress } from "./config/own-address.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
+import { LeaseGate } from "./gate/lease-gate.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
 import { CarrierWatch } from "./links/carrier-watch.js";
@@ -29,7 +30,7 @@ import { PeerLinks } from "./links/peer-links.js";
 import { runPreflight } from "./links/preflight.js";
 import type { ListenerHost } from "./links/psk-listener.js";
 import type { Logger } from "./log.js";
-import { type EffectHost, Loop } from "./loop.js";
+import { clock, type EffectHost, Loop } from "./loop.js";
 import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
 import { claimDirectory } from "./system/claim-directory.js";
@@ -66,6 +67,7 @@ interface Components {
   readonly carriers: CarrierWatch;
   readonly executor: ExecutorProxy;
   readonly lifetimes: AddressLifetimes;
+  readonly gate: LeaseGate;
   readonly ipc: IpcProxy;
   readonly witness: WitnessClient;
   readonly watchdog: WatchdogDevice | undefined;
@@ -125,9 +127,8 @@ export class Daemon {
       onWaiting: () => notifier.reportWaitingForAddress(),
     });
     const links = await this.openLinks(loop, store.incarnation);
-    const lifetimes = new AddressLifetimes();
-    this.closers.unshift(() => lifetimes.close());
-    const executor = this.startExecutor(loop, lifetimes);
+    const leases = this.openLeases(loop);
+    const executor = this.startExecutor(loop, leases);
     store.openArchive(config.stateDir, config.runDir);
     const host: IpcProxyHost = {
       request: (id, author, request) => loop.input({ kind: "request", id, author, request }),
@@ -157,20 +158,37 @@ export class Daemon {
       notifier.reportSoon(() => loop.state());
     };
     loop.run(
-      this.effectHost(loop, { store, ...links, executor, lifetimes, ipc, witness, watchdog, membershipFile }, onChange),
+      this.effectHost(loop, { store, ...links, executor, ...leases, ipc, witness, watchdog, membershipFile }, onChange),
     );
     // Ready means that commands work. Waiting for quorum would hold up the boot of the first node.
     notifier.report(loop.state());
   }
 
+  private openLeases(loop: Loop): Pick<Components, "lifetimes" | "gate"> {
+    const lifetimes = new AddressLifetimes();
+    const gate = new LeaseGate({
+      now: () => clock.now(),
+      report: (problem) => loop.input({ kind: "lease-gate", ...(problem === undefined ? {} : { problem }) }),
+      warn: (message) => this.logger.warn(message),
+    });
+    this.closers.unshift(
+      () => gate.close(),
+      () => lifetimes.close(),
+    );
+    return { lifetimes, gate };
+  }
+
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
-  private startExecutor(loop: Loop, lifetimes: AddressLifetimes): ExecutorProxy {
+  private startExecutor(loop: Loop, { lifetimes, gate }: Pick<Components, "lifetimes" | "gate">): ExecutorProxy {
     const events: ExecutorEvents = {
       processGone: (resource) => loop.input({ kind: "process-exited", resource }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
       handoverData: (resource, text) => loop.input({ kind: "handover-data", resource, text }),
-      addressesChanged: async (resource, addresses) => lifetimes.track(resource, addresses),
+      addressesChanged: async (resource, addresses) => {
+        lifetimes.track(resource, addresses);
+        gate.track(resource, addresses);
+      },
     };
     const { runDir, stateDir } = this.settings.config;
     const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir) };
@@ -263,7 +281,7 @@ export class Daemon {
       sendHeartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
-      runOperation: (operation) => executor.runOperation(operation),
+      runOperation: (operation) => components.gate.around(operation, () => executor.runOperation(operation)),
       checkReadiness: (operation) => executor.checkReadiness(operation),
       runFenceAgent: (run) => executor.runFenceAgent(run),
       runScheduler: (job) => store.runScheduler(job),
@@ -297,7 +315,11 @@ export class Daemon {
       setRoute: (peer, links) => messages.route(peer, links),
       probeMachine: (addresses, onResponse) => probeMachine(addresses, config.port, onResponse),
       announceAddresses: () => executor.notify("announceAddresses"),
-      setAddressLifetime: (resource, seconds) => components.lifetimes.set(resource, seconds),
+      setLease: (resource, seconds, gateUntil) => {
+        components.gate.setLease(resource, seconds, gateUntil);
+        components.lifetimes.set(resource, seconds);
+      },
+      useLeaseGate: (enabled) => components.gate.setEnabled(enabled),
       storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),
       runAlert: (run) => executor.notify("alert", run),
       notifyChanged,

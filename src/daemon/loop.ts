@@ -43,7 +43,8 @@ import type { WitnessRequest } from "../core/witness/messages.js";
 import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
-const clock = new SteadyClock();
+/** The monotonic clock of the node, and so of the deadlines in its effects. */
+export const clock = new SteadyClock();
 
 /** Longer delays make setTimeout fire immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -70,7 +71,8 @@ export interface EffectHost {
   readonly announceAddresses: () => void;
   /** Calls `onResponse` if the machine responds at one of the addresses. */
   readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
-  readonly setAddressLifetime: (resource: ResourceId, seconds: number) => void;
+  readonly setLease: (resource: ResourceId, seconds: number, gateUntil: number | undefined) => void;
+  readonly useLeaseGate: (enabled: boolean) => void;
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;
   /** Returns an error message, or undefined on success. */
@@ -260,9 +262,10 @@ export class Loop {
         host.announceAddresses();
         break;
       case "lease":
-        host.setAddressLifetime(effect.resource, effect.seconds);
+        host.setLease(effect.resource, effect.seconds, effect.gateUntil);
         break;
       case "use-lease-gate":
+        host.useLeaseGate(effect.enabled);
         break;
       case "handover-data":
         host.storeHandoverData(effect.resource, effect.text);

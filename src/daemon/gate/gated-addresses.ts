@@ -1,0 +1,80 @@
+/** Tracks what the lease gate should contain, what it does contain, and when it must next be updated. No I/O. */
+import { isIP, SocketAddress } from "node:net";
+import type { Millis } from "../../core/model/duration.js";
+import type { ResourceId } from "../../core/model/names.js";
+
+/** How long an address stays guarded after its lifetime. Half of it covers a deferred update. */
+const GUARD_SLACK_MS: Millis = 1000;
+/** An extension is deferred until half of the lease is left, but at least this much, because each costs CPU time. */
+const MIN_RESERVE_MS: Millis = 300;
+
+/** Monotonic times. */
+export interface GateLease {
+  readonly openUntil: Millis;
+  readonly guardedUntil: Millis;
+  readonly reserveMs: Millis;
+}
+
+export type GateContents = ReadonlyMap<string, GateLease>;
+
+export class GatedAddresses {
+  private readonly addresses = new Map<ResourceId, readonly string[]>();
+  private readonly leases = new Map<ResourceId, GateLease & { readonly releaseAt?: Millis }>();
+
+  /** Ignores words that are not IP addresses, which the agent refuses. */
+  setAddresses(resource: ResourceId, words: readonly string[]): void {
+    const addresses = words.filter((word) => isIP(word) !== 0 && !word.includes("%")).map(canonical);
+    if (addresses.length > 0) this.addresses.set(resource, addresses);
+    else this.addresses.delete(resource);
+  }
+
+  /** Applies a `lease` effect. */
+  setLease(resource: ResourceId, seconds: number, gateUntil: Millis | undefined, now: Millis): void {
+    if (gateUntil !== undefined && Number.isFinite(gateUntil + seconds)) {
+      this.leases.set(resource, {
+        openUntil: gateUntil,
+        guardedUntil: Math.max(gateUntil, now + 1000 * Math.max(1, seconds)) + GUARD_SLACK_MS,
+        reserveMs: Math.max(MIN_RESERVE_MS, (gateUntil - now) / 2),
+      });
+    } else if (seconds === 0 && this.leases.has(resource)) {
+      // The address is removed asynchronously, and a delayed renewal of its lifetime can bring it back for a second.
+      const releaseAt = now + 1000 + GUARD_SLACK_MS;
+      this.leases.set(resource, { openUntil: 0, guardedUntil: releaseAt, reserveMs: 0, releaseAt });
+    } else {
+      this.leases.delete(resource);
+    }
+  }
+
+  wanted(now: Millis): GateContents {
+    const contents = new Map<string, GateLease>();
+    for (const [resource, lease] of this.leases) {
+      if (lease.releaseAt !== undefined && lease.releaseAt <= now) this.leases.delete(resource);
+      else {
+        // A renamed resource shares its addresses with its predecessor for a moment.
+        for (const address of this.addresses.get(resource) ?? [])
+          if (lease.openUntil >= (contents.get(address)?.openUntil ?? 0)) contents.set(address, lease);
+      }
+    }
+    return contents;
+  }
+
+  /** The time at which a gate that contains `applied` must be updated, or Infinity. */
+  nextUpdateAt(applied: GateContents, now: Millis): Millis {
+    const wanted = this.wanted(now);
+    if ([...applied.keys()].some((address) => !wanted.has(address))) return now;
+    return Math.min(
+      ...[...wanted].map(([address, lease]) => dueAt(lease, applied.get(address), now)),
+      ...[...this.leases.values()].map(({ releaseAt }) => releaseAt ?? Number.POSITIVE_INFINITY),
+    );
+  }
+}
+
+function dueAt(wanted: GateLease, applied: GateLease | undefined, now: Millis): Millis {
+  if (!applied || wanted.openUntil < applied.openUntil) return now;
+  if (wanted.guardedUntil - applied.guardedUntil >= GUARD_SLACK_MS / 2) return now;
+  return wanted.openUntil > applied.openUntil ? applied.openUntil - wanted.reserveMs : Number.POSITIVE_INFINITY;
+}
+
+function canonical(address: string): string {
+  return new SocketAddress({ address, family: isIP(address) === 6 ? "ipv6" : "ipv4" }).address;
+}

@@ -1,0 +1,222 @@
+/**
+ * The lease gate: nftables rules that silence a leased address at its deadline, without any action by the daemon.
+ * docs/internals/lease-gate.md has the design.
+ *
+ * Never: an update opens the gate beyond its deadline, however late nft executes it; the main loop waits for nft.
+ */
+import { randomInt } from "node:crypto";
+import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { ResourceId } from "../../core/model/names.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import type { OperationResult } from "../../core/protocol/host-io.js";
+import { type GateContents, GatedAddresses } from "./gated-addresses.js";
+import { NftProcess } from "./nft-process.js";
+import { addNonceCommand, installCommands, uninstallCommands, updateCommands } from "./rules.js";
+
+/** The lifetime of the nonce in successive attempts at one update. The gate closes early by up to this much. */
+const NONCE_MS: readonly Millis[] = [14, 20, 40, 80, 160];
+const RESPONSE_TIMEOUT_MS: Millis = 200;
+/** The first transaction may have to load kernel modules. */
+const SETUP_TIMEOUT_MS: Millis = 5000;
+/** The delays before nft is restarted after successive failures. */
+const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
+/** The backoff is reset after this long without a failure. */
+const STABLE_MS: Millis = 30_000;
+
+const REMEDY = "the lease gate needs the package nftables and Linux 5.13 or later";
+
+export interface LeaseGateHost {
+  /** The clock of the deadlines. */
+  readonly now: () => Millis;
+  /** Called when the gate is confirmed (without a problem), and whenever the problem changes. */
+  readonly report: (problem: string | undefined) => void;
+  readonly warn: (message: string) => void;
+}
+
+export class LeaseGate {
+  private readonly gated = new GatedAddresses();
+  private applied: GateContents = new Map();
+  private isEnabled = false;
+  private nft: NftProcess | undefined;
+  private status: "off" | "confirmed" | { readonly problem: string } = "off";
+  /** All work with nft is serialized on this promise. */
+  private queue: Promise<void> = Promise.resolve();
+  private isUpdateQueued = false;
+  /** Operations that wait for an update. Later ones must not overtake them. */
+  private heldOperations: Promise<void> | undefined;
+  private timer: NodeJS.Timeout | undefined;
+  private restartTimer: NodeJS.Timeout | undefined;
+  private failures = 0;
+  private failedAt: Millis = 0;
+  private nonce = randomInt(2 ** 31);
+
+  constructor(private readonly host: LeaseGateHost) {}
+
+  setEnabled(enabled: boolean): void {
+    if (enabled === this.isEnabled) return;
+    this.isEnabled = enabled;
+    this.enqueue(() => (enabled ? this.start() : this.stop(true)));
+  }
+
+  /** Applies a `lease` effect. */
+  setLease(resource: ResourceId, seconds: number, gateUntil: Millis | undefined): void {
+    this.gated.setLease(resource, seconds, gateUntil, this.host.now());
+    this.schedule();
+  }
+
+  /** Records the addresses that an agent has reported. An empty list only means that an operation is running. */
+  track(resource: ResourceId, watched: readonly { readonly address: string }[]): void {
+    const addresses = watched.map(({ address }) => address);
+    if (addresses.length > 0) this.setAddresses(resource, addresses);
+  }
+
+  /** Calls `run` once the gate covers the addresses that the operation adds, and releases those that it removes. */
+  async around(spec: OperationSpec, run: () => Promise<OperationResult>): Promise<OperationResult> {
+    const { resource, operation, params } = spec;
+    if (["start", "migrate_from"].includes(operation) && params.CRM_meta_requires === "lease") {
+      this.setAddresses(resource, (params.ip ?? "").split(/[ ,]+/));
+      if (this.status === "confirmed") this.holdOperations();
+    }
+    if (this.heldOperations) await this.heldOperations;
+    const result = await run();
+    // After migrate_to, this node still serves its old connections from the address, but no longer answers ARP or NDP.
+    if (["stop", "migrate_to"].includes(operation) && result.kind === "exited" && result.rc === OcfRc.ok)
+      this.setAddresses(resource, []);
+    return result;
+  }
+
+  /** Addresses that outlive the daemon stay gated until their latest deadline. */
+  close(): Promise<void> {
+    this.isEnabled = false;
+    if (this.status !== "confirmed") this.nft?.kill();
+    return this.enqueue(async () => {
+      const isEmpty = this.gated.wanted(this.host.now()).size === 0;
+      if (!isEmpty) await this.update();
+      await this.stop(isEmpty);
+    });
+  }
+
+  private setAddresses(resource: ResourceId, addresses: readonly string[]): void {
+    this.gated.setAddresses(resource, addresses);
+    this.schedule();
+  }
+
+  private holdOperations(): void {
+    const held = this.queue.then(() => {
+      if (this.heldOperations === held) this.heldOperations = undefined;
+    });
+    this.heldOperations = held;
+  }
+
+  private enqueue(task: () => Promise<void>): Promise<void> {
+    this.queue = this.queue.then(task);
+    return this.queue;
+  }
+
+  private schedule(): void {
+    clearTimeout(this.timer);
+    if (!this.isEnabled || this.status !== "confirmed" || this.isUpdateQueued) return;
+    const delayMs = this.msUntilUpdate();
+    if (delayMs > 0) {
+      if (Number.isFinite(delayMs)) this.timer = setTimeout(() => this.schedule(), Math.ceil(delayMs));
+      return;
+    }
+    this.isUpdateQueued = true;
+    this.enqueue(async () => {
+      this.isUpdateQueued = false;
+      if (this.msUntilUpdate() <= 0) await this.update();
+      this.schedule();
+    });
+  }
+
+  private msUntilUpdate(): Millis {
+    const now = this.host.now();
+    return this.gated.nextUpdateAt(this.applied, now) - now;
+  }
+
+  private async start(): Promise<void> {
+    if (!this.isEnabled || this.nft) return;
+    const nft = new NftProcess((reason) => this.fail(nft, reason));
+    this.nft = nft;
+    const error = await nft.run(installCommands(), SETUP_TIMEOUT_MS);
+    if (error !== undefined) return this.fail(nft, `nft refused the rules: ${error}`);
+    // An address may be added during an update, and must be covered before the gate is confirmed.
+    do await this.update();
+    while (this.nft === nft && [...this.gated.wanted(this.host.now()).keys()].some((each) => !this.applied.has(each)));
+    if (this.nft !== nft) return;
+    this.status = "confirmed";
+    this.host.report(undefined);
+    this.schedule();
+  }
+
+  private async stop(uninstall: boolean): Promise<void> {
+    clearTimeout(this.timer);
+    clearTimeout(this.restartTimer);
+    const { nft, status } = this;
+    this.nft = undefined;
+    this.status = "off";
+    if (status === "confirmed") this.host.report("the lease gate is not in use");
+    if (uninstall) await nft?.run(uninstallCommands(), RESPONSE_TIMEOUT_MS);
+    nft?.kill();
+  }
+
+  private async update(): Promise<void> {
+    const { nft } = this;
+    if (!nft) return;
+    let error: string | undefined;
+    for (const [attempt, nonceMs] of NONCE_MS.entries()) {
+      // One failure is usually a late update. More may mean that somebody has changed the tables.
+      if (attempt > 1) await nft.run(installCommands(), RESPONSE_TIMEOUT_MS);
+      error = await this.tryUpdate(nft, nonceMs);
+      if (error === undefined) return;
+    }
+    this.fail(nft, `nft refused ${NONCE_MS.length} renewals in a row: ${error}`);
+  }
+
+  /**
+   * Timeouts count from the moment when the kernel executes the transaction. That is before the nonce expires, and the
+   * nonce expires at most `nonceMs` after nft has confirmed it. So timeouts that count from then end by the deadline.
+   */
+  private async tryUpdate(nft: NftProcess, nonceMs: Millis): Promise<string | undefined> {
+    const error = await this.addNonce(nft, nonceMs);
+    if (error !== undefined) return error;
+    const now = this.host.now();
+    const wanted = this.gated.wanted(now);
+    const timeouts = [...wanted].map(([address, { openUntil, guardedUntil }]) => {
+      return { address, openMs: openUntil - (now + nonceMs), guardedMs: guardedUntil - now };
+    });
+    const released = [...this.applied.keys()].filter((address) => !wanted.has(address));
+    const refusal = await nft.run(updateCommands(timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
+    if (refusal === undefined) this.applied = wanted;
+    return refusal;
+  }
+
+  private async addNonce(nft: NftProcess, nonceMs: Millis): Promise<string | undefined> {
+    this.nonce = (this.nonce + 1) % 2 ** 31;
+    const command = addNonceCommand(this.nonce, nonceMs);
+    if ((await nft.run([command], RESPONSE_TIMEOUT_MS)) === undefined) return undefined;
+    const error = await nft.run([...installCommands(), command], RESPONSE_TIMEOUT_MS);
+    if (error === undefined)
+      this.host.warn("restored the tables of the lease gate, which were removed, probably by a firewall reload");
+    return error;
+  }
+
+  private fail(nft: NftProcess, reason: string): void {
+    if (this.nft !== nft) return;
+    this.nft = undefined;
+    nft.kill();
+    const problem = `${reason} (${REMEDY})`;
+    const isNew = typeof this.status === "string" || this.status.problem !== problem;
+    this.status = { problem };
+    const now = this.host.now();
+    if (now - this.failedAt > STABLE_MS) this.failures = 0;
+    this.failedAt = now;
+    const delayMs = BACKOFF_MS[Math.min(this.failures++, BACKOFF_MS.length - 1)];
+    // The next process cannot take over the owned tables before this one has exited.
+    void nft.exited.then(() => {
+      if (this.isEnabled) this.restartTimer = setTimeout(() => this.enqueue(() => this.start()), delayMs);
+    });
+    if (isNew) this.host.report(problem);
+  }
+}
