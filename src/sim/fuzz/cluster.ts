@@ -52,6 +52,8 @@ const POLICIES: readonly string[] = ["stop", "stop", "freeze", "demote", "suicid
 const FENCING: readonly ConfigurationVariant["fencing"][] = ["one", "one", "fallback", "both"];
 
 const LEASED_SHARE = 1 / 8;
+/** Among the leased clusters. The others have devices, which the fault plan makes slow or broken. */
+const NO_DEVICE_SHARE = 1 / 2;
 const WATCHDOG_SHARE = 1 / 8;
 const WATCHDOG_TOKENS = 6;
 
@@ -78,6 +80,7 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides 
   const withWatchdog = overrides.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
   const watchdog = withWatchdog && !options.includes("two_node");
   const leased = overrides.leased ?? new Random(seed, "leased").chance(LEASED_SHARE);
+  const hasNoDevice = leased && !options.includes("two_node") && new Random(seed, "no device").chance(NO_DEVICE_SHARE);
   return {
     nodes: names,
     tokenMs: token,
@@ -87,7 +90,7 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides 
     ...configureFencing(
       names,
       { noQuorumPolicy, ...(leased ? { leased } : {}) },
-      watchdog ? undefined : fencing,
+      watchdog ? undefined : hasNoDevice ? "none" : fencing,
       token,
     ),
   };

@@ -11,9 +11,10 @@ export interface ConfigurationVariant {
   readonly noQuorumPolicy: string;
   /**
    * `one`: a single device. `fallback`: a second device is tried if the first fails. `both`: two devices must both
-   * succeed. `watchdog`: no device, and a watchdog in every machine.
+   * succeed. `watchdog`: no device, and a watchdog in every machine. `none`: no device, so only the leased address and
+   * its proxies run.
    */
-  readonly fencing: "one" | "fallback" | "both" | "watchdog";
+  readonly fencing: "one" | "fallback" | "both" | "watchdog" | "none";
   /** `stonith-watchdog-timeout`, for watchdog fencing. */
   readonly watchdogTimeoutMs?: Millis;
   /** Whether the address has `requires=lease`. */
@@ -51,13 +52,19 @@ export function fuzzConfiguration(nodes: readonly NodeName[], variant: Configura
   return {
     ...SERVICE,
     properties: { "stonith-timeout": "20s", "no-quorum-policy": variant.noQuorumPolicy, ...watchdog },
-    resources: [...devices(variant).map(fenceDevice), ...(variant.leased ? LEASED_RESOURCES : SERVICE.resources)],
+    resources: [...devices(variant).map(fenceDevice), ...services(variant)],
     fencingTopology: nodes.flatMap((target) => levels(target, variant)),
   };
 }
 
+function services({ leased, fencing }: ConfigurationVariant): Configuration["resources"] {
+  if (!leased) return SERVICE.resources;
+  if (fencing !== "none") return LEASED_RESOURCES;
+  return LEASED_RESOURCES.map((each) => (each.id === "proxies" ? { ...each, meta: { requires: "quorum" } } : each));
+}
+
 function devices({ fencing }: ConfigurationVariant): readonly string[] {
-  if (fencing === "watchdog") return [];
+  if (fencing === "watchdog" || fencing === "none") return [];
   return fencing === "one" ? FUZZ_DEVICES.slice(0, 1) : FUZZ_DEVICES;
 }
 
@@ -65,6 +72,7 @@ function levels(target: NodeName, { fencing }: ConfigurationVariant): readonly F
   switch (fencing) {
     case "one":
     case "watchdog":
+    case "none":
       return [];
     case "fallback":
       return FUZZ_DEVICES.map((device, index) => ({ target, index: index + 1, devices: [device] }));

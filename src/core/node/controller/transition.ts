@@ -40,6 +40,7 @@ import { abortTransition } from "./abort.js";
 import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
+import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";
 import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
@@ -54,7 +55,8 @@ export function advanceTransition(context: StepContext): void {
     startRevalidation(context);
     const transition = context.dc.transition;
     if (transition && !canFinish(context, transition)) {
-      if (!dispatchReadyActions(context, transition) && !abortIfOnlyDelayed(context, transition)) return;
+      if (dispatchReadyActions(context, transition)) continue;
+      if (!abortIfOnlyDelayed(context, transition) && !abortIfOnlyFencing(context, transition)) return;
     } else if (transition) {
       finishTransition(context, transition);
     } else if (context.dc.rescheduleReason !== undefined && context.dc.schedulerRun === undefined) {
@@ -168,12 +170,12 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
   setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
   logNewWarnings(context, plan);
   publishRetries(context, plan.retries);
-  if (plan.graph.actions.length === 0) return !clearOneShotRequests(context);
+  if (plan.graph.actions.length === 0) return !clearOneShotRequests(context, plan);
   const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
   setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
   logTransitionStart(context, transition, plan, reason);
   journalTransitionStart(context, transition, plan, reason);
-  return false;
+  return waitsOnlyForFencing(context, transition) && !clearOneShotRequests(context, plan);
 }
 
 /** Time until the scheduler runs again without an event; Infinity for never. */
@@ -245,10 +247,11 @@ function formatSummaryLine(line: SummaryLine): string {
   return `${line.change} ${line.subject}${from}${to}`;
 }
 
-/** Removes the one-shot requests after a run that found nothing to do. Returns false if there were none. */
-function clearOneShotRequests(context: StepContext): boolean {
-  if (context.state.status.oneShotRequests.length === 0) return false;
-  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests: [] }], { kind: "nothing" });
+/** Removes the one-shot requests for which a run found nothing to do. Returns false if there were none. */
+function clearOneShotRequests(context: StepContext, { graph }: TransitionPlan): boolean {
+  const oneShotRequests = unfinishedRequests(context, graph);
+  if (oneShotRequests.length === context.state.status.oneShotRequests.length) return false;
+  changeStatus(context, [{ kind: "one-shot-requests", oneShotRequests }], { kind: "nothing" });
   abortTransition(context, cause("requests-done", [], "pending move, restart and fence requests completed"));
   return true;
 }

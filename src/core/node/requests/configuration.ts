@@ -14,6 +14,7 @@ import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { requestClient } from "./common.js";
+import { newLeaseError } from "./new-leases.js";
 
 export function replaceConfiguration(
   context: StepContext,
@@ -74,7 +75,10 @@ function writeConfiguration(
       "give the parameter its real value, then run `crm resource secret RESOURCE stash PARAMETER`";
     return { code: "invalid", message };
   }
-  const fencingError = watchdogConfigError(context, configuration) ?? panicConfigError(context, configuration);
+  const fencingError =
+    watchdogConfigError(context, configuration) ??
+    panicConfigError(context, configuration) ??
+    newLeaseError(context, configuration);
   if (fencingError) return { code: "invalid", message: fencingError };
   const { layout, layoutBefore } = context.dc.revision;
   const client = requestClient(queued);
