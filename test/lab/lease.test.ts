@@ -7,7 +7,6 @@ import { SITE_ADDRESS } from "../../lab/services/site.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 const LEASED_CONFIGURATION = stringify({
-  properties: { "stonith-enabled": false },
   rsc_defaults: { "resource-stickiness": 100 },
   resources: {
     vip: {

@@ -192,3 +192,25 @@ test("an unmanaged resource on a lost node causes no violation for its dependent
   const unmanaged = withMeta(converged(newCluster("order o a b")), "a", { "is-managed": "false" });
   assert.deepEqual(runWithMutant(withState(unmanaged, "n2", "lost")).violations, []);
 });
+
+test("without a device, the verifier rejects a start during a lease, and the start of a resource that needs fencing", () => {
+  const text = ["primitive vip Dummy meta requires=lease", "primitive db Dummy"];
+  const state = withState(cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 })), "n2", "lost");
+  const input = { ...snapshotToInput(toSnapshot(state)), leases: "running" as const };
+  const violations = (mutant?: Mutant) =>
+    runScheduler(input, mutant)
+      .violations.map(({ message }) => message)
+      .join("\n");
+  const assumesExpiry: Mutant = {
+    diff: (model, solution) => diff({ ...model, input: { ...input, leases: "over" } }, solution),
+  };
+  const ignoresDevice: Mutant = {
+    compile(_input, settings, observation) {
+      const nodes = observation.nodes.map((node) => ({ ...node, unclean: undefined }));
+      return { ...compile(input, { ...settings, hasFenceDevice: true }, { ...observation, nodes }), settings };
+    },
+  };
+  assert.equal(violations(), "");
+  assert.match(violations(assumesExpiry), /start vip .* before the lease of n2 has expired/);
+  assert.match(violations(ignoresDevice), /start db .* needs a fence device/);
+});
