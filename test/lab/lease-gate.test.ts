@@ -25,10 +25,8 @@ function operation(name: string): OperationSpec {
   return { resource: "vip", agent, operation: name, interval: 0, timeoutMs: 20_000, params };
 }
 
-function signalNft(signal: NodeJS.Signals): void {
-  const nft = listProcesses(process.pid).find(({ command }) => command === "nft --interactive");
-  assert.ok(nft);
-  process.kill(nft.pid, signal);
+function nftPids(): readonly number[] {
+  return listProcesses(process.pid).flatMap(({ command, pid }) => (command === "nft --interactive" ? [pid] : []));
 }
 
 await inLab(import.meta.url, () => {
@@ -43,9 +41,12 @@ await inLab(import.meta.url, () => {
   const ping = async (address: string) => (await client.run(["ping", "-c1", "-W0.2", address])).code === 0;
   const untilOpen = () => eventually("the gate is open", async () => (await ping(VIP4)) && (await ping(VIP6)));
 
-  async function openGate(): Promise<void> {
+  async function openGate(maxInputBytes?: number): Promise<void> {
     reports = [];
-    gate = new LeaseGate({ now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined });
+    gate = new LeaseGate(
+      { now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined },
+      maxInputBytes,
+    );
     gate.setEnabled(true);
     await eventually("the gate is confirmed", isConfirmed);
   }
@@ -143,12 +144,44 @@ await inLab(import.meta.url, () => {
     ] as const) {
       await start(0);
       reports.length = 0;
-      signalNft(signal);
+      for (const pid of nftPids()) process.kill(pid, signal);
       renew(LONG_MS);
       await eventually("the gate is confirmed again", isConfirmed);
       assert.match(reports[0] ?? "", problem);
       await untilOpen();
     }
+  });
+
+  test("a missing nft is reported, does not block the address for long, and is used once it is back", async () => {
+    await start(0, 1);
+    const program = (await runOrFail(["sh", "-c", "command -v nft"])).trim();
+    await runOrFail(["mount", "--bind", "/dev/null", program]);
+    try {
+      for (const pid of nftPids()) process.kill(pid, "SIGKILL");
+      await eventually("it is reported", () => /nft is not installed/.test(reports.at(-1) ?? ""));
+      await start(LONG_MS);
+      await untilOpen();
+    } finally {
+      await runOrFail(["umount", program]);
+    }
+    await eventually("the gate is confirmed again", isConfirmed);
+    await start(0);
+    await assertSilent();
+  });
+
+  test("nft is replaced before its history grows large, and the gate keeps working", async () => {
+    await gate.close();
+    await openGate(30_000);
+    const old = nftPids();
+    await eventually("nft is replaced", async () => {
+      await start(0);
+      await start(LONG_MS);
+      return !nftPids().some((pid) => old.includes(pid));
+    });
+    await untilOpen();
+    await start(0);
+    await runOrFail(["nft", "flush", "ruleset"]);
+    await assertSilent();
   });
 
   test("a gate that nobody maintains, or that a saved ruleset restores, opens after the address lifetime", async () => {

@@ -12,7 +12,7 @@ import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
 import { type GateContents, GatedAddresses } from "./gated-addresses.js";
 import { NftProcess } from "./nft-process.js";
-import { addNonceCommand, installCommands, uninstallCommands, updateCommands } from "./rules.js";
+import { addNonceCommand, disownCommands, installCommands, uninstallCommands, updateCommands } from "./rules.js";
 
 /** The lifetime of the nonce in successive attempts at one update. The gate closes early by up to this much. */
 const NONCE_MS: readonly Millis[] = [14, 20, 40, 80, 160];
@@ -23,6 +23,9 @@ const SETUP_TIMEOUT_MS: Millis = 5000;
 const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
 /** The backoff is reset after this long without a failure. */
 const STABLE_MS: Millis = 30_000;
+
+/** nft is replaced after this much input, to bound its memory. A renewal of one address takes about 1.5 kB. */
+const MAX_INPUT_BYTES = 8 << 20;
 
 const REMEDY = "the lease gate needs the package nftables and Linux 5.13 or later";
 
@@ -51,7 +54,10 @@ export class LeaseGate {
   private failedAt: Millis = 0;
   private nonce = randomInt(2 ** 31);
 
-  constructor(private readonly host: LeaseGateHost) {}
+  constructor(
+    private readonly host: LeaseGateHost,
+    private readonly maxInputBytes = MAX_INPUT_BYTES,
+  ) {}
 
   setEnabled(enabled: boolean): void {
     if (enabled === this.isEnabled) return;
@@ -126,7 +132,23 @@ export class LeaseGate {
     this.enqueue(async () => {
       this.isUpdateQueued = false;
       if (this.msUntilUpdate() <= 0) await this.update();
+      if (this.nft && this.nft.bytesSent > this.maxInputBytes) void this.replace(this.nft);
       this.schedule();
+    });
+  }
+
+  /** Renewals continue while the successor starts. The ordinary tables keep the gate confirmed during the switch. */
+  private async replace(old: NftProcess): Promise<void> {
+    old.bytesSent = 0;
+    const next: NftProcess = new NftProcess((reason) => this.fail(next, reason));
+    const isReady = (await next.run([], SETUP_TIMEOUT_MS)) === undefined;
+    await this.enqueue(async () => {
+      if (isReady && this.nft === old) await old.run(disownCommands(), RESPONSE_TIMEOUT_MS);
+      if (!isReady || this.nft !== old) return next.kill();
+      this.nft = next;
+      await next.run(installCommands(), RESPONSE_TIMEOUT_MS);
+      await this.update();
+      old.kill();
     });
   }
 

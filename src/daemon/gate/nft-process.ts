@@ -6,17 +6,10 @@ import { trySpawn } from "../../agents/try-spawn.js";
 import type { Millis } from "../../core/model/duration.js";
 import { PRIORITY } from "../system/priority.js";
 
-/**
- * nft must die with the daemon even if it is stopped, because nobody else can remove the tables that it owns. Its line
- * editor (libedit or readline) would keep every line in memory.
- */
+/** nft must die with the daemon even if it is stopped, because nobody else can remove the tables that it owns. */
 const SCRIPT = `chrt --rr --pid ${PRIORITY} $$ 2>/dev/null
 command -v nft >/dev/null || { echo "nft is not installed"; exit 1; }
-EDITRC=/dev/fd/3 INPUTRC=/dev/fd/4 exec setpriv --pdeathsig KILL nft --interactive 2>&1 3<<A 4<<B
-history size 1
-A
-set history-size 1
-B`;
+exec setpriv --pdeathsig KILL nft --interactive 2>&1`;
 
 const ENVIRONMENT = {
   PATH: SEARCH_PATH,
@@ -35,6 +28,8 @@ const MARKER = /payload expression[^\n]*bits/;
 export class NftProcess {
   /** Resolves when the process is gone, and its tables with it. */
   readonly exited: Promise<void>;
+  /** nft keeps all its input in memory, as the history of its line editor. */
+  bytesSent = 0;
   private readonly child: ChildProcessByStdio<Writable, Readable, null> | undefined;
   private output = "";
   private failure: string | undefined;
@@ -62,7 +57,9 @@ export class NftProcess {
     return new Promise((resolve) => {
       this.complete = resolve;
       this.armTimeout(timeoutMs);
-      this.child?.stdin.write(`${commands.join("; ")}\n${MARKER_COMMAND}\n`);
+      const lines = `${commands.join("; ")}\n${MARKER_COMMAND}\n`;
+      this.bytesSent += lines.length;
+      this.child?.stdin.write(lines);
     });
   }
 

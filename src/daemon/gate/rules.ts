@@ -66,6 +66,11 @@ export function uninstallCommands(): readonly string[] {
   return TABLES.flatMap(({ table, isOwned }) => (isOwned ? [] : [`add table ${table}`, `delete table ${table}`]));
 }
 
+/** Lets another process create the owned tables. */
+export function disownCommands(): readonly string[] {
+  return TABLES.flatMap(({ table, isOwned }) => (isOwned ? [`delete table ${table}`] : []));
+}
+
 export function addNonceCommand(nonce: number, timeoutMs: Millis): string {
   return `add element ${NONCES} { ${nonce} timeout ${Math.floor(timeoutMs)}ms }`;
 }
