@@ -1197,6 +1197,7 @@ export namespace quorate {
         keyRotation?: (quorate.KeyRotation.$Properties|null);
         peers: quorate.PeerReport.$Properties[];
         mismatches?: (quorate.Mismatches.$Properties|null);
+        fileTokenMs?: (number|null);
         static encode(message: quorate.ClusterState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterState & quorate.ClusterState.$Shape;
     }
@@ -1221,6 +1222,7 @@ export namespace quorate {
             keyRotation?: (quorate.KeyRotation.$Properties|null);
             peers?: (quorate.PeerReport.$Properties[]|null);
             mismatches?: (quorate.Mismatches.$Properties|null);
+            fileTokenMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -1242,6 +1244,7 @@ export namespace quorate {
           keyRotation?: quorate.KeyRotation.$Shape|null;
           peers?: quorate.PeerReport.$Shape[]|null;
           mismatches?: quorate.Mismatches.$Shape|null;
+          fileTokenMs?: number|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -1684,6 +1687,29 @@ export namespace quorate {
         type $Shape = quorate.Refused.$Properties;
     }
 
+    interface ITiming extends quorate.Timing.$Properties {
+    }
+
+    class Timing {
+        constructor(properties?: quorate.Timing.$Properties);
+        $unknowns?: Uint8Array[];
+        minMs: number;
+        tokenMs: number;
+        maxMs: number;
+        static encode(message: quorate.Timing.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Timing & quorate.Timing.$Shape;
+    }
+
+    namespace Timing {
+        interface $Properties {
+            minMs?: (number|null);
+            tokenMs?: (number|null);
+            maxMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Timing.$Properties;
+    }
+
     interface IMembershipConfig extends quorate.MembershipConfig.$Properties {
     }
 
@@ -1958,6 +1984,7 @@ export namespace quorate {
         credentials?: (quorate.Credentials.$Properties|null);
         requestId?: (string|null);
         revertsParent?: (boolean|null);
+        timing?: (quorate.Timing.$Properties|null);
         static encode(message: quorate.Revision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Revision & quorate.Revision.$Shape;
     }
@@ -1977,6 +2004,7 @@ export namespace quorate {
             credentials?: (quorate.Credentials.$Properties|null);
             requestId?: (string|null);
             revertsParent?: (boolean|null);
+            timing?: (quorate.Timing.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -1993,6 +2021,7 @@ export namespace quorate {
           credentials?: quorate.Credentials.$Shape|null;
           requestId?: string|null;
           revertsParent?: boolean|null;
+          timing?: quorate.Timing.$Shape|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -5150,6 +5179,7 @@ export namespace quorate {
         requiredLevel?: (number|null);
         tokenMs?: (number|null);
         hasWrongKeyFile?: (boolean|null);
+        timing?: (quorate.Timing.$Properties|null);
         static encode(message: quorate.PeerInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerInfo & quorate.PeerInfo.$Shape;
     }
@@ -5162,6 +5192,7 @@ export namespace quorate {
             requiredLevel?: (number|null);
             tokenMs?: (number|null);
             hasWrongKeyFile?: (boolean|null);
+            timing?: (quorate.Timing.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.PeerInfo.$Properties;

@@ -4942,6 +4942,7 @@ export const quorate = $root.quorate = (() => {
         ClusterState.prototype.keyRotation = null;
         ClusterState.prototype.peers = $util.emptyArray;
         ClusterState.prototype.mismatches = null;
+        ClusterState.prototype.fileTokenMs = null;
 
         let $oneOfFields;
 
@@ -4978,6 +4979,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(ClusterState.prototype, "_mismatches", {
             get: $util.oneOfGetter($oneOfFields = ["mismatches"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterState.prototype, "_fileTokenMs", {
+            get: $util.oneOfGetter($oneOfFields = ["fileTokenMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -5027,6 +5034,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.KeyRotation.encode(message.keyRotation, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.mismatches != null && $Object.hasOwnProperty.call(message, "mismatches"))
                 $root.quorate.Mismatches.encode(message.mismatches, writer.uint32(402).fork(), _depth + 1).ldelim();
+            if (message.fileTokenMs != null && $Object.hasOwnProperty.call(message, "fileTokenMs"))
+                writer.uint32(481).double(message.fileTokenMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -5196,6 +5205,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.mismatches = $root.quorate.Mismatches.decode(reader, reader.size(), $undefined, _depth + 1, message.mismatches);
                         message._mismatches = "mismatches";
+                        continue;
+                    }
+                case 60: {
+                        if (wireType !== 1)
+                            break;
+                        message.fileTokenMs = reader.double();
+                        message._fileTokenMs = "fileTokenMs";
                         continue;
                     }
                 }
@@ -7081,6 +7097,112 @@ export const quorate = $root.quorate = (() => {
         return Refused;
     })();
 
+    quorate.Timing = (function() {
+
+        const Timing = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Timing.prototype.minMs = 0;
+        Timing.prototype.tokenMs = 0;
+        Timing.prototype.maxMs = 0;
+
+        Timing.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.minMs != null && $Object.hasOwnProperty.call(message, "minMs") && !$Object.is(message.minMs, 0))
+                writer.uint32(9).double(message.minMs);
+            if (message.tokenMs != null && $Object.hasOwnProperty.call(message, "tokenMs") && !$Object.is(message.tokenMs, 0))
+                writer.uint32(17).double(message.tokenMs);
+            if (message.maxMs != null && $Object.hasOwnProperty.call(message, "maxMs") && !$Object.is(message.maxMs, 0))
+                writer.uint32(25).double(message.maxMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Timing.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Timing();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.minMs = value;
+                        else
+                            delete message.minMs;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.tokenMs = value;
+                        else
+                            delete message.tokenMs;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.maxMs = value;
+                        else
+                            delete message.maxMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Timing;
+    })();
+
     quorate.MembershipConfig = (function() {
 
         const MembershipConfig = function (properties) {
@@ -8128,6 +8250,7 @@ export const quorate = $root.quorate = (() => {
         Revision.prototype.credentials = null;
         Revision.prototype.requestId = null;
         Revision.prototype.revertsParent = null;
+        Revision.prototype.timing = null;
 
         let $oneOfFields;
 
@@ -8179,6 +8302,12 @@ export const quorate = $root.quorate = (() => {
             set: $util.oneOfSetter($oneOfFields)
         });
 
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Revision.prototype, "_timing", {
+            get: $util.oneOfGetter($oneOfFields = ["timing"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
         Revision.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
@@ -8212,6 +8341,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(242).string(message.requestId);
             if (message.revertsParent != null && $Object.hasOwnProperty.call(message, "revertsParent"))
                 writer.uint32(248).bool(message.revertsParent);
+            if (message.timing != null && $Object.hasOwnProperty.call(message, "timing"))
+                $root.quorate.Timing.encode(message.timing, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -8338,6 +8469,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.revertsParent = reader.bool();
                         message._revertsParent = "revertsParent";
+                        continue;
+                    }
+                case 40: {
+                        if (wireType !== 2)
+                            break;
+                        message.timing = $root.quorate.Timing.decode(reader, reader.size(), $undefined, _depth + 1, message.timing);
+                        message._timing = "timing";
                         continue;
                     }
                 }
@@ -21993,6 +22131,7 @@ export const quorate = $root.quorate = (() => {
         PeerInfo.prototype.requiredLevel = null;
         PeerInfo.prototype.tokenMs = null;
         PeerInfo.prototype.hasWrongKeyFile = null;
+        PeerInfo.prototype.timing = null;
 
         let $oneOfFields;
 
@@ -22020,6 +22159,12 @@ export const quorate = $root.quorate = (() => {
             set: $util.oneOfSetter($oneOfFields)
         });
 
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(PeerInfo.prototype, "_timing", {
+            get: $util.oneOfGetter($oneOfFields = ["timing"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
         PeerInfo.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
@@ -22039,6 +22184,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(81).double(message.tokenMs);
             if (message.hasWrongKeyFile != null && $Object.hasOwnProperty.call(message, "hasWrongKeyFile"))
                 writer.uint32(88).bool(message.hasWrongKeyFile);
+            if (message.timing != null && $Object.hasOwnProperty.call(message, "timing"))
+                $root.quorate.Timing.encode(message.timing, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -22116,6 +22263,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.hasWrongKeyFile = reader.bool();
                         message._hasWrongKeyFile = "hasWrongKeyFile";
+                        continue;
+                    }
+                case 20: {
+                        if (wireType !== 2)
+                            break;
+                        message.timing = $root.quorate.Timing.decode(reader, reader.size(), $undefined, _depth + 1, message.timing);
+                        message._timing = "timing";
                         continue;
                     }
                 }

@@ -295,6 +295,7 @@ export class Daemon {
         witness.setKey(witnessKey(config.cluster, keys.clusterKey));
         keyFile.update(keys.clusterKey);
       },
+      setKeepaliveInterval: (intervalMs) => messages.setKeepaliveInterval(intervalMs),
       setMembership: (membership) => {
         const { nodes } = membership;
         file.update(membership);

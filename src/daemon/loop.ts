@@ -64,6 +64,7 @@ export interface EffectHost {
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
   readonly setKeyring: (keyring: Keyring) => void;
+  readonly setKeepaliveInterval: (intervalMs: number) => void;
   readonly setMembership: (membership: MembershipConfig) => void;
   /** Resolves with the problem, or undefined if the test passed. */
   readonly runPreflight: (preflight: Preflight) => Promise<string | undefined>;
@@ -251,6 +252,9 @@ export class Loop {
         break;
       case "membership-config":
         host.setMembership(effect.layout);
+        break;
+      case "keepalive-interval":
+        host.setKeepaliveInterval(effect.intervalMs);
         break;
       case "route":
         host.setRoute(effect.peer, effect.links);

@@ -62,7 +62,7 @@ export function projectJournal(entries: readonly JournalEntry[], projection: Pro
 
 function projectState(state: ClusterState, projection: Projection): ClusterState {
   return {
-    ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote"),
+    ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
     ...pick(state, "links", "witness", "stalls", "peers", "faults", "keyRotation"),
     activity: projection.output(state.activity),
     layout: projectMembership(state.layout),
@@ -78,7 +78,7 @@ function projectMembership(membership: MembershipConfig): MembershipConfig {
 
 function projectRevision(revision: Revision, projection: Projection): Revision {
   return {
-    ...pick(revision, "version", "parent", "author", "time", "featureLevel"),
+    ...pick(revision, "version", "parent", "author", "time", "featureLevel", "timing"),
     comment: projection.comment(revision.comment),
     configuration: projection.configuration(revision.configuration),
     ...(revision.layout && { layout: projectMembership(revision.layout) }),

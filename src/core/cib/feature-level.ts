@@ -29,6 +29,8 @@ const FEATURES: readonly Feature[] = [
   { level: 4, name: "failure-retry-max-delay", path: ["configuration", "properties", "failure-retry-max-delay"] },
   { level: 5, name: "two-node-mode", path: ["configuration", "properties", "two-node-mode"] },
   { level: 5, name: "two-node-gateway", path: ["configuration", "properties", "two-node-gateway"] },
+  { level: 6, name: "timing", path: ["configuration", "properties", "timing"] },
+  { level: 6, name: "timing", path: ["timing"] },
 ];
 
 /** The level of a build that has these features. */

@@ -6,6 +6,7 @@
  */
 
 import type { ResourceId } from "../model/names.js";
+import type { Timing } from "../model/timing.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
 import type { MembershipConfig } from "./membership-config.js";
@@ -42,6 +43,8 @@ export interface Revision {
    * quorum under both, so that two partitions cannot be quorate under different configurations.
    */
   readonly layoutBefore?: MembershipConfig;
+  /** The timing in effect, which the DC moves towards the property `timing`. If absent, quorate.yaml applies. */
+  readonly timing?: Timing;
 }
 
 export function compareVersions(a: RevisionVersion, b: RevisionVersion): number {

@@ -3,6 +3,7 @@
 import type { RevisionVersion } from "../cib/revision.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
+import type { Timing } from "../model/timing.js";
 import type { ViewId } from "../model/view-id.js";
 import type { NodeFault } from "./faults.js";
 import type { Member } from "./view.js";
@@ -48,8 +49,10 @@ export interface PeerInfo {
   readonly featureLevel?: number;
   /** The feature level that the sender's newest revision requires. Absent means level 1. */
   readonly requiredLevel?: number;
-  /** The sender's token timeout. */
+  /** The token in the sender's quorate.yaml. */
   readonly tokenMs?: Millis;
+  /** The timing of the sender's newest revision. */
+  readonly timing?: Timing;
   /** The sender's key file no longer holds the key that it uses. */
   readonly hasWrongKeyFile?: boolean;
 }

@@ -15,6 +15,7 @@
 
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
+import type { Timing } from "../model/timing.js";
 import { detectFailures, overduePeers, recordHeartbeat, updateRoster } from "./failure-detector.js";
 import { admissionTime, countOutOfViewMembers, updateProbation } from "./flap-damping.js";
 import type { Heartbeat } from "./heartbeat.js";
@@ -29,6 +30,7 @@ import {
   type MembershipSettings,
   type MembershipState,
   type MembershipStep,
+  minTokenMs,
   NEVER,
   otherNodes,
   overdueAfterMs,
@@ -141,6 +143,8 @@ export function stepMembership(state: MembershipState, input: MembershipInput, n
       return handleEpochPersisted(state, input.epoch, input.error, now);
     case "nodes":
       return review(updateRoster(state, input.nodeIds), now);
+    case "timing":
+      return applyTiming(state, input.timing, now);
     case "incarnation-persisted":
       return handleIncarnationPersisted(state, input.error, now);
     case "exclusions":
@@ -251,6 +255,12 @@ function evict(state: MembershipState, member: Member, now: number): MembershipS
   if (peer?.incarnation !== member.incarnation || peer.gone) return { state, effects: [] };
   const peers = { ...state.peers, [member.node]: { ...peer, gone: true } };
   return review(updateState(state, { peers, candidateStale: true }), now);
+}
+
+/** Sends a heartbeat at once, because the next one may be scheduled too late for the new token. */
+function applyTiming(state: MembershipState, { tokenMs, minMs }: Timing, now: number): MembershipStep {
+  const settings = { ...state.settings, tokenMs, minTokenMs: minMs };
+  return review(updateState(state, { settings, nextHeartbeatAt: now }), now);
 }
 
 function applyExclusions(state: MembershipState, exclusions: Exclusions, now: number): MembershipStep {
@@ -476,7 +486,7 @@ function markHeartbeatSent(state: MembershipState, now: number): MembershipState
 }
 
 function urgentIntervalMs(state: MembershipState): number {
-  return state.settings.tokenMs / URGENT_HEARTBEATS_PER_TOKEN;
+  return minTokenMs(state) / URGENT_HEARTBEATS_PER_TOKEN;
 }
 
 /** An interval in milliseconds that grows with the cluster size, up to the urgent heartbeat interval. */

@@ -7,6 +7,7 @@
 
 import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
+import type { Timing } from "../model/timing.js";
 import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
 import type { Heartbeat, OverduePeer } from "./heartbeat.js";
@@ -18,6 +19,8 @@ export interface MembershipSettings {
   readonly self: NodeName;
   readonly incarnation: number;
   readonly tokenMs: number;
+  /** The shortest token that a peer may be using, which sets the heartbeat rate. Defaults to `tokenMs`. */
+  readonly minTokenMs?: number;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
 }
 
@@ -207,6 +210,7 @@ export type MembershipInput =
   | { readonly kind: "epoch-persisted"; readonly epoch: number; readonly error?: string }
   /** The cluster's node list has changed. */
   | { readonly kind: "nodes"; readonly nodeIds: Readonly<Record<NodeName, number>> }
+  | { readonly kind: "timing"; readonly timing: Timing }
   | { readonly kind: "incarnation-persisted"; readonly error?: string }
   | { readonly kind: "exclusions"; readonly exclusions: Exclusions }
   /** This node's daemon did not run for `forMs`. */
@@ -246,7 +250,11 @@ export const HEARTBEATS_PER_TOKEN = 5;
 
 /** Milliseconds between two heartbeats. */
 export function heartbeatIntervalMs(state: MembershipState): number {
-  return state.settings.tokenMs / HEARTBEATS_PER_TOKEN;
+  return minTokenMs(state) / HEARTBEATS_PER_TOKEN;
+}
+
+export function minTokenMs({ settings }: MembershipState): number {
+  return settings.minTokenMs ?? settings.tokenMs;
 }
 
 /** Milliseconds of silence after which a peer is overdue: two heartbeat intervals. */

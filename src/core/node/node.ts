@@ -11,6 +11,7 @@ import { membershipDeadline, onlyTimestampsChanged } from "../membership/members
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
 import { reconfigurationDeadline } from "./config/reconfiguration.js";
+import { timingDeadline } from "./config/timing.js";
 import { currentQuorum } from "./context/queries.js";
 import { type DcState, initialNodeState, type NodeState } from "./context/state.js";
 import { StepContext, type TransitionControl } from "./context/step-context.js";
@@ -140,6 +141,7 @@ function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
     controllerDeadline(dc, state.fencer, steppedAt),
     dampeningDeadline(dc),
     reconfigurationDeadline(dc, state.membershipConfig, steppedAt),
+    timingDeadline(dc, steppedAt),
     newNodeWaitDeadline(state, dc, steppedAt),
   );
 }

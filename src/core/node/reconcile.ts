@@ -4,6 +4,7 @@ import { commitIfWitnessStored } from "./config/commit.js";
 import { maintainCredentials } from "./config/credentials.js";
 import { updateKeyring } from "./config/key-rotation.js";
 import { applyMembershipConfig, completePreflight, maintainMembershipConfig } from "./config/reconfiguration.js";
+import { applyTiming, maintainTiming } from "./config/timing.js";
 import { isQuorate } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
@@ -39,6 +40,7 @@ export function reconcile(context: StepContext): void {
     }
     context.hasChanged = false;
     if (applyMembershipConfig(context)) driveMembership(context, { kind: "nodes", nodeIds: context.state.nodeIds });
+    if (applyTiming(context)) driveMembership(context, { kind: "timing", timing: context.state.timing });
     updateKeyring(context);
     driveWitnessClient(context);
     if (context.state.dc?.phase === "gathering") advanceJoin(context);
@@ -51,6 +53,7 @@ export function reconcile(context: StepContext): void {
       releaseCommittedMembers(context);
       updateGracePeriods(context);
       updateLeaseStatus(context);
+      maintainTiming(context);
     }
     if (context.state.dc) advanceTransition(context);
     if (context.state.dc?.phase === "ready") grantNextRestart(context);

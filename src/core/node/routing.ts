@@ -13,6 +13,7 @@ import { listJoinTokens } from "./config/credentials.js";
 import { onKeyGenerated, onWitnessKeyUpdated } from "./config/key-rotation.js";
 import { reportPreflight } from "./config/preflight.js";
 import { onNoticedRevisionPersisted, sendRevisionToNonMember } from "./config/reconfiguration.js";
+import { applyTiming, recordPeerTiming } from "./config/timing.js";
 import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { applyDampenedChanges } from "./controller/attribute-dampening.js";
@@ -181,6 +182,9 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
   recordPeerStall(context, input.from, input.heartbeat);
   recordPeerInfo(context, input.from, input.heartbeat);
+  // The heartbeat's acknowledgements must not renew a lease under an older timing than the sender's.
+  if (recordPeerTiming(context, input.heartbeat) && applyTiming(context))
+    driveMembership(context, { kind: "timing", timing: context.state.timing });
   if (input.heartbeat.acks || needsHeartbeatAcks(context.state))
     recordHeartbeatAcks(context, input.from, input.heartbeat);
   checkHeartbeatAfterExit(context, input.from, input.heartbeat.incarnation);

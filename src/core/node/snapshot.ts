@@ -27,6 +27,7 @@ export function clusterState(state: NodeState): ClusterState {
     self: settings.self,
     version: settings.version,
     layout: membershipConfig,
+    fileTokenMs: state.fileTokenMs,
     ...(view ? { view, dc: view.id.node } : {}),
     quorate: quorum?.quorate ?? false,
     quorumNote: quorum?.note ?? "not evaluated yet",

@@ -198,6 +198,8 @@ export interface ClusterState {
   readonly version: string;
   /** The membership configuration: nodes, addresses, votes and quorum options. */
   readonly layout: MembershipConfig;
+  /** The token in this node's quorate.yaml, which `revision.timing` overrides. */
+  readonly fileTokenMs?: Millis;
   readonly view?: View;
   readonly dc?: NodeName;
   readonly quorate: boolean;

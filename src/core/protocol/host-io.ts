@@ -122,6 +122,8 @@ export type NodeEffect =
   | { readonly kind: "update-witness-key"; readonly correlationId: number; readonly update: WitnessKeyUpdate }
   /** Reconfigures the links for the nodes and addresses in `layout`, the new membership configuration. */
   | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
+  /** Sets the interval of the keepalives on connections to peers. Initially it is `NodeSettings.tokenMs`. */
+  | { readonly kind: "keepalive-interval"; readonly intervalMs: Millis }
   /**
    * Completed once, by `preflight-finished`. The host keeps listening on the tested addresses for a while, and on its
    * old ones after the change, so that members may apply the change at different times.
@@ -267,7 +269,7 @@ export interface NodeSettings {
   readonly addressRepair?: AddressRepair;
   /** Greater than the incarnation of every earlier daemon on this node. */
   readonly incarnation: number;
-  /** The token timeout: a peer that sends no heartbeat for this long is lost. */
+  /** The token timeout: a peer that sends no heartbeat for this long is lost. A revision can override it. */
   readonly tokenMs: Millis;
   readonly watchdog?: WatchdogSettings;
   /** The host implements the `reboot` effect. */

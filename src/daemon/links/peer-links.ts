@@ -100,7 +100,8 @@ export class PeerLinks {
   private acceptedKeys: ReadonlyMap<string, Buffer>;
   private readonly limitedLog: RateLimitedLog;
   private readonly connectionInfo = new Map<PeerConnection, ConnectionInfo>();
-  private readonly ticker: NodeJS.Timeout;
+  private ticker: NodeJS.Timeout;
+  private keepaliveMs: number;
   private closed = false;
 
   private constructor(
@@ -112,6 +113,7 @@ export class PeerLinks {
     this.limitedLog = new RateLimitedLog(logger);
     this.nodes = settings.nodes;
     this.acceptedKeys = acceptedMessageKeys(settings);
+    this.keepaliveMs = settings.tokenMs;
     this.ticker = setInterval(() => this.tick(), settings.tokenMs);
   }
 
@@ -243,6 +245,15 @@ export class PeerLinks {
     if (this.settings.mode === "active") return connections;
     const confirmed = connections.filter((connection) => connection.isConfirmed);
     return (confirmed.length > 0 ? confirmed : connections).slice(-1);
+  }
+
+  /** Follows a change of the token. Sends a keepalive at once, because the peers may have changed it already. */
+  setKeepaliveInterval(intervalMs: number): void {
+    if (this.closed || intervalMs === this.keepaliveMs) return;
+    this.keepaliveMs = intervalMs;
+    clearInterval(this.ticker);
+    this.ticker = setInterval(() => this.tick(), intervalMs);
+    this.tick();
   }
 
   private tick(): void {
@@ -409,7 +420,7 @@ export class PeerLinks {
   private connectTimeout(peer: Peer): number {
     const { length } = peer.route;
     if (length < 2) return CONNECT_TIMEOUT_MS;
-    const initialTimeoutMs = Math.max(MIN_CONNECT_TIMEOUT_MS, this.settings.tokenMs / 4);
+    const initialTimeoutMs = Math.max(MIN_CONNECT_TIMEOUT_MS, this.keepaliveMs / 4);
     return Math.min(CONNECT_TIMEOUT_MS, initialTimeoutMs * 2 ** Math.floor(peer.failures / length));
   }
 

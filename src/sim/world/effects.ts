@@ -105,6 +105,9 @@ export class Effects<State> {
       case "reply":
         this.clients.reply(daemon, effect.id, effect.response);
         return;
+      case "keepalive-interval":
+        this.world.network.keepaliveMs.set(daemon.node, effect.intervalMs);
+        return;
       case "route":
         daemon.routes.set(effect.peer, effect.links);
         this.world.network.resume();

@@ -56,6 +56,7 @@ interface Session {
 /** One direction of the connection between two daemons. */
 interface Stream {
   keepalives: number;
+  /** When the last keepalive arrived. */
   keepaliveAt: Millis;
   /** Since when TCP has not worked on the preferred link. */
   brokenSince?: Millis;
@@ -73,6 +74,9 @@ export class Network {
   readonly #links: ReadonlyMap<NodeName, ReadonlyMap<NodeName, readonly Link[]>>;
   readonly #sessions = new Map<Endpoint, Map<Endpoint, Session>>();
   readonly #streams = new WeakMap<Endpoint, WeakMap<Endpoint, Stream>>();
+
+  /** The keepalive interval of the nodes whose token has changed. */
+  readonly keepaliveMs = new Map<NodeName, Millis>();
 
   constructor(
     private readonly queue: EventQueue,
@@ -146,15 +150,20 @@ export class Network {
   /** The number of keepalives received: one per token timeout while the connection works. Computed on demand. */
   keepalives(from: Endpoint, to: Endpoint): number {
     const stream = this.#stream(from, to);
-    if (this.#sessionLink(from, to) === undefined || this.queue.now < stream.keepaliveAt) return stream.keepalives;
-    stream.keepaliveAt = this.queue.now + this.tokenMs;
+    const isDue = this.queue.now >= stream.keepaliveAt + this.#keepaliveInterval(from);
+    if (this.#sessionLink(from, to) === undefined || !isDue) return stream.keepalives;
+    stream.keepaliveAt = this.queue.now;
     return ++stream.keepalives;
+  }
+
+  #keepaliveInterval({ node }: Endpoint): Millis {
+    return this.keepaliveMs.get(node) ?? this.tokenMs;
   }
 
   #stream(from: Endpoint, to: Endpoint): Stream {
     const existing = this.#streams.get(from)?.get(to);
     if (existing) return existing;
-    const stream: Stream = { keepalives: 0, keepaliveAt: 0 };
+    const stream: Stream = { keepalives: 0, keepaliveAt: Number.NEGATIVE_INFINITY };
     this.#streams.set(from, (this.#streams.get(from) ?? new WeakMap()).set(to, stream));
     return stream;
   }
@@ -248,13 +257,13 @@ export class Network {
       stream.brokenSince = undefined;
       return best;
     }
-    if (outbound.tcp === "reset" || inbound.tcp === "reset" || this.#hasTimedOut(stream)) return route.find(works);
+    if (outbound.tcp === "reset" || inbound.tcp === "reset" || this.#hasTimedOut(stream, to)) return route.find(works);
     // An established connection still works if only the return path drops large packets: TCP's ACKs are small.
     return outbound.tcp === "open" && inbound.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;
   }
 
-  #hasTimedOut(stream: Stream): boolean {
-    const timeoutMs = RECONNECT_TOKENS * this.tokenMs;
+  #hasTimedOut(stream: Stream, receiver: Endpoint): boolean {
+    const timeoutMs = RECONNECT_TOKENS * this.#keepaliveInterval(receiver);
     if (stream.brokenSince === undefined) {
       stream.brokenSince = this.queue.now;
       this.queue.after(timeoutMs, () => this.resume());

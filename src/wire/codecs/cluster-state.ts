@@ -20,6 +20,7 @@ export const clusterState = record<ClusterState>({
   dc: optional(text),
   quorate: flag,
   quorumNote: text,
+  fileTokenMs: optional(number),
   revision,
   status: clusterStatus,
   activity: text,

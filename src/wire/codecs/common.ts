@@ -1,10 +1,12 @@
 /** Codecs for the types shared by all protocols (proto/common.proto). */
+
 import * as enums from "#enums";
 import type { Values } from "../../core/cib/configuration.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { Member, View } from "../../core/membership/view.js";
+import type { Timing } from "../../core/model/timing.js";
 import type { ViewId } from "../../core/model/view-id.js";
-import { type Codec, count, dictionary, enumeration, list, name, record, text } from "../codec.js";
+import { type Codec, count, dictionary, enumeration, list, name, number, record, text } from "../codec.js";
 
 export const stringMap: Codec<Values> = dictionary(text);
 
@@ -37,3 +39,5 @@ export const refusalCode = enumeration(enums.RefusalCode, [
   "not-permitted",
   "try-again",
 ]);
+
+export const timing = record<Timing>({ minMs: number, tokenMs: number, maxMs: number });

@@ -10,7 +10,7 @@ import type {
   Stall,
 } from "../../core/membership/heartbeat.js";
 import { count, enumeration, flag, list, name, number, optional, optionalItems, record, text } from "../codec.js";
-import { member, revisionVersion, viewId } from "./common.js";
+import { member, revisionVersion, timing, viewId } from "./common.js";
 
 const stall = record<Stall>({ lateMs: number, time: number });
 
@@ -49,6 +49,7 @@ export const heartbeat = record<Heartbeat>({
       featureLevel: optional(count),
       requiredLevel: optional(count),
       tokenMs: optional(number),
+      timing: optional(timing),
       hasWrongKeyFile: optional(flag),
     }),
   ),

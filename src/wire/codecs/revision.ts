@@ -1,7 +1,7 @@
 /** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
 import type { Revision } from "../../core/cib/revision.js";
 import { count, dictionary, flag, number, optional, optionalItems, record, strict, text } from "../codec.js";
-import { revisionVersion, stringMap } from "./common.js";
+import { revisionVersion, stringMap, timing } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentials } from "./credentials.js";
 import { membershipConfig } from "./membership-config.js";
@@ -18,6 +18,7 @@ export const revision = strict(
     requestId: optional(text),
     revertsParent: optional(flag),
     layout: optional(membershipConfig),
+    timing: optional(timing),
     layoutBefore: optional(membershipConfig),
     secrets: optionalItems(dictionary(stringMap)),
     credentials: optional(credentials),

@@ -39,6 +39,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     setKeyring: () => undefined,
     updateWitnessKey: async () => false,
     askWitness: () => Promise.reject(new Error("unexpected witness request")),
+    setKeepaliveInterval: () => undefined,
     setMembership: () => undefined,
     runPreflight: async () => undefined,
     setRoute: noop,

@@ -1,4 +1,5 @@
 /** `crm cluster`: sets up a cluster, controls the daemon, and changes membership and quorum options at run time. */
+
 import { quorumForSize } from "../../../core/joining/admission.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { usageError } from "../../common/command-error.js";
@@ -15,6 +16,7 @@ import { addNodeEdit, checkQuorumOption, membershipChangeRequest, parseQuorumSet
 import { REMOTE_COMMANDS } from "./remote-commands.js";
 import { RENAME } from "./rename.js";
 import { ROTATE_KEY } from "./rotate-key.js";
+import { TIMING } from "./timing.js";
 import { TOKEN } from "./token.js";
 import { removeWitness } from "./witness.js";
 
@@ -22,6 +24,7 @@ export const CLUSTER: Commands = {
   init: INIT,
   join: JOIN,
   token: TOKEN,
+  timing: TIMING,
   "rotate-key": ROTATE_KEY,
   ...DAEMON_COMMANDS,
   ...REMOTE_COMMANDS,

@@ -4,8 +4,10 @@
  * The options are crmsh's. Options that need SSH access to other machines are rejected, because each machine joins by
  * itself.
  */
+
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
+import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import { DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
@@ -14,6 +16,7 @@ import { CommandError, notSupported, usageError } from "../../common/command-err
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
+import { requireTiming, setTiming } from "../../operations/timing.js";
 import type { Command, Invocation } from "../command.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
@@ -68,6 +71,7 @@ export const INIT: Command = {
       flags: "-w, --watchdog <device>",
       summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
     },
+    { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
     { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
     { flags: "-q, --quiet", summary: "Print only the join command." },
     { flags: "--dry-run", summary: "Show the steps without performing them." },
@@ -91,6 +95,8 @@ async function init(call: Invocation): Promise<number> {
   if (stage !== undefined) throw notSupported(`the stage ${stage}`, STAGE_ADVICE);
   if (options.qnetdHostname !== undefined)
     throw usageError(`add the witness after all nodes have joined: ${ADD_WITNESS_COMMAND}`);
+  const timing = options.timing === undefined ? undefined : String(options.timing);
+  if (timing !== undefined) requireTiming(timing);
   const existingConfig = readNodeConfig();
   refuseOtherCluster(existingConfig, options.name === undefined ? undefined : String(options.name));
   refuseOtherWatchdog(existingConfig, options.watchdog);
@@ -106,6 +112,7 @@ async function init(call: Invocation): Promise<number> {
     configStep(() => printQuorateYaml(config)),
     startStep(),
     configurationStep(session, config.cluster, adminIp, line),
+    ...(timing === undefined ? [] : [timingStep(call, timing)]),
   ];
   const log: ProgressLog = options.quiet === true ? () => undefined : (text) => session.info(text);
   await runSteps(log, steps, dryRun);
@@ -146,6 +153,18 @@ function parseHostAddress(text: string): string {
   const address = parseIpAddress(text);
   if (address && isHostAddress(address)) return text;
   throw usageError(`'${text}' is not a valid host address; specify a unicast IP address such as 192.0.2.1`);
+}
+
+function timingStep(call: Invocation, timing: string): SetupStep {
+  return {
+    description: `set the timing to ${timing}`,
+    isDone: async () => {
+      if (!(await isDaemonReachable())) return false;
+      const { revision } = await call.session.liveState();
+      return clusterProperty(revision.configuration, "timing") === requireTiming(timing);
+    },
+    run: () => setTiming(call, timing),
+  };
 }
 
 /** Writes the initial configuration, unless the cluster already has one. */

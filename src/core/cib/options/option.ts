@@ -1,4 +1,5 @@
 /** Option specifications, and the parser that validation and `readOption` share. The tables are in registry.ts. */
+
 import { parseBoolean } from "../../model/boolean.js";
 import { formatDuration, parseDuration } from "../../model/duration.js";
 import { assertNever, invariant } from "../../model/invariant.js";
@@ -6,6 +7,7 @@ import { isHostAddress, parseIpAddress } from "../../model/ip-address.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
+import { parseTiming, TIMING_PROFILES, TIMING_SYNTAX } from "../../model/timing.js";
 import type { Values } from "../configuration.js";
 
 export type ValueKind =
@@ -14,6 +16,8 @@ export type ValueKind =
   | { readonly kind: "score"; readonly min: number }
   | { readonly kind: "duration"; readonly min: number; readonly derivable?: true; readonly orZero?: true }
   | { readonly kind: "enum"; readonly values: readonly string[] }
+  /** A timing profile or a duration, read as a token in milliseconds. */
+  | { readonly kind: "timing" }
   | { readonly kind: "role" }
   | { readonly kind: "addresses" }
   | { readonly kind: "text" };
@@ -26,6 +30,7 @@ type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (i
       integer: number;
       score: number;
       duration: number;
+      timing: number;
       enum: string;
       role: Role;
       addresses: string;
@@ -125,6 +130,8 @@ function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> 
     }
     case "enum":
       return valueKind.values.find((word) => word === text);
+    case "timing":
+      return parseTiming(text);
     case "role":
       return parseRole(text);
     case "addresses":
@@ -164,6 +171,8 @@ export function describeExpected(valueKind: ValueKind): string {
     }
     case "enum":
       return `one of ${valueKind.values.join(", ")}`;
+    case "timing":
+      return TIMING_SYNTAX;
     case "role":
       return `one of ${ROLES.join(", ")}`;
     case "addresses":
@@ -189,6 +198,8 @@ export function valueKeywords(valueKind: ValueKind): readonly string[] {
       return ["true", "false"];
     case "enum":
       return valueKind.values;
+    case "timing":
+      return Object.keys(TIMING_PROFILES);
     case "role":
       return ROLES;
     default:

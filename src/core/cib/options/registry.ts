@@ -231,6 +231,13 @@ export const CLUSTER_PROPERTIES = [
     "How long to wait for a daemon after an announced restart, as in an upgrade, before its node is fenced. With 0, a restart moves the resources away first.",
     { ignoresRules: true },
   ),
+  option(
+    "timing",
+    { kind: "timing" },
+    "",
+    "The token: how long a node may be silent before it is lost. See `crm cluster timing`. If unset, `token` in quorate.yaml applies.",
+    { ignoresRules: true },
+  ),
   option("dc-deadtime", DURATION, "20s", "How long to wait at startup for the other nodes to join.", {
     ignoresRules: true,
   }),

@@ -21,6 +21,7 @@ import { isError, validateChange } from "../../cib/validation/validate.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
+import type { Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
@@ -52,6 +53,8 @@ export interface RevisionDraft {
   readonly layout?: MembershipConfig | undefined;
   /** The previous membership configuration, in the joint revision of a change (see `Revision`). */
   readonly layoutBefore?: MembershipConfig | undefined;
+  /** Defaults to the current timing. */
+  readonly timing?: Timing | undefined;
 }
 
 /**
@@ -102,12 +105,13 @@ export function proposeRevision(
     requestId,
     secrets: _secrets,
     credentials = context.dc.revision.credentials,
+    timing = context.dc.revision.timing,
     ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
   const { version: parent } = context.dc.revision;
   const revisionNumber = Math.max(parent.number, context.dc.lastProposed) + 1;
-  const feature = newestFeatureUsed(draft, context.state.settings.features);
+  const feature = newestFeatureUsed({ ...draft, timing }, context.state.settings.features);
   const revision: Revision = {
     version: { epoch: context.dc.view.id.epoch, number: revisionNumber },
     parent,
@@ -117,6 +121,7 @@ export function proposeRevision(
     ...content,
     ...(secrets ? { secrets } : {}),
     ...(credentials ? { credentials } : {}),
+    ...(timing ? { timing } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
   };

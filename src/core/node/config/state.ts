@@ -4,8 +4,10 @@ import type { Configuration } from "../../cib/configuration.js";
 import type { ClusterKey, Credentials, Keyring } from "../../cib/credentials.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
+import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
+import { steadyTiming, type Timing } from "../../model/timing.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
@@ -20,6 +22,12 @@ export interface ConfigSlice {
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   /** Monotonic time at which each non-member was last sent the newest revision. */
   readonly revisionSentAt: Readonly<Record<NodeName, number>>;
+  /** The timing in effect on this node. `settings.tokenMs` follows its token. */
+  readonly timing: Timing;
+  /** The token in quorate.yaml, which applies until a revision has a timing. */
+  readonly fileTokenMs: Millis;
+  /** The newest revision that a heartbeat announced before this node had it. */
+  readonly peerTiming: { readonly version: RevisionVersion; readonly timing: Timing | undefined } | undefined;
   readonly keys: KeyState;
   /** The test that the host is running for the DC. */
   readonly runningPreflight: { readonly correlationId: number; readonly view: ViewId; readonly id: string } | undefined;
@@ -42,6 +50,8 @@ export interface ConfigDcSlice {
   readonly preflight: PendingPreflight | undefined;
   /** Monotonic time before which the DC proposes no membership or credential change on its own. */
   readonly proposalRetryAt: number;
+  /** The next step in a change of the token, and the monotonic time from which it may be written. */
+  readonly timingStep: { readonly timing: Timing; readonly dueAt: number } | undefined;
 }
 
 export interface MembershipChange {
@@ -68,13 +78,16 @@ interface PendingPreflight {
   readonly problem: string;
 }
 
-export function initialConfigState({ layout, clusterKey }: NodeSettings): ConfigSlice {
+export function initialConfigState({ layout, clusterKey, tokenMs }: NodeSettings): ConfigSlice {
   return {
     membershipConfig: layout,
     examinedRevision: undefined,
     membershipConfigSince: undefined,
     nodeIds: nodeIdsByName(layout),
     revisionSentAt: {},
+    timing: steadyTiming(tokenMs),
+    fileTokenMs: tokenMs,
+    peerTiming: undefined,
     runningPreflight: undefined,
     keys: { ring: { current: clusterKey ?? "0".repeat(64) } },
   };
@@ -89,6 +102,7 @@ export function initialConfigDcState(now: Now): ConfigDcSlice {
     pendingReconfiguration: undefined,
     preflight: undefined,
     proposalRetryAt: now.mono,
+    timingStep: undefined,
   };
 }
 

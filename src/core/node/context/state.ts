@@ -84,6 +84,7 @@ export interface DcState
 
 /** Written by the methods of StepContext. */
 interface ContextSlice {
+  /** Constant, except that `tokenMs` is the token in effect (config/timing.ts). */
   readonly settings: NodeSettings;
   readonly nextCorrelationId: number;
   /** The purpose of each disk write in flight, by correlation ID. */
@@ -117,8 +118,10 @@ export type WritePurpose =
   | { readonly kind: "notice"; readonly revision: Revision };
 
 export function initialNodeState(settings: NodeSettings, disk: DiskState, now: Now): NodeState {
+  const replication = initialReplicationState(disk);
+  const tokenMs = replication.revisions.at(-1)?.timing?.tokenMs ?? settings.tokenMs;
   return {
-    settings,
+    settings: { ...settings, tokenMs },
     nextCorrelationId: 1,
     writes: {},
     settled: false,
@@ -127,8 +130,8 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     startedAt: now.mono,
     dc: undefined,
     ...initialJournalState(settings.self, disk, now),
-    ...initialPeersState(settings, disk, now),
-    ...initialReplicationState(disk),
+    ...initialPeersState({ ...settings, tokenMs }, disk, now),
+    ...replication,
     ...INITIAL_QUORUM_STATE,
     ...INITIAL_EXECUTOR_STATE,
     ...initialFencerState(settings),

@@ -117,6 +117,11 @@ export class StepContext {
     return purpose;
   }
 
+  setToken(tokenMs: number): void {
+    this.hasChanged = true;
+    this[DRAFT].state.settings = { ...this.state.settings, tokenMs };
+  }
+
   allocateCorrelationId(): number {
     this.hasChanged = true;
     return this[DRAFT].state.nextCorrelationId++;

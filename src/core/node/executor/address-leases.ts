@@ -63,7 +63,7 @@ export function unextendedAddresses(context: StepContext): readonly ResourceId[]
 }
 
 function isExtended({ state, now }: StepContext, resource: ResourceId): boolean {
-  return (state.leases.held[resource]?.endsAt ?? now.mono) > now.mono + leaseMs(state.settings.tokenMs);
+  return (state.leases.held[resource]?.endsAt ?? now.mono) > now.mono + leaseMs(state.timing.maxMs);
 }
 
 /** An address keeps the lifetime that the previous daemon gave it, until this one renews it or finds it inactive. */
@@ -121,7 +121,7 @@ function mayHoldUntil(context: StepContext): number {
 }
 
 function updateLease(context: StepContext, resource: ResourceId, holdUntil: number): void {
-  const { execution, leases, settings } = context.state;
+  const { execution, leases, timing } = context.state;
   const { mono } = context.now;
   const lease = leases.held[resource];
   if (!execution.active[resource]) {
@@ -131,7 +131,7 @@ function updateLease(context: StepContext, resource: ResourceId, holdUntil: numb
   const lifetimeSeconds = lifetimeUntil(holdUntil, mono);
   if (lifetimeSeconds > 0) {
     if (leases.expired.includes(resource)) restoreAddress(context, resource);
-    else if (!lease || mono - lease.renewedAt >= settings.tokenMs / RENEWALS_PER_TOKEN)
+    else if (!lease || mono - lease.renewedAt >= timing.minMs / RENEWALS_PER_TOKEN)
       renewLease(context, resource, lifetimeSeconds);
   } else if (lease && lease.endsAt <= mono) {
     expireLease(context, resource);

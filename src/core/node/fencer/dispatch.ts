@@ -73,7 +73,7 @@ export function driveFencer(context: StepContext, input: FencerInput): void {
     configuration: withSecretValues(revision),
     status: context.state.status,
     members: [context.self, ...others],
-    tokenMs: context.state.settings.tokenMs,
+    tokenMs: context.state.timing.maxMs,
     twoNode: context.state.membershipConfig.quorum.twoNode,
     quorateSince: context.dc.quorateSince,
   };

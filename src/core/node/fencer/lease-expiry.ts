@@ -33,7 +33,7 @@ export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[
   const { membership, startedAt } = state;
   return membership.roster.others.map((node) => {
     const seenAt = Math.max(startedAt, membership.lastHeartbeatAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
-    const extendedAt = equivalentHeartbeatAt(leaseExtendedAt(state, node), state.settings.tokenMs);
+    const extendedAt = equivalentHeartbeatAt(leaseExtendedAt(state, node), state.timing.minMs);
     return { node, agoMs: Math.floor(now.mono - Math.max(seenAt, extendedAt)) };
   });
 }
@@ -84,7 +84,7 @@ export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
 function leaseExpiryTime(state: NodeState, dc: DcState): number {
   if (!usesLeases(state)) return Number.NEGATIVE_INFINITY;
   const expiryTimes = absentNodes(state, dc).map((node) =>
-    leaseExpiredAt(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.settings.tokenMs),
+    leaseExpiredAt(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.timing.maxMs),
   );
   return Math.max(...expiryTimes);
 }

@@ -249,16 +249,22 @@ export function completeWatchdogRelease(context: StepContext, node: NodeName): v
 }
 
 /**
- * Returns an error if `configuration` sets a stonith-watchdog-timeout that the devices cannot meet. Only the DC's own
- * device and those that have been armed are checked; the DC does not know the others.
+ * Returns an error if `configuration` sets a stonith-watchdog-timeout or a token (`targetMs`) that the devices cannot
+ * meet. Only the DC's own device and those that have been armed are checked; the DC does not know the others.
  */
-export function watchdogConfigError(context: StepContext, configuration: Configuration): string | undefined {
-  const { settings, membershipConfig, status } = context.state;
-  const { tokenMs, watchdog } = settings;
+export function watchdogConfigError(
+  context: StepContext,
+  configuration: Configuration,
+  targetMs: Millis,
+): string | undefined {
+  const { settings, membershipConfig, status, timing } = context.state;
+  const { watchdog } = settings;
+  const tokenMs = Math.max(targetMs, timing.maxMs);
   const armedTimeoutsMs = Object.values(status.nodes).flatMap(({ watchdogMs }) => watchdogMs ?? []);
   const deviceMs = Math.max(0, watchdog?.timeoutMs ?? 0, ...armedTimeoutsMs);
   const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
-  const isChanged = timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
+  const isChanged =
+    targetMs > timing.maxMs || timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
   if (deviceMs === 0 || timeoutMs === 0 || !isChanged) return undefined;
   return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
 }

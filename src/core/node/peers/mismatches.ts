@@ -6,8 +6,10 @@
  *
  * Never: a hint affects anything but the display, or contradicts a peer whose heartbeats are being accepted.
  */
+
 import { type ClusterKey, knownKeys } from "../../cib/credentials.js";
 import { nodesById } from "../../cib/membership-config.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import { silenceMs } from "../../membership/state.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -57,22 +59,23 @@ export function recordKeyFile(context: StepContext, key: ClusterKey | undefined)
 
 /** Sorted by node name. */
 export function mismatchReports(state: NodeState): readonly Mismatch[] {
-  const { settings, hints, peerInfo } = state;
+  const { settings, hints, peerInfo, fileTokenMs } = state;
+  const isTokenFromFile = clusterProperty(newestRevision(state).configuration, "timing") === undefined;
   return sortedKeys(state.nodeIds).flatMap((node) => {
-    const { tokenMs = settings.tokenMs, hasWrongKeyFile } = peerInfo[node] ?? {};
+    const { tokenMs = fileTokenMs, hasWrongKeyFile } = peerInfo[node] ?? {};
     const hint = hints[node];
     if (hint) return [{ node, setting: hint.setting, message: describeHint(state, node, hint) }];
     return [
-      ...(tokenMs === settings.tokenMs ? [] : [tokenMismatch(state, node, tokenMs)]),
+      ...(isTokenFromFile && tokenMs !== fileTokenMs ? [tokenMismatch(state, node, tokenMs)] : []),
       ...((node === settings.self ? state.hasWrongKeyFile : hasWrongKeyFile) ? [keyFileMismatch(node)] : []),
     ];
   });
 }
 
-function tokenMismatch({ settings }: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
+function tokenMismatch({ settings, fileTokenMs }: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
   const message =
-    `${node} has token ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(settings.tokenMs)}, ` +
-    "so failover is unsafe; set the same token in quorate.yaml on all nodes and restart quorated";
+    `${node} has token ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, ` +
+    "so failover is unsafe; set one token for all nodes, for example with `crm cluster timing default`";
   return { node, setting: "token", message };
 }
 

@@ -19,12 +19,14 @@ const MAX_CLOCK_SKEW_MS: Millis = 1000;
 const MIN_SKEW_DURATION_MS: Millis = 10_000;
 
 export function localPeerInfo({ state, now }: StepContext): PeerInfo {
+  const { featureLevel, timing } = newestRevision(state);
   return {
     version: state.settings.version,
     clock: Math.max(0, Math.round(now.wall)),
     featureLevel: supportedLevel(state.settings.features),
-    requiredLevel: newestRevision(state).featureLevel ?? BASE_FEATURE_LEVEL,
-    tokenMs: state.settings.tokenMs,
+    requiredLevel: featureLevel ?? BASE_FEATURE_LEVEL,
+    tokenMs: state.fileTokenMs,
+    ...(timing && { timing }),
     ...(state.hasWrongKeyFile && { hasWrongKeyFile: true }),
   };
 }

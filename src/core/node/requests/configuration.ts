@@ -9,6 +9,7 @@ import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
+import { targetToken } from "../config/timing.js";
 import type { StepContext } from "../context/step-context.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
@@ -75,8 +76,9 @@ function writeConfiguration(
       "give the parameter its real value, then run `crm resource secret RESOURCE stash PARAMETER`";
     return { code: "invalid", message };
   }
+  const tokenMs = targetToken(context.state, configuration);
   const fencingError =
-    watchdogConfigError(context, configuration) ??
+    watchdogConfigError(context, configuration, tokenMs) ??
     panicConfigError(context, configuration) ??
     newLeaseError(context, configuration);
   if (fencingError) return { code: "invalid", message: fencingError };

@@ -81,6 +81,8 @@ function boundaryValues(kind: ValueKind): Record<string, unknown> {
       };
     case "enum":
       return { ...refused("0", "constructor"), ...Object.fromEntries(kind.values.map((word) => [word, word])) };
+    case "timing":
+      return { ...refused("59ms", "61s", "quick", "constructor", "-1"), default: 1000, "60ms": 60, 60: 60_000 };
     case "role":
       return { ...refused("0", "constructor"), stopped: "Stopped", Master: "Promoted", Slave: "Unpromoted" };
     case "text":
