@@ -46,7 +46,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "links", problems: checkLinks(state), okText: "all up in both directions" },
     { subject: "clocks", problems: checkClocks(state, local), okText: "less than a second apart" },
     { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
-    { subject: "fencing", problems: checkFencing(state), okText: "tested" },
+    { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
     {
       subject: "token",
@@ -114,6 +114,11 @@ function checkVersions({ peers, version, self }: ClusterState): readonly string[
   return mismatchedPeers.map(
     (peer) => `${peer.node} runs ${peer.version} but ${self} runs ${version}; upgrade the nodes one at a time`,
   );
+}
+
+function describeWorkingFencing(state: ClusterState): string {
+  const { hasFenceDevice, options } = buildStatusModel(state, Date.now()).view.settings;
+  return hasFenceDevice && options["stonith-enabled"] ? "tested" : "not needed, because the addresses are leased";
 }
 
 function checkFencing(state: ClusterState): readonly string[] {

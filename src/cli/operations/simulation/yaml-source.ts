@@ -4,8 +4,10 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import type { NodeName } from "../../../core/model/names.js";
 import type { NodeStateInput, ScheduleInput } from "../../../core/scheduler/input.js";
+import { leaseInput } from "../../../core/scheduler/snapshot.js";
 import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
 import { createProblemList, type Problem } from "../../../formats/common/problem.js";
 import { readMapping, readYaml } from "../../../formats/common/yaml-item.js";
@@ -30,13 +32,20 @@ export function readYamlCluster(text: string, file: string, now: number): YamlCl
     oneShotRequests: [],
     quorate: true,
     haveWatchdog: false,
+    ...(nodes.membership
+      ? leaseInput({ nodes: {}, fencing: [], oneShotRequests: [] }, nodes.membership)
+      : { leases: "none" }),
     now,
   };
   return { kind: "ok", input };
 }
 
 type NodeIdsResult =
-  | { readonly kind: "ok"; readonly nodeIds: Readonly<Record<NodeName, number>> }
+  | {
+      readonly kind: "ok";
+      readonly nodeIds: Readonly<Record<NodeName, number>>;
+      readonly membership?: MembershipConfig;
+    }
   | { readonly kind: "problems"; readonly problems: readonly Problem[] };
 
 function readNodes(text: string, file: string): NodeIdsResult {
@@ -46,6 +55,7 @@ function readNodes(text: string, file: string): NodeIdsResult {
   if (result.kind === "problems") return result;
   return {
     kind: "ok",
+    membership: result.config.membership,
     nodeIds: Object.fromEntries(Object.entries(result.config.membership.nodes).map(([name, { id }]) => [name, id])),
   };
 }
