@@ -40,7 +40,8 @@ describe("imported keepalived setups fail over as keepalived does", { skip: skip
     assert.equal(simulateHolders(configuration, "haproxy", "crash lb2", "boot lb2"), "lb2 lb1 lb1");
     const alone = ["crash lb2", "kill-resource haproxy on lb1"];
     assert.equal(simulateHolders(configuration, "VI_1-ip", ...alone), "lb2 lb1 lb1");
-    assert.equal(simulateHolders(configuration, "haproxy", ...alone), "lb2 lb1 none");
+    // Unlike keepalived, the cluster retries a proxy that can run nowhere else (failure-retry-max-delay).
+    assert.equal(simulateHolders(configuration, "haproxy", ...alone), "lb2 lb1 lb1");
   });
 
   test("nginx: the address fails back; one failed check has too little weight to move it, but two have enough", () => {

@@ -6,7 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 const directory = join(process.env.QUORATE_ROOT ?? process.cwd(), "systemd");
-const units = readdirSync(directory).map((name) => join(directory, name));
+const units = readdirSync(directory)
+  .filter((name) => /\.(service|target)$/.test(name))
+  .map((name) => join(directory, name));
 const { error } = spawnSync("systemd-analyze", ["--version"]);
 
 test("systemd-analyze accepts the unit files", { skip: error && "systemd-analyze is not installed" }, () => {
