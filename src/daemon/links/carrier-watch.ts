@@ -8,10 +8,12 @@ import { NetworkMonitor } from "../system/network-monitor.js";
 import type { NodeAddresses } from "./node-addresses.js";
 
 const INTERVAL_MS = 2000;
+/** `[ADDR]2: eth0    inet 198.18.0.100/24 scope ...`, but not `[ADDR]Deleted 2: ...` */
+const CHANGED_ADDRESS = /^\[ADDR\]\d+: \S+ +inet6? ([0-9a-f.:]+)/;
 
 export class CarrierWatch {
   private readonly timer: NodeJS.Timeout;
-  private readonly monitor = new NetworkMonitor((line) => this.check(line.startsWith("[LINK]")));
+  private readonly monitor = new NetworkMonitor((line) => this.handleEvent(line));
   private addresses = [...(localAddresses() ?? [])].join();
   private downLinks: readonly number[] = [];
 
@@ -36,6 +38,13 @@ export class CarrierWatch {
   close(): void {
     clearInterval(this.timer);
     this.monitor.close();
+  }
+
+  /** A leased address is renewed several times per second, and listing the interfaces each time is expensive. */
+  private handleEvent(line: string): void {
+    const address = CHANGED_ADDRESS.exec(line)?.[1];
+    if (address !== undefined && this.addresses.split(",").includes(address)) return;
+    this.check(line.startsWith("[LINK]"));
   }
 
   private check(isLinkEvent = false): void {

@@ -3,7 +3,7 @@
  *
  * An exception, a timeout or the death of the thread becomes a `failed` result. There is no fallback to the main
  * thread, where the same input would stop heartbeats. Every node starts the thread with the daemon, so that a new DC
- * does not load the scheduler during a failover.
+ * does not load or compile the scheduler during a failover (warm-up.ts).
  */
 import { totalmem } from "node:os";
 import { Worker } from "node:worker_threads";
