@@ -67,8 +67,10 @@ export interface HeartbeatAcks {
   readonly numbers: readonly number[];
   /** If quorum depends on witness votes: the time until they expire. Sent only by the DC. */
   readonly quorateMs?: Millis;
-  /** The sender may hold an extended address lease, or is about to take one (lease/lease.ts). */
+  /** For receivers that do not know `claimMs`: it is longer than a lease without a gate. */
   readonly extendedLease?: boolean;
+  /** The sender's leased addresses are silent after this time, unless a later claim is acknowledged (lease/lease.ts). */
+  readonly claimMs?: Millis;
 }
 
 /** A period in which a node's daemon was not scheduled to run. */

@@ -1,11 +1,13 @@
 /** Builds this node's heartbeat from the state of several subsystems. */
 
+import { leaseMs, lifetimeClaimMs } from "../lease/lease.js";
+import { currentClaimMs } from "./quorum/claims.js";
 import { buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
 import type { StepContext } from "./context/step-context.js";
-import { needsExtendedLease, usesLeases } from "./executor/address-leases.js";
+import { usesLeases } from "./executor/address-leases.js";
 import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
@@ -29,8 +31,12 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
   context.emit({ kind: "heartbeat", to, heartbeat });
 }
 
-function leaseFlags(context: StepContext) {
-  return { watchdogArmed: isWatchdogArmed(context.state), ...(needsExtendedLease(context) && { extendedLease: true }) };
+function leaseFlags({ state, now }: StepContext) {
+  const watchdogArmed = isWatchdogArmed(state);
+  if (!usesLeases(state)) return { watchdogArmed };
+  const claimMs = currentClaimMs(state, now.mono);
+  const isExtended = claimMs > lifetimeClaimMs(leaseMs(state.timing.tokenMs));
+  return { watchdogArmed, claimMs, ...(isExtended && { extendedLease: true }) };
 }
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */

@@ -1,5 +1,6 @@
 /** Routes peer messages, and the continuations of acknowledged broadcasts, to the subsystems that handle them. */
 
+import { prepareActivation } from "./executor/address-leases.js";
 import { findRevision } from "../cib/history.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
@@ -171,6 +172,7 @@ function handleMessageFromDc(context: StepContext, message: MessageFromDc): void
       persistRecovery(context, message);
       return;
     case "execute":
+      prepareActivation(context, message.operation);
       executeOperation(context, message);
       return;
     case "cancel":

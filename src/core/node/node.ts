@@ -19,7 +19,7 @@ import { abortTransition, completeAction } from "./controller/abort.js";
 import { dampeningDeadline } from "./controller/attribute-dampening.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { controllerDeadline } from "./controller/transition.js";
-import { updateLeases } from "./executor/address-leases.js";
+import { leaseDeadline, updateLeases } from "./executor/address-leases.js";
 import { executionDeadline } from "./executor/operations.js";
 import { leaseExpiryDeadline } from "./fencer/lease-expiry.js";
 import { graceDeadline, hasPeerExits } from "./fencer/restart-grace.js";
@@ -127,6 +127,7 @@ function computeDeadline(state: NodeState, steppedAt: number): number {
     membershipDeadline(state.membership),
     witnessDeadline(state, steppedAt),
     executionDeadline(state.execution),
+    leaseDeadline(state, steppedAt),
     readinessDeadline(state),
     state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY,
   );

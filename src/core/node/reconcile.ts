@@ -46,13 +46,13 @@ export function reconcile(context: StepContext): void {
     if (context.state.dc?.phase === "gathering") advanceJoin(context);
     if (context.state.dc?.phase === "ready") {
       updateQuorum(context);
+      updateLeaseStatus(context);
       if (isQuorate(context.state)) restoreVotes(context);
       if (commitIfWitnessStored(context) || completePreflight(context)) onRevisionWritten(context);
       maintainMembershipConfig(context);
       maintainCredentials(context);
       releaseCommittedMembers(context);
       updateGracePeriods(context);
-      updateLeaseStatus(context);
       maintainTiming(context);
     }
     if (context.state.dc) advanceTransition(context);

@@ -18,6 +18,7 @@ import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { applyDampenedChanges } from "./controller/attribute-dampening.js";
 import { handleControllerTimers, handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
+import { handleGateReport } from "./executor/lease-claim.js";
 import { handleAddressLost } from "./executor/address-leases.js";
 import { handleRepairResult } from "./executor/address-repair.js";
 import { handleForcedResult, runForcedOperation } from "./executor/forced-operations.js";
@@ -122,6 +123,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       triggerMonitor(context, input.resource, context.state.settings.tokenMs);
       return;
     case "lease-gate":
+      handleGateReport(context, input.problem);
       return;
     case "address-removed":
       handleAddressLost(context, input.resource, input.description);

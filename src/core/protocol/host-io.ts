@@ -142,13 +142,14 @@ export type NodeEffect =
   | { readonly kind: "watchdog"; readonly action: WatchdogAction; readonly empty?: true }
   /**
    * Sets the kernel lifetime of the resource's IP addresses. 0 removes them now, and Infinity makes them permanent.
+   * Without `seconds` the lifetime stays as it is.
    *
    * The gate passes the addresses' packets until the monotonic time `gateUntil`, which replaces the previous one.
    * Without `gateUntil` the addresses are not gated: emit that when the resource has stopped or migrated away, too.
    * To gate a start, emit this before its `run-operation`, and renew it while the operation runs. Keep passing
    * `gateUntil` while the gate is unconfirmed (the end of the longer lease), so that the host can recover.
    */
-  | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds: number; readonly gateUntil?: Millis }
+  | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds?: number; readonly gateUntil?: Millis }
   /** Sets up the lease gate, or removes it. Initially there is none. The host responds with `lease-gate` inputs. */
   | { readonly kind: "use-lease-gate"; readonly enabled: boolean }
   /** Replaces the local agent's handover data with data from another node. */

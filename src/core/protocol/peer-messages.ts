@@ -149,7 +149,7 @@ export interface MemberReport {
   readonly highestCallId: number;
   /** The peer daemons that the member knows to have exited. */
   readonly peerExits: readonly PeerExitReport[];
-  /** When the member last received a heartbeat from each peer. Empty unless leases are in use. */
+  /** The last claim that the member received from each peer. Empty unless leases are in use. */
   readonly lastSeen: readonly LastSeen[];
   /** The fencing attempts whose power command has succeeded on the member. */
   readonly confirmedFencings: readonly string[];
@@ -161,8 +161,10 @@ export interface MemberReport {
 
 export interface LastSeen {
   readonly node: NodeName;
-  /** Whole milliseconds before the report was sent. Negative if the node's lease is extended (lease/lease.ts). */
+  /** For a DC that does not know `claimLeftMs`: the age of a heartbeat whose lease without a gate ends as late. */
   readonly agoMs: Millis;
+  /** Whole milliseconds until the node's last claim ends (lease/lease.ts). Negative if it has ended. */
+  readonly claimLeftMs?: Millis;
 }
 
 export interface PeerExitReport extends Member {

@@ -21,6 +21,9 @@
  * (node/config/reconfiguration.ts), are confirmed only after the witness has persisted the revision as the minimum that
  * later requests must have.
  *
+ * Claims. The witness acknowledges a node's claim to leased addresses unless the votes are with a view that excludes
+ * the node, and reports the running claims to the views that it votes for (claims.ts).
+ *
  * Restarts. A restarted witness does not know who holds a lease. Until the longest possible lease has expired, it
  * grants the votes only to a view whose lease was still valid when it sent the request. That request came over a
  * connection to the new process, so the previous process never saw the lease expire and granted the votes to no other
@@ -35,6 +38,7 @@ import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId } from "../model/view-id.js";
+import { type Claims, claimsOutsideView, pruneClaims, recordClaim } from "./claims.js";
 import { leaseWithDrift, type WitnessRequest, type WitnessResponse } from "./messages.js";
 import { isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
 
@@ -54,11 +58,14 @@ interface ClusterRecord {
   readonly nodes: Readonly<Record<NodeName, NodeRecord>>;
   /** The unexpired leases, in the order they were granted. The last one is current. */
   readonly leases: readonly Lease[];
+  readonly claims: Claims;
 }
 
 interface NodeRecord {
   readonly lastRequestAt: Millis;
   readonly tokenMs: Millis;
+  /** False for an older node, which as the DC would ignore reported claims. */
+  readonly knowsClaims: boolean;
   /** The view that the node is requesting votes for, and since when. */
   readonly candidate?: { readonly view: View; readonly since: Millis };
 }
@@ -95,7 +102,7 @@ export function createArbiter(longestLeaseMs: Millis, oldest: MinRevisions, now:
 }
 
 export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Millis): Step<ArbiterState, ArbiterEffect> {
-  const record = removeExpired(state.clusters[input.cluster] ?? { nodes: {}, leases: [] }, now);
+  const record = removeExpired(state.clusters[input.cluster] ?? { nodes: {}, leases: [], claims: {} }, now);
   switch (input.kind) {
     case "request":
       return handleRequest(state, record, input, now);
@@ -123,7 +130,7 @@ function removeExpired(record: ClusterRecord, now: Millis): ClusterRecord {
   const nodes = Object.entries(record.nodes).filter(
     ([, { lastRequestAt, tokenMs }]) => now - lastRequestAt < NODE_EXPIRY_TOKENS * tokenMs,
   );
-  return { nodes: Object.fromEntries(nodes), leases: record.leases.filter((lease) => lease.until > now) };
+  return { ...record, nodes: Object.fromEntries(nodes), leases: record.leases.filter((lease) => lease.until > now) };
 }
 
 type RequestInput = Extract<ArbiterInput, { kind: "request" }>;
@@ -137,7 +144,8 @@ function handleRequest(
   const { cluster, node, request } = input;
   const validationError = validateRequest(state, record, input);
   const withRequest = validationError === undefined ? recordRequest(record, node, request, now) : record;
-  const { record: after, verdict, denial } = decideVote(state, withRequest, request, validationError, now);
+  const vote = decideVote(state, withRequest, request, validationError, now);
+  const { record: after, verdict, denial } = validationError ? vote : handleClaim(state, vote, input, now);
   const response = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
   const traces = traceNewHolder(record, after, cluster);
   const oldest = response.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
@@ -150,6 +158,31 @@ function handleRequest(
       { kind: "answer", cluster, node, response },
     ],
   };
+}
+
+/** Records the request's claim, and adds the acknowledgement and the other nodes' claims to the verdict. */
+function handleClaim(state: ArbiterState, vote: VoteDecision, { node, request }: RequestInput, now: Millis): VoteDecision {
+  const { record, verdict } = vote;
+  if (request.claimMs === undefined) return vote;
+  const claimAcknowledged = request.claimMs > 0 && mayAcknowledge(state, record, node, now);
+  const claims = recordClaim(pruneClaims(record.claims, request, now), node, request.claimMs, claimAcknowledged, now);
+  const otherClaims = verdict.verdict === "granted" ? claimsOutsideView(claims, request, state.startedAt, now) : [];
+  return {
+    ...vote,
+    record: { ...record, claims },
+    verdict: { ...verdict, ...(claimAcknowledged && { claimAcknowledged }), ...(otherClaims.length > 0 && { otherClaims }) },
+  };
+}
+
+function mayAcknowledge(state: ArbiterState, record: ClusterRecord, node: NodeName, now: Millis): boolean {
+  if (Object.values(record.nodes).some(({ knowsClaims }) => !knowsClaims)) return false;
+  const current = record.leases.at(-1);
+  return current ? memberNames(current.view).includes(node) : now >= startupWaitEnd(state);
+}
+
+/** Until then, a lease from the previous process may be valid. */
+function startupWaitEnd({ startedAt, longestLeaseMs }: ArbiterState): Millis {
+  return startedAt + leaseWithDrift(longestLeaseMs);
 }
 
 /** Raises the cluster's minimum revision if the request asks the witness to persist a newer one. */
@@ -171,6 +204,7 @@ function validateRequest(
     return cause("too-many-nodes", [], `the witness supports at most ${MAX_NODES} nodes per cluster`);
   if (!(leaseMs > 0 && tokenMs > 0))
     return cause("invalid-timeouts", [], "the lease duration and the token timeout must be positive");
+  if (!((request.claimMs ?? 0) >= 0)) return cause("invalid-timeouts", [], "the claim must not be negative");
   if (leaseMs > state.longestLeaseMs) {
     return cause(
       "lease-too-long",
@@ -202,12 +236,12 @@ function validateRequest(
 function recordRequest(
   record: ClusterRecord,
   node: NodeName,
-  { view, tokenMs }: WitnessRequest,
+  { view, tokenMs, claimMs }: WitnessRequest,
   now: Millis,
 ): ClusterRecord {
   const previous = record.nodes[node]?.candidate;
   const since = previous && view && sameViewId(previous.view.id, view.id) ? previous.since : now;
-  const nodeRecord: NodeRecord = { lastRequestAt: now, tokenMs, ...(view ? { candidate: { view, since } } : {}) };
+  const nodeRecord: NodeRecord = { lastRequestAt: now, tokenMs, knowsClaims: claimMs !== undefined, ...(view ? { candidate: { view, since } } : {}) };
   return { ...record, nodes: { ...record.nodes, [node]: nodeRecord } };
 }
 
@@ -264,11 +298,12 @@ function decideVote(
   const blocking = record.leases.filter((existing) => !isSuperseded(existing.view, view));
   if (blocking[0])
     return defer(leaseHeldCause(blocking[0]), Math.max(...blocking.map((existing) => existing.until)) - now);
-  const startupWaitEnd = state.startedAt + leaseWithDrift(state.longestLeaseMs);
-  if (now < startupWaitEnd && !request.holdsLease) {
+  const [claim] = request.claimMs === undefined ? claimsOutsideView(record.claims, request, -Infinity, now) : [];
+  if (claim) return defer(cause("claim-running", [claim.node], `${claim.node} may hold a leased address`), claim.leftMs);
+  if (now < startupWaitEnd(state) && !request.holdsLease) {
     return defer(
       cause("just-started", [], "the witness has just started, and an earlier lease may still be valid"),
-      startupWaitEnd - now,
+      startupWaitEnd(state) - now,
     );
   }
   const waitEnd = rivalDeadline(record, view, request, now);

@@ -12,6 +12,7 @@
 
 import type { WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
+import { claimExpiredAt } from "../lease/lease.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
@@ -29,7 +30,15 @@ export interface WitnessClientState {
   /** Address and port of the witness. */
   readonly endpoint?: string;
   readonly inFlight?: InFlightRequest;
-  readonly lease?: { readonly view: ViewId; readonly until: Millis; readonly change?: RevisionVersion };
+  readonly lease?: {
+    readonly view: ViewId;
+    readonly until: Millis;
+    readonly change?: RevisionVersion;
+    /** When the claims that the witness has acknowledged to nodes outside the view end. */
+    readonly otherClaimsEndAt?: Millis;
+  };
+  /** When this node sent the last claim that the witness acknowledged. */
+  readonly claimSentAt?: Millis;
   /** The view that needs votes, the revision that the witness must persist (if any), and since when. */
   readonly voteRequest?: { readonly view: ViewId; readonly change?: RevisionVersion; readonly since: Millis };
   /** The last verdict on `voteRequest`. */
@@ -67,6 +76,8 @@ export interface WitnessClientEnvironment {
   readonly strict: boolean;
   /** The view in which this node acts as the DC. */
   readonly view: View | undefined;
+  /** This node's claim to leased addresses (lease/lease.ts), given the time. */
+  readonly claimMs?: (now: Millis) => Millis;
 }
 
 type WitnessClientEffect =
@@ -227,12 +238,13 @@ function handleAnswer(
   const effects = state.lastError
     ? [trace("info", "quorum.witness-reachable", {}, "the witness is reachable again")]
     : [];
-  const next: WitnessClientState = { ...rest, nextAt, lastError: "" };
+  const claim = inFlight && response.claimAcknowledged ? { claimSentAt: inFlight.at } : {};
+  const next: WitnessClientState = { ...rest, ...claim, nextAt, lastError: "" };
   if (!inFlight?.view || !sameSubject(inFlight, state.voteRequest) || response.verdict === "noted") {
     return { state: next, effects };
   }
   const { verdict, reason } = response;
-  const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, response) : {};
+  const lease = verdict === "granted" ? leaseFrom(inFlight, inFlight.view, response, now) : {};
   const isSameVerdict = state.lastVerdict?.verdict === verdict && state.lastVerdict.reason === reason;
   const lastVerdict = isSameVerdict ? state.lastVerdict : { verdict, reason };
   return {
@@ -246,9 +258,12 @@ function leaseFrom(
   inFlight: InFlightRequest,
   view: ViewId,
   response: WitnessResponse,
+  now: Millis,
 ): Pick<WitnessClientState, "lease"> {
   const { at, leaseMs, change } = inFlight;
-  return { lease: { view, until: at + Math.min(leaseMs, response.leaseMs), ...(change ? { change } : {}) } };
+  const claimsLeftMs = Math.max(0, ...(response.otherClaims ?? []).map(({ leftMs }) => leftMs));
+  const claims = claimsLeftMs > 0 ? { otherClaimsEndAt: claimExpiredAt(now, claimsLeftMs) } : {};
+  return { lease: { view, until: at + Math.min(leaseMs, response.leaseMs), ...(change ? { change } : {}), ...claims } };
 }
 
 function traceVerdict(state: WitnessClientState, { verdict, reason }: WitnessResponse): readonly WitnessClientEffect[] {
@@ -307,6 +322,7 @@ function sendRequest(
     reconfiguring: change !== undefined,
     ...(view ? { view } : {}),
     holdsLease: holdsVotes(state, view, undefined, now),
+    ...(env.claimMs && { claimMs: env.claimMs(now) }),
   };
   const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
   return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, request }] };

@@ -31,6 +31,13 @@ export interface WitnessRequest {
   readonly reconfiguring: boolean;
   /** The sender's lease for `view` was still valid when it sent this request. */
   readonly holdsLease: boolean;
+  /** The sender's claim to leased addresses (lease/lease.ts), or 0. Absent if the sender is too old to know claims. */
+  readonly claimMs?: Millis;
+}
+
+export interface RemainingClaim {
+  readonly node: NodeName;
+  readonly leftMs: Millis;
 }
 
 export interface WitnessResponse {
@@ -47,6 +54,10 @@ export interface WitnessResponse {
   readonly retryMs: Millis;
   /** Why the votes were not granted, for logs and status. */
   readonly reason: string;
+  /** The witness's votes count towards the request's claim. */
+  readonly claimAcknowledged?: boolean;
+  /** With `granted`: the running claims of nodes outside the view, which the DC must wait for. */
+  readonly otherClaims?: readonly RemainingClaim[];
 }
 
 /** The assumed maximum error in the rate of any clock. */

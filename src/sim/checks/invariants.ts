@@ -5,7 +5,7 @@
  * S1: A primitive is active on at most one machine, and is not started while it could still be active on an unreachable
  * one. A machine without power looks like one with a pulled cable, so its resources count as active until it is fenced
  * or boots. The same holds for the promoted instance of a clone with promoted-max=1. Disabling fencing gives this up,
- * except for a leased address (`requires=lease`), which has one holder until its lease expires.
+ * except for a leased address (`requires=lease`), for which two nodes never answer at once.
  *
  * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
  * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
@@ -45,7 +45,8 @@ export const MARK_PREFIX = "sim-write-";
 export interface GroundTruth {
   readonly nodes: readonly NodeName[];
   active(node: NodeName): Iterable<ResourceId>;
-  isActive(node: NodeName, resource: ResourceId): boolean;
+  /** The resource is active, and not silenced by the lease gate. */
+  answers(node: NodeName, resource: ResourceId): boolean;
   /** A subset of the active resources. */
   promoted(node: NodeName): ReadonlySet<ResourceId>;
   /** Whether the daemon is paused and processes no input. */
@@ -99,7 +100,7 @@ export class Invariants {
   becameActive(node: NodeName, resource: ResourceId): void {
     if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
     const candidates = this.truth.nodes.filter((other) => other !== node && !this.#falselyFenced.has(other));
-    const elsewhere = candidates.filter((other) => this.truth.isActive(other, resource));
+    const elsewhere = candidates.filter((other) => this.truth.answers(other, resource));
     if (elsewhere.length > 0) throw new Violation("S1: active on two nodes", { resource, node, elsewhere });
     const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter((other) => other !== node);
     if (unfenced.length > 0)
@@ -119,7 +120,8 @@ export class Invariants {
   losesPower(node: NodeName): void {
     this.#claims.delete(node);
     if (this.#falselyFenced.has(node)) return;
-    markUnfenced(this.#unfenced, node, this.truth.active(node));
+    const answering = [...this.truth.active(node)].filter((resource) => this.truth.answers(node, resource));
+    markUnfenced(this.#unfenced, node, answering);
     markUnfenced(this.#unfencedPromoted, node, this.truth.promoted(node));
   }
 

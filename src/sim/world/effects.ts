@@ -116,9 +116,11 @@ export class Effects<State> {
         this.#controlWatchdog(machine, daemon, effect.action, effect.empty ?? false);
         return;
       case "use-lease-gate":
-        break;
+        if (effect.enabled) this.lifecycle.reportGate(machine, daemon);
+        return;
       case "lease":
-        machine.resources.lease(effect.resource, effect.seconds);
+        if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
+        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.timeOf(effect.gateUntil));
         return;
       case "probe-machine":
         this.#probeMachine(daemon, effect.peer);

@@ -15,6 +15,7 @@ export class Lifecycle<State> {
   boot(machine: Machine<State>): void {
     if (machine.powered) throw new RangeError(`${machine.name} is already powered on`);
     machine.switchOn();
+    machine.resources.gate.boot();
     this.world.invariants.knownEmpty(machine.name);
     this.startDaemon(machine);
   }
@@ -49,6 +50,11 @@ export class Lifecycle<State> {
     for (const peer of this.#peers(daemon)) {
       this.world.network.message(daemon, peer, () => this.#reportClosed(peer, daemon));
     }
+  }
+
+  reportGate({ resources }: Machine<State>, daemon: Daemon<State>): void {
+    const { problem } = resources.gate;
+    this.loop.deliverAfter(0, daemon, { kind: "lease-gate", ...(problem === undefined ? {} : { problem }) });
   }
 
   reportCarrier({ noCarrier }: Machine<State>, daemon: Daemon<State>): void {

@@ -20,6 +20,7 @@ import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../core/protocol/host-io.js";
 import type { EventQueue } from "../event-queue.js";
+import { LeaseGate } from "./lease-gate.js";
 
 export type Activity = "starting" | "started" | "stopping";
 
@@ -75,6 +76,8 @@ export interface AgentHooks {
    * The lease of an address has expired. `wasActive` is false if the address was already gone, as after a power cut.
    */
   readonly leaseExpired: (resource: ResourceId, wasActive: boolean) => void;
+  /** The lease gate has closed, possibly after a power cut. */
+  readonly gateClosed: (resource: ResourceId) => void;
   /**
    * Moves a running instance to `target`. Returns false if the target has been without power at any time after `since`.
    */
@@ -84,6 +87,7 @@ export interface AgentHooks {
 }
 
 export class Resources {
+  readonly gate: LeaseGate;
   readonly #active = new Map<ResourceId, Activity>();
   readonly #promoted = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
@@ -97,7 +101,17 @@ export class Resources {
     private readonly node: NodeName,
     private readonly faults: AgentFault[],
     private readonly hooks: AgentHooks,
-  ) {}
+  ) {
+    const onOpened = (resource: ResourceId) => {
+      if (this.#active.has(resource)) hooks.becameActive(resource);
+    };
+    this.gate = new LeaseGate(queue, onOpened, hooks.gateClosed);
+  }
+
+  /** Whether the instance is active and not silenced by the lease gate. */
+  answers(resource: ResourceId): boolean {
+    return this.#active.has(resource) && this.gate.passes(resource);
+  }
 
   get active(): ReadonlyMap<ResourceId, Activity> {
     return this.#active;

@@ -44,7 +44,7 @@ export class WorldState<State> {
     this.invariants = new Invariants({
       nodes,
       active: (node) => this.machine(node).resources.active.keys(),
-      isActive: (node, resource) => this.machine(node).resources.active.has(resource),
+      answers: (node, resource) => this.machine(node).resources.answers(resource),
       promoted: (node) => this.machine(node).resources.promoted,
       isFrozen: (node) => this.#isPaused(node),
       revisionsOnDisk: (node) => this.machine(node).disk.revisions,

@@ -228,6 +228,7 @@ export class World<State> extends WorldState<State> {
       becameActive: (resource) => this.invariants.becameActive(node, resource),
       becamePromoted: (resource) => this.invariants.becamePromoted(node, resource),
       leaseExpired: (resource, wasActive) => this.#leaseExpired(node, resource, wasActive),
+      gateClosed: (resource) => this.invariants.leaseExpired(node, resource),
       migrate: (resource, target, since) => this.#migrate(node, resource, target, since),
       setAttribute: (name, value, answered) => this.#clients.setAttribute(node, name, value, answered),
     });

@@ -46,7 +46,7 @@ const memberReport = record<MemberReport>({
   nodeStatus,
   highestCallId: number,
   peerExits: list(record<PeerExitReport>({ node: name, incarnation: count, agoMs: number })),
-  lastSeen: list(record<LastSeen>({ node: name, agoMs: number })),
+  lastSeen: list(record<LastSeen>({ node: name, agoMs: number, claimLeftMs: optional(number) })),
   incomingMigrations: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
   confirmedFencings: list(text),
   statusView: optional(viewId),

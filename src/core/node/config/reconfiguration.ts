@@ -404,6 +404,8 @@ export function maintainMembershipConfig(context: StepContext): void {
   if (revision.layoutBefore) {
     const isOnAllDisks = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
     if (!isOnAllDisks || findWriteObstacle(context) || !hasQuorum(context)) return;
+    // A quorum of the new configuration alone may have no member that knows of an absent node's lease.
+    if (context.state.status.leases?.expired === false) return;
     const restarted = nodesToRemove(revision).flatMap(([node]) => (isKnownDown(context, node) ? [] : [node]));
     const { to: client, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
     setConfigDcState(context, { pendingReconfiguration: undefined });

@@ -1,50 +1,51 @@
 /**
  * Determines when the leases of unreachable nodes have expired, after which the DC may start leased addresses elsewhere
- * without fencing. lease/lease.ts has the safety argument.
+ * without fencing. docs/internals/safety.md has the safety argument.
  *
- * The expiry follows from the last heartbeat that any member received from each node outside the view. It is published
- * as `leases` in the status.
+ * The expiry follows from the last claim that any member, or the witness, received from each node outside the view. It
+ * is published as `leases` in the status.
  *
  * Never: leases are declared expired without quorum. With `two_node` both partitions have quorum, so leases are not
  * used.
  */
 
 import type { LeaseStatus } from "../../cib/status.js";
-import { equivalentHeartbeatAt, leaseExpiredAt } from "../../lease/lease.js";
+import { claimExpiredAt, leaseExpiredAt } from "../../lease/lease.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { LastSeen } from "../../protocol/peer-messages.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { usesLeases } from "../executor/address-leases.js";
-import { leaseExtendedAt } from "../quorum/membership-lease.js";
+import { peerClaimEnd } from "../quorum/membership-lease.js";
+import { witnessClaimsEndAt } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFencerDcState } from "./writer.js";
 
 /** A smaller change of the expiry time is attributed to clock drift and is not published. */
 const DRIFT_TOLERANCE_MS = 100;
 
-/**
- * Returns the age of each peer's last heartbeat, for the join report. A daemon does not know which heartbeats its
- * predecessor acknowledged, so it assumes that it received one from every peer at its own start.
- */
+/** Returns the remaining time of each peer's claim, for the join report. */
 export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[] {
   if (!usesLeases(state)) return [];
-  const { membership, startedAt } = state;
-  return membership.roster.others.map((node) => {
-    const seenAt = Math.max(startedAt, membership.lastHeartbeatAt[membership.roster.ranks[node] ?? -1] ?? startedAt);
-    const extendedAt = equivalentHeartbeatAt(leaseExtendedAt(state, node), state.timing.minMs);
-    return { node, agoMs: Math.floor(now.mono - Math.max(seenAt, extendedAt)) };
+  return state.membership.roster.others.map((node) => {
+    const claimLeftMs = Math.ceil(peerClaimEnd(state, node) - now.mono);
+    return { node, claimLeftMs, agoMs: Math.floor(leaseExpiredAt(0, state.timing.maxMs) - claimLeftMs) };
   });
 }
 
 export function mergeLastSeenReports(context: StepContext, reports: readonly LastSeen[]): void {
   if (reports.length === 0) return;
-  const seenAt = { ...context.dc.lastHeartbeatAt };
-  for (const { node, agoMs } of reports) {
-    seenAt[node] = Math.max(seenAt[node] ?? Number.NEGATIVE_INFINITY, context.now.mono - agoMs);
+  const { mono } = context.now;
+  const claimEndsAt = { ...context.dc.claimEndsAt };
+  for (const { node, agoMs, claimLeftMs } of reports) {
+    const endsAt =
+      claimLeftMs === undefined
+        ? leaseExpiredAt(mono - agoMs, context.state.timing.maxMs)
+        : Math.max(mono + claimLeftMs, claimExpiredAt(mono, claimLeftMs));
+    claimEndsAt[node] = Math.max(claimEndsAt[node] ?? Number.NEGATIVE_INFINITY, endsAt);
   }
-  setFencerDcState(context, { lastHeartbeatAt: seenAt });
+  setFencerDcState(context, { claimEndsAt });
 }
 
 /** Publishes changes of the lease status. Called after every step of a DC whose view is ready. */
@@ -79,14 +80,14 @@ export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
 
 /**
  * Returns the monotonic time by which every absent node has certainly lost its leases. For a node without a reported
- * heartbeat, such as one added since the join, the time counts from the installation of the view.
+ * claim, such as one added since the join, the time counts from the installation of the view.
  */
 function leaseExpiryTime(state: NodeState, dc: DcState): number {
   if (!usesLeases(state)) return Number.NEGATIVE_INFINITY;
-  const expiryTimes = absentNodes(state, dc).map((node) =>
-    leaseExpiredAt(dc.lastHeartbeatAt[node] ?? dc.installedAt, state.timing.maxMs),
+  const expiryTimes = absentNodes(state, dc).map(
+    (node) => dc.claimEndsAt[node] ?? leaseExpiredAt(dc.installedAt, state.timing.maxMs),
   );
-  return Math.max(...expiryTimes);
+  return expiryTimes.length === 0 ? Number.NEGATIVE_INFINITY : Math.max(...expiryTimes, witnessClaimsEndAt(state));
 }
 
 /** Returns the nodes that are neither members nor known to be down. */

@@ -7,10 +7,11 @@
  * Only acknowledgements from members that are active in the same view count. Once a node has promised to join another
  * view, its acknowledgements no longer count for the old one.
  *
- * The watchdog (fencer/watchdog.ts) and address leases (executor/address-leases.ts) depend on this lease. Clusters that
- * use neither send no acknowledgements.
+ * The watchdog (fencer/watchdog.ts) depends on this lease. An address lease begins with it, and is then renewed by a
+ * quorum of acknowledgements (claim-quorum.ts). Clusters that use neither send no acknowledgements.
  */
 
+import { claimExpiredAt, EXTENDED_LEASE_MS, forgottenClaimsExpiredAt, leaseMs, lifetimeClaimMs } from "../../lease/lease.js";
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import type { View } from "../../membership/view.js";
@@ -32,7 +33,7 @@ const SEND_TIME_RETENTION_TOKENS = 3;
 export function buildHeartbeatAcks(
   context: StepContext,
   sequence: number,
-  flags: Pick<HeartbeatAcks, "watchdogArmed" | "extendedLease">,
+  flags: Pick<HeartbeatAcks, "watchdogArmed" | "extendedLease" | "claimMs">,
 ): HeartbeatAcks {
   const { heartbeatAcks, membership, settings } = context.state;
   const keepSince = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
@@ -61,6 +62,8 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
     (incarnation < previous.incarnation || (incarnation === previous.incarnation && sequence <= previous.number))
   )
     return;
+  const acknowledgedSentAt = acknowledgedSendTime(context.state, heartbeat);
+  const claimMs = acks?.claimMs ?? impliedClaimMs(context.state, heartbeat);
   const peer: PeerAck = {
     incarnation,
     number: sequence,
@@ -68,24 +71,43 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
     view: heartbeat.inView ? heartbeat.view : undefined,
     quorate: acks?.quorate ?? false,
     quorateMs: acks?.quorateMs,
-    leaseExtendedAt: acks?.extendedLease ? context.now.mono : remainingExtension(context.state, from, heartbeat),
-    acknowledgedSentAt: acknowledgedSendTime(context.state, heartbeat),
+    claimEndsAt: Math.max(claimExpiredAt(context.now.mono, claimMs), unreplacedClaimEnd(context.state, from, heartbeat)),
+    claimMs,
+    claimSentAt: Math.max(
+      previous?.claimSentAt ?? Number.NEGATIVE_INFINITY,
+      isInViewWithoutSelf(context.state, heartbeat) ? Number.NEGATIVE_INFINITY : acknowledgedSentAt,
+    ),
+    acknowledgedSentAt,
   };
   const updated = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
   if (previous && isSameAckState(previous, peer)) untrackedQuorumState(context).heartbeatAcks = updated;
   else setQuorumState(context, { heartbeatAcks: updated });
 }
 
-/** Monotonic time from which the peer may hold an extended lease. An earlier daemon on this node may have granted one. */
-export function leaseExtendedAt({ heartbeatAcks, startedAt }: NodeState, peer: NodeName): number {
-  return heartbeatAcks.peers[peer]?.leaseExtendedAt ?? startedAt;
+/** Monotonic time at which the peer's claim ends. An earlier daemon on this node may have acknowledged a long one. */
+export function peerClaimEnd({ heartbeatAcks, startedAt, timing }: NodeState, peer: NodeName): number {
+  return heartbeatAcks.peers[peer]?.claimEndsAt ?? forgottenClaimsExpiredAt(startedAt, timing.maxMs);
 }
 
-/** A heartbeat without an extension ends an earlier one, provided that it was sent after this daemon started. */
-function remainingExtension(state: NodeState, from: NodeName, { reachable }: Heartbeat): number {
+/** The claim of a peer that is too old to state one. */
+function impliedClaimMs({ timing }: NodeState, { acks }: Heartbeat): number {
+  return lifetimeClaimMs(Math.max(leaseMs(timing.maxMs), acks?.extendedLease ? EXTENDED_LEASE_MS : 0));
+}
+
+/** A claim replaces the earlier ones, provided that it was sent after this daemon started. */
+function unreplacedClaimEnd(state: NodeState, from: NodeName, { reachable }: Heartbeat): number {
   const { self, incarnation } = state.settings;
   const isRecent = reachable.some((member) => member.node === self && member.incarnation === incarnation);
-  return isRecent ? Number.NEGATIVE_INFINITY : leaseExtendedAt(state, from);
+  return isRecent ? Number.NEGATIVE_INFINITY : peerClaimEnd(state, from);
+}
+
+/**
+ * Whether the peer may have told the DC of its view when this node's claim ends. A peer that is between views reports
+ * what it has acknowledged when it joins the next one.
+ */
+function isInViewWithoutSelf({ membership: { view, attempt } }: NodeState, heartbeat: Heartbeat): boolean {
+  if (!heartbeat.inView || sameViewId(heartbeat.view, view?.id)) return false;
+  return attempt.kind === "none" || !sameViewId(heartbeat.view, attempt.view.id);
 }
 
 /** Whether at most the lease times differ. That needs no reconciliation before this node's next heartbeat. */

@@ -45,8 +45,11 @@ export interface PeerAck {
   readonly quorate: boolean;
   /** The minimum time for which the peer remains quorate after sending the heartbeat; undefined if unlimited. */
   readonly quorateMs: Millis | undefined;
-  /** Monotonic time from which the peer may hold an extended address lease; -Infinity if it holds none. */
-  readonly leaseExtendedAt: number;
+  /** Monotonic time at which the peer's claim to leased addresses ends, and the length of that claim. */
+  readonly claimEndsAt: number;
+  readonly claimMs: Millis;
+  /** Monotonic time at which this node sent the last claim that the peer acknowledged outside a view without it. */
+  readonly claimSentAt: number;
   /** Monotonic time at which this node sent the heartbeat that the peer acknowledged. */
   readonly acknowledgedSentAt: number;
 }

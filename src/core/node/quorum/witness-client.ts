@@ -26,6 +26,7 @@ import {
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
+import { currentClaimMs } from "./claims.js";
 import { setQuorumState } from "./writer.js";
 
 export function driveWitnessClient(context: StepContext, input: WitnessClientInput = { kind: "tick" }): void {
@@ -61,6 +62,13 @@ export function grantedWitnessVotes(context: StepContext): number {
 export function witnessLeaseRemainingMs({ state, now }: StepContext): Millis | undefined {
   const { lease } = state.witness;
   return lease && dependsOnWitness(state) ? Math.max(0, Math.floor(lease.until - now.mono)) : undefined;
+}
+
+/** Monotonic time until which the witness's acknowledgements let nodes outside this DC's view hold leased addresses. */
+export function witnessClaimsEndAt(state: NodeState): number {
+  const endAt = state.witness.lease?.otherClaimsEndAt;
+  // A view that is quorate on its own shares a node with every quorum of acknowledgements.
+  return endAt !== undefined && dependsOnWitness(state) ? endAt : Number.NEGATIVE_INFINITY;
 }
 
 /** Whether quorum depends on the witness and its first answer is still outstanding. */
@@ -138,7 +146,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
   const witness = witnessToQuery(state);
   const mustStoreRevision = strict || (witness !== undefined && dependsOnWitness(state));
   const query = { revision: version, ...(mustStoreRevision ? { change: version } : {}), strict, view: dc?.view };
-  return { witness, incarnation, tokenMs, nodeIds, ...query };
+  return { witness, incarnation, tokenMs, nodeIds, ...query, claimMs: (now) => currentClaimMs(state, now) };
 }
 
 /** Includes a witness that is being removed, because the joint configuration still needs its votes. */
@@ -146,7 +154,7 @@ function witnessToQuery(state: NodeState): WitnessOptions | undefined {
   return state.membershipConfig.quorum.witness ?? newestRevision(state).layoutBefore?.quorum.witness;
 }
 
-function isWitnessBeingReplaced(state: NodeState): boolean {
+export function isWitnessBeingReplaced(state: NodeState): boolean {
   const { layoutBefore } = newestRevision(state);
   return layoutBefore !== undefined && replacesWitness(layoutBefore, currentMembershipConfig(state));
 }

@@ -1,0 +1,75 @@
+/** Chooses the length of this node's claim to leased addresses (lease/lease.ts), and tracks the state of the gate. */
+
+import type { OperationRecord } from "../../cib/status.js";
+import { EXTENDED_LEASE_MS, leaseMs, lifetimeClaimMs } from "../../lease/lease.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import { GATE_MARGIN_MS } from "../../protocol/host-io.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import type { LeaseState } from "./state.js";
+import { setExecutorState } from "./writer.js";
+
+export function setLeaseState(context: StepContext, changes: Partial<LeaseState>): void {
+  setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
+}
+
+export function isGateConfirmed({ leases }: NodeState): boolean {
+  return leases.gate !== undefined && leases.gate.problem === undefined;
+}
+
+/** Sets up or removes the gate, and updates the claim. Called after every step. */
+export function updateClaim(context: StepContext): void {
+  const { leased, gate, claims, mayHaveInherited } = context.state.leases;
+  const enabled = leased.length > 0;
+  if (enabled !== (gate !== undefined)) {
+    setLeaseState(context, { gate: enabled ? { problem: "" } : undefined });
+    context.emit({ kind: "use-lease-gate", enabled });
+  }
+  if (mayHaveInherited && !leased.some((resource) => mayBeInherited(context, resource)))
+    setLeaseState(context, { mayHaveInherited: false });
+  const lengthMs = enabled ? chooseClaimMs(context.state) : 0;
+  if (lengthMs === (claims.at(-1)?.lengthMs ?? 0)) return;
+  const since = context.now.mono;
+  const oldestNeeded = Math.max(0, claims.findLastIndex((claim) => claim.since < since - EXTENDED_LEASE_MS));
+  setLeaseState(context, { claims: [...claims.slice(oldestNeeded), { since, lengthMs }] });
+}
+
+/** All members extend their leases before a restart, because the others may be without quorum until it is over. */
+function chooseClaimMs(state: NodeState): Millis {
+  const { status, stopping, timing } = state;
+  const isRestartAnnounced =
+    !stopping &&
+    Object.values(status.nodes).some((node) => node.state === "member" && node.restartTimeoutMs !== undefined);
+  if (isRestartAnnounced) return lifetimeClaimMs(Math.max(EXTENDED_LEASE_MS, leaseMs(timing.tokenMs)));
+  return isGateConfirmed(state) ? timing.tokenMs + GATE_MARGIN_MS : lifetimeClaimMs(leaseMs(timing.tokenMs));
+}
+
+/** An address keeps the lease that the previous daemon gave it, until this one renews it or finds it inactive. */
+function mayBeInherited({ state, self, now }: StepContext, resource: ResourceId): boolean {
+  if (now.mono > state.startedAt + EXTENDED_LEASE_MS || state.leases.held[resource]) return false;
+  if (state.execution.active[resource]) return true;
+  const records = Object.values(state.status.nodes[self]?.operations ?? {});
+  return !records.some((record) => record.resource === resource && provesInactive(record));
+}
+
+export function provesInactive({ outcome, operation, rc }: OperationRecord): boolean {
+  return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
+}
+
+/** Handles the host's report on the gate. Without it, the addresses answer until their lifetimes end. */
+export function handleGateReport(context: StepContext, problem: string | undefined): void {
+  const { gate, held, silentAt } = context.state.leases;
+  if (!gate || gate.problem === problem) return;
+  const ms = leaseMs(context.state.timing.tokenMs);
+  if (problem === undefined) {
+    setLeaseState(context, { gate: {} });
+    if (gate.problem) context.trace("info", "operation.lease-gate-restored", {}, "the lease gate works again");
+    return;
+  }
+  const lifetimeEnds = Object.values(held).map(({ lifetimeEndsAt = silentAt }) => lifetimeClaimMs(lifetimeEndsAt));
+  setLeaseState(context, { gate: { problem }, silentAt: Math.max(silentAt, ...lifetimeEnds) });
+  const text = `the lease gate does not work, so a failover from this node waits ${ms} ms for its leases: ${problem}`;
+  context.trace("warn", "operation.lease-gate-failed", { error: problem }, text);
+}

@@ -1,0 +1,82 @@
+/**
+ * The lease gate of one machine: kernel rules that silence a leased address at a deadline. They outlive the daemon.
+ *
+ * - `works`: a renewal is applied after `delayMs`, with the deadline that it asked for.
+ * - `broken`: renewals fail. An address keeps its last deadline until the daemon next renews it, and is then not gated.
+ * - `flushed`: the rules have been removed, so every address answers.
+ */
+import type { Millis } from "../../core/model/duration.js";
+import type { ResourceId } from "../../core/model/names.js";
+import { GATE_MARGIN_MS } from "../../core/protocol/host-io.js";
+import type { EventQueue } from "../event-queue.js";
+
+export const GATE_CONDITIONS = ["works", "broken", "flushed"] as const;
+export type GateCondition = (typeof GATE_CONDITIONS)[number];
+
+export class LeaseGate {
+  delayMs: Millis = 0;
+  #condition: GateCondition = "works";
+  #appliedAt: Millis = 0;
+  /** The deadlines that the daemon has asked for, and those that are in the kernel. Both in simulated time. */
+  readonly #requested = new Map<ResourceId, Millis>();
+  readonly #closesAt = new Map<ResourceId, Millis>();
+
+  constructor(
+    private readonly queue: EventQueue,
+    private readonly onOpened: (resource: ResourceId) => void,
+    private readonly onClosed: (resource: ResourceId) => void,
+  ) {}
+
+  /** What the host reports to the core. */
+  get problem(): string | undefined {
+    return this.#condition === "works" ? undefined : `simulated: ${this.#condition}`;
+  }
+
+  passes(resource: ResourceId): boolean {
+    return (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY) > this.queue.now;
+  }
+
+  setCondition(condition: GateCondition): void {
+    this.#condition = condition;
+    if (condition === "flushed") for (const resource of [...this.#closesAt.keys()]) this.#apply(resource, undefined);
+    if (condition === "works") for (const [resource, until] of this.#requested) this.#apply(resource, until);
+  }
+
+  /** Without `until`, the address is no longer gated. Only an extension is delayed: a start waits for its gate. */
+  set(resource: ResourceId, until: Millis | undefined): void {
+    const isExtension = until !== undefined && until > (this.#requested.get(resource) ?? Number.POSITIVE_INFINITY);
+    if (until === undefined) this.#requested.delete(resource);
+    else this.#requested.set(resource, until);
+    if (this.#condition !== "works") this.#apply(resource, undefined);
+    else if (!isExtension || this.delayMs === 0) this.#apply(resource, until);
+    else this.#applyLate(resource, until);
+  }
+
+  boot(): void {
+    this.#requested.clear();
+    this.#closesAt.clear();
+  }
+
+  #applyLate(resource: ResourceId, until: Millis): void {
+    this.#appliedAt = Math.max(this.#appliedAt, this.queue.now + this.delayMs);
+    this.queue.at(this.#appliedAt, () => {
+      const isCurrent = until <= (this.#requested.get(resource) ?? Number.NEGATIVE_INFINITY);
+      const isLater = until + GATE_MARGIN_MS > (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY);
+      if (isCurrent && isLater && this.#condition === "works") this.#apply(resource, until);
+    });
+  }
+
+  #apply(resource: ResourceId, until: Millis | undefined): void {
+    const passed = this.passes(resource);
+    if (until === undefined) this.#closesAt.delete(resource);
+    else this.#closeAt(resource, until > this.queue.now ? until + GATE_MARGIN_MS : this.queue.now);
+    if (!passed && this.passes(resource)) this.onOpened(resource);
+  }
+
+  #closeAt(resource: ResourceId, closesAt: Millis): void {
+    this.#closesAt.set(resource, closesAt);
+    this.queue.at(closesAt, () => {
+      if (this.#closesAt.get(resource) === closesAt) this.onClosed(resource);
+    });
+  }
+}
