@@ -5209,6 +5209,7 @@ export namespace quorate {
         numbers: number[];
         quorateMs?: (number|null);
         extendedLease?: (boolean|null);
+        claimMs?: (number|null);
         static encode(message: quorate.HeartbeatAcks.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HeartbeatAcks & quorate.HeartbeatAcks.$Shape;
     }
@@ -5220,6 +5221,7 @@ export namespace quorate {
             numbers?: (number[]|null);
             quorateMs?: (number|null);
             extendedLease?: (boolean|null);
+            claimMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.HeartbeatAcks.$Properties;
@@ -6446,6 +6448,7 @@ export namespace quorate {
         $unknowns?: Uint8Array[];
         node: string;
         agoMs: number;
+        claimLeftMs?: (number|null);
         static encode(message: quorate.LastSeen.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LastSeen & quorate.LastSeen.$Shape;
     }
@@ -6454,6 +6457,7 @@ export namespace quorate {
         interface $Properties {
             node?: (string|null);
             agoMs?: (number|null);
+            claimLeftMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.LastSeen.$Properties;
@@ -7399,6 +7403,7 @@ export namespace quorate {
         holdsLease: boolean;
         revision?: (quorate.RevisionVersion.$Properties|null);
         reconfiguring: boolean;
+        claimMs?: (number|null);
         static encode(message: quorate.WitnessRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessRequest & quorate.WitnessRequest.$Shape;
     }
@@ -7416,6 +7421,7 @@ export namespace quorate {
             holdsLease?: (boolean|null);
             revision?: (quorate.RevisionVersion.$Properties|null);
             reconfiguring?: (boolean|null);
+            claimMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -7430,6 +7436,7 @@ export namespace quorate {
           holdsLease?: boolean|null;
           revision?: quorate.RevisionVersion.$Shape|null;
           reconfiguring?: boolean|null;
+          claimMs?: number|null;
           $unknowns?: Uint8Array[];
         };
     }
@@ -7466,6 +7473,8 @@ export namespace quorate {
         leaseMs: number;
         retryMs: number;
         reason: string;
+        claimAcknowledged?: (boolean|null);
+        otherClaims: quorate.WitnessClaim.$Properties[];
         static encode(message: quorate.WitnessResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessResponse & quorate.WitnessResponse.$Shape;
     }
@@ -7477,9 +7486,32 @@ export namespace quorate {
             leaseMs?: (number|null);
             retryMs?: (number|null);
             reason?: (string|null);
+            claimAcknowledged?: (boolean|null);
+            otherClaims?: (quorate.WitnessClaim.$Properties[]|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.WitnessResponse.$Properties;
+    }
+
+    interface IWitnessClaim extends quorate.WitnessClaim.$Properties {
+    }
+
+    class WitnessClaim {
+        constructor(properties?: quorate.WitnessClaim.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        leftMs: number;
+        static encode(message: quorate.WitnessClaim.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessClaim & quorate.WitnessClaim.$Shape;
+    }
+
+    namespace WitnessClaim {
+        interface $Properties {
+            node?: (string|null);
+            leftMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.WitnessClaim.$Properties;
     }
 
     enum WitnessVerdict {

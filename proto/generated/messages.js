@@ -22307,6 +22307,7 @@ export const quorate = $root.quorate = (() => {
         HeartbeatAcks.prototype.numbers = $util.emptyArray;
         HeartbeatAcks.prototype.quorateMs = null;
         HeartbeatAcks.prototype.extendedLease = null;
+        HeartbeatAcks.prototype.claimMs = null;
 
         let $oneOfFields;
 
@@ -22319,6 +22320,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(HeartbeatAcks.prototype, "_extendedLease", {
             get: $util.oneOfGetter($oneOfFields = ["extendedLease"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(HeartbeatAcks.prototype, "_claimMs", {
+            get: $util.oneOfGetter($oneOfFields = ["claimMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -22339,6 +22346,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(33).double(message.quorateMs);
             if (message.extendedLease != null && $Object.hasOwnProperty.call(message, "extendedLease"))
                 writer.uint32(40).bool(message.extendedLease);
+            if (message.claimMs != null && $Object.hasOwnProperty.call(message, "claimMs"))
+                writer.uint32(49).double(message.claimMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -22416,6 +22425,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.extendedLease = reader.bool();
                         message._extendedLease = "extendedLease";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 1)
+                            break;
+                        message.claimMs = reader.double();
+                        message._claimMs = "claimMs";
                         continue;
                     }
                 }
@@ -27443,6 +27459,15 @@ export const quorate = $root.quorate = (() => {
 
         LastSeen.prototype.node = "";
         LastSeen.prototype.agoMs = 0;
+        LastSeen.prototype.claimLeftMs = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(LastSeen.prototype, "_claimLeftMs", {
+            get: $util.oneOfGetter($oneOfFields = ["claimLeftMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         LastSeen.encode = function (message, writer, _depth) {
             if (!writer)
@@ -27455,6 +27480,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(10).string(message.node);
             if (message.agoMs != null && $Object.hasOwnProperty.call(message, "agoMs") && !$Object.is(message.agoMs, 0))
                 writer.uint32(17).double(message.agoMs);
+            if (message.claimLeftMs != null && $Object.hasOwnProperty.call(message, "claimLeftMs"))
+                writer.uint32(25).double(message.claimLeftMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -27504,6 +27531,13 @@ export const quorate = $root.quorate = (() => {
                             message.agoMs = value;
                         else
                             delete message.agoMs;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        message.claimLeftMs = reader.double();
+                        message._claimLeftMs = "claimLeftMs";
                         continue;
                     }
                 }
@@ -31300,12 +31334,19 @@ export const quorate = $root.quorate = (() => {
         WitnessRequest.prototype.holdsLease = false;
         WitnessRequest.prototype.revision = null;
         WitnessRequest.prototype.reconfiguring = false;
+        WitnessRequest.prototype.claimMs = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(WitnessRequest.prototype, "_view", {
             get: $util.oneOfGetter($oneOfFields = ["view"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(WitnessRequest.prototype, "_claimMs", {
+            get: $util.oneOfGetter($oneOfFields = ["claimMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -31339,6 +31380,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.RevisionVersion.encode(message.revision, writer.uint32(82).fork(), _depth + 1).ldelim();
             if (message.reconfiguring != null && $Object.hasOwnProperty.call(message, "reconfiguring") && message.reconfiguring !== false)
                 writer.uint32(88).bool(message.reconfiguring);
+            if (message.claimMs != null && $Object.hasOwnProperty.call(message, "claimMs"))
+                writer.uint32(97).double(message.claimMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -31462,6 +31505,13 @@ export const quorate = $root.quorate = (() => {
                             delete message.reconfiguring;
                         continue;
                     }
+                case 12: {
+                        if (wireType !== 1)
+                            break;
+                        message.claimMs = reader.double();
+                        message._claimMs = "claimMs";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -31579,6 +31629,7 @@ export const quorate = $root.quorate = (() => {
     quorate.WitnessResponse = (function() {
 
         const WitnessResponse = function (properties) {
+            this.otherClaims = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -31590,6 +31641,16 @@ export const quorate = $root.quorate = (() => {
         WitnessResponse.prototype.leaseMs = 0;
         WitnessResponse.prototype.retryMs = 0;
         WitnessResponse.prototype.reason = "";
+        WitnessResponse.prototype.claimAcknowledged = null;
+        WitnessResponse.prototype.otherClaims = $util.emptyArray;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(WitnessResponse.prototype, "_claimAcknowledged", {
+            get: $util.oneOfGetter($oneOfFields = ["claimAcknowledged"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         WitnessResponse.encode = function (message, writer, _depth) {
             if (!writer)
@@ -31608,6 +31669,11 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(33).double(message.retryMs);
             if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
                 writer.uint32(42).string(message.reason);
+            if (message.claimAcknowledged != null && $Object.hasOwnProperty.call(message, "claimAcknowledged"))
+                writer.uint32(48).bool(message.claimAcknowledged);
+            if (message.otherClaims != null && message.otherClaims.length)
+                for (let i = 0; i < message.otherClaims.length; ++i)
+                    $root.quorate.WitnessClaim.encode(message.otherClaims[i], writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -31686,6 +31752,21 @@ export const quorate = $root.quorate = (() => {
                             delete message.reason;
                         continue;
                     }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        message.claimAcknowledged = reader.bool();
+                        message._claimAcknowledged = "claimAcknowledged";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.otherClaims && message.otherClaims.length))
+                            message.otherClaims = [];
+                        message.otherClaims.push($root.quorate.WitnessClaim.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -31704,6 +31785,100 @@ export const quorate = $root.quorate = (() => {
         };
 
         return WitnessResponse;
+    })();
+
+    quorate.WitnessClaim = (function() {
+
+        const WitnessClaim = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        WitnessClaim.prototype.node = "";
+        WitnessClaim.prototype.leftMs = 0;
+
+        WitnessClaim.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.node != null && $Object.hasOwnProperty.call(message, "node") && message.node !== "")
+                writer.uint32(10).string(message.node);
+            if (message.leftMs != null && $Object.hasOwnProperty.call(message, "leftMs") && !$Object.is(message.leftMs, 0))
+                writer.uint32(17).double(message.leftMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        WitnessClaim.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.WitnessClaim();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.node = value;
+                        else
+                            delete message.node;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.leftMs = value;
+                        else
+                            delete message.leftMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return WitnessClaim;
     })();
 
     quorate.WitnessVerdict = (function() {

@@ -318,7 +318,7 @@ export class Daemon {
       announceAddresses: () => executor.notify("announceAddresses"),
       setLease: (resource, seconds, gateUntil) => {
         components.gate.setLease(resource, seconds, gateUntil);
-        components.lifetimes.set(resource, seconds);
+        if (seconds !== undefined) components.lifetimes.set(resource, seconds);
       },
       useLeaseGate: (enabled) => components.gate.setEnabled(enabled),
       storeHandoverData: (resource, text) => executor.notify("storeHandoverData", resource, text),

@@ -72,7 +72,7 @@ export interface EffectHost {
   readonly announceAddresses: () => void;
   /** Calls `onResponse` if the machine responds at one of the addresses. */
   readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
-  readonly setLease: (resource: ResourceId, seconds: number, gateUntil: number | undefined) => void;
+  readonly setLease: (resource: ResourceId, seconds: number | undefined, gateUntil: number | undefined) => void;
   readonly useLeaseGate: (enabled: boolean) => void;
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;

@@ -1,7 +1,6 @@
 /** Builds this node's heartbeat from the state of several subsystems. */
 
 import { leaseMs, lifetimeClaimMs } from "../lease/lease.js";
-import { currentClaimMs } from "./quorum/claims.js";
 import { buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
@@ -12,6 +11,7 @@ import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
 import { localPeerInfo } from "./peers/peer-info.js";
+import { currentClaimMs } from "./quorum/claims.js";
 import { buildHeartbeatAcks } from "./quorum/membership-lease.js";
 
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {

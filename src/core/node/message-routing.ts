@@ -1,6 +1,5 @@
 /** Routes peer messages, and the continuations of acknowledged broadcasts, to the subsystems that handle them. */
 
-import { prepareActivation } from "./executor/address-leases.js";
 import { findRevision } from "../cib/history.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
@@ -14,6 +13,7 @@ import { replyToClient } from "./context/reply.js";
 import type { StepContext } from "./context/step-context.js";
 import { handleEarlyResults, handleOperationResult } from "./controller/action-results.js";
 import { sendOperations } from "./controller/dispatch.js";
+import { prepareActivation } from "./executor/address-leases.js";
 import { receiveHandoverData } from "./executor/handover-data.js";
 import { cancelOperation, executeOperation, stopClearedMonitors } from "./executor/operations.js";
 import { runFenceAgent } from "./fencer/agent-runs.js";

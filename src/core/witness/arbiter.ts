@@ -161,7 +161,12 @@ function handleRequest(
 }
 
 /** Records the request's claim, and adds the acknowledgement and the other nodes' claims to the verdict. */
-function handleClaim(state: ArbiterState, vote: VoteDecision, { node, request }: RequestInput, now: Millis): VoteDecision {
+function handleClaim(
+  state: ArbiterState,
+  vote: VoteDecision,
+  { node, request }: RequestInput,
+  now: Millis,
+): VoteDecision {
   const { record, verdict } = vote;
   if (request.claimMs === undefined) return vote;
   const claimAcknowledged = request.claimMs > 0 && mayAcknowledge(state, record, node, now);
@@ -170,7 +175,11 @@ function handleClaim(state: ArbiterState, vote: VoteDecision, { node, request }:
   return {
     ...vote,
     record: { ...record, claims },
-    verdict: { ...verdict, ...(claimAcknowledged && { claimAcknowledged }), ...(otherClaims.length > 0 && { otherClaims }) },
+    verdict: {
+      ...verdict,
+      ...(claimAcknowledged && { claimAcknowledged }),
+      ...(otherClaims.length > 0 && { otherClaims }),
+    },
   };
 }
 
@@ -241,7 +250,12 @@ function recordRequest(
 ): ClusterRecord {
   const previous = record.nodes[node]?.candidate;
   const since = previous && view && sameViewId(previous.view.id, view.id) ? previous.since : now;
-  const nodeRecord: NodeRecord = { lastRequestAt: now, tokenMs, knowsClaims: claimMs !== undefined, ...(view ? { candidate: { view, since } } : {}) };
+  const nodeRecord: NodeRecord = {
+    lastRequestAt: now,
+    tokenMs,
+    knowsClaims: claimMs !== undefined,
+    ...(view ? { candidate: { view, since } } : {}),
+  };
   return { ...record, nodes: { ...record.nodes, [node]: nodeRecord } };
 }
 
@@ -299,7 +313,8 @@ function decideVote(
   if (blocking[0])
     return defer(leaseHeldCause(blocking[0]), Math.max(...blocking.map((existing) => existing.until)) - now);
   const [claim] = request.claimMs === undefined ? claimsOutsideView(record.claims, request, -Infinity, now) : [];
-  if (claim) return defer(cause("claim-running", [claim.node], `${claim.node} may hold a leased address`), claim.leftMs);
+  if (claim)
+    return defer(cause("claim-running", [claim.node], `${claim.node} may hold a leased address`), claim.leftMs);
   if (now < startupWaitEnd(state) && !request.holdsLease) {
     return defer(
       cause("just-started", [], "the witness has just started, and an earlier lease may still be valid"),

@@ -29,11 +29,12 @@ export class GatedAddresses {
   }
 
   /** Applies a `lease` effect. */
-  setLease(resource: ResourceId, seconds: number, gateUntil: Millis | undefined, now: Millis): void {
-    if (gateUntil !== undefined && Number.isFinite(gateUntil + seconds)) {
+  setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined, now: Millis): void {
+    if (gateUntil !== undefined && Number.isFinite(gateUntil + (seconds ?? 0))) {
+      const lifetimeGuard = seconds ? 0 : (this.leases.get(resource)?.guardedUntil ?? 0);
       this.leases.set(resource, {
         openUntil: gateUntil,
-        guardedUntil: Math.max(gateUntil, now + 1000 * Math.max(1, seconds)) + GUARD_SLACK_MS,
+        guardedUntil: Math.max(lifetimeGuard, Math.max(gateUntil, now + 1000 * (seconds || 1)) + GUARD_SLACK_MS),
         reserveMs: Math.max(MIN_RESERVE_MS, (gateUntil - now) / 2),
       });
     } else if (seconds === 0 && this.leases.has(resource)) {

@@ -66,7 +66,7 @@ export class LeaseGate {
   }
 
   /** Applies a `lease` effect. */
-  setLease(resource: ResourceId, seconds: number, gateUntil: Millis | undefined): void {
+  setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined): void {
     this.gated.setLease(resource, seconds, gateUntil, this.host.now());
     this.schedule();
   }

@@ -74,6 +74,22 @@ export class Scenario<State> {
     });
   }
 
+  /** Runs for `duration`, checking every millisecond whether a node answers. Of the trace, shows only the warnings. */
+  measureOutage(resource: string, duration: Millis): readonly string[] {
+    const { world } = this;
+    let outageMs = 0;
+    for (let elapsed = 0; elapsed < duration; elapsed++) {
+      world.runFor(1);
+      if (!world.machines.some(({ resources }) => resources.serves(resource))) outageMs++;
+    }
+    const warnings = world.trace
+      .slice(this.#printedLines)
+      .filter(({ name, level }) => level === "warn" && name.startsWith("operation."));
+    this.#printedLines = world.trace.length;
+    const summary = `${resource}: outage=${outageMs}ms holders=${world.holders(resource).join(",") || "none"}`;
+    return [...warnings.map(({ node, name }) => `${node} ${name}`), summary];
+  }
+
   /** Returns the entries that no earlier call has returned. */
   takeNewEntries(entries: readonly JournalEntry[]): readonly JournalEntry[] {
     const newEntries = entries.filter(({ id }) => !this.#printedEntries.has(entryKey(id)));

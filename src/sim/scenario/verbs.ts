@@ -22,6 +22,7 @@
  *   disk NODE lost|restored=60s|damaged=history|damaged=epoch      only while no daemon runs
  *   clock NODE rate=1.01|wall=-3600s|reset    reset: set the wall clock to 1970
  *   watchdog NODE broken
+ *   gate works|broken|flushed [NODE...] [delay=50ms]      the lease gate; see world/lease-gate.ts
  *
  * Network (PATH is a->b, a<->b or a node, and by default all paths; link=1 selects one link)
  *   partition a b | c
@@ -53,6 +54,7 @@
  * Output
  *   status                                    each DC's node states, and what really runs on the nodes
  *   holders RSC                               where the resource really runs
+ *   outage RSC for=5s                         run without a trace, and show for how long no node answered for it
  *   reported NODE                             the faults and resources in the node's status report
  *   history NODE                              the revisions on its disk, newest first
  *   fencing NODE                              its fencing history, newest first
@@ -75,6 +77,7 @@ import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import { dcStates } from "../checks/convergence.js";
 import { directedPairs } from "../faults/injector.js";
 import { type Gate, HANGING_COMPONENTS } from "../world/gate.js";
+import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import { commandRequest } from "./commands.js";
@@ -180,6 +183,9 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     withoutOutput(() =>
       scenario.world.setInterface(requireArgument(positional, 0), Number(requireArgument(positional, 1)), "up"),
     ),
+  gate: (scenario, args) => withoutOutput(() => changeGate(scenario, args)),
+  outage: (scenario, { positional, named }) =>
+    scenario.measureOutage(requireArgument(positional, 0), requireDuration(requireNamed(named, "for"))),
   disk: (scenario, args) => changeDisk(scenario, args),
   clock: (scenario, args) => changeClock(scenario, args),
   "fence-device": (scenario, args) => fenceDevice(scenario, args),
@@ -402,6 +408,13 @@ function changeClock<State>(scenario: Scenario<State>, { positional, named }: Ar
     machine.wallOffsetMs = (wall.startsWith("-") ? -1 : 1) * requireDuration(wall.replace(/^-/, ""));
   if (positional[1] === "reset") machine.resetWallClock();
   if (named.has("rate")) scenario.world.changeClockRate(machine.name, Number(requireNamed(named, "rate")));
+}
+
+function changeGate<State>({ world }: Scenario<State>, { positional: [name, ...nodes], named }: Arguments): void {
+  const condition = GATE_CONDITIONS.find((each) => each === name);
+  if (!condition) throw new RangeError(`usage: gate ${GATE_CONDITIONS.join("|")} [NODE...] [delay=50ms]`);
+  const delayMs = requireDuration(named.get("delay") ?? "0ms");
+  for (const node of nodes.length > 0 ? nodes : world.options.nodes) world.setGate(node, condition, delayMs);
 }
 
 function fenceDevice<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {

@@ -120,7 +120,7 @@ export class Effects<State> {
         return;
       case "lease":
         if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
-        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.timeOf(effect.gateUntil));
+        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.worldTime(effect.gateUntil));
         return;
       case "probe-machine":
         this.#probeMachine(daemon, effect.peer);

@@ -108,6 +108,11 @@ export class Resources {
     this.gate = new LeaseGate(queue, onOpened, hooks.gateClosed);
   }
 
+  /** Whether a client can count on an answer: the instance has finished starting, and the gate is open. */
+  serves(resource: ResourceId): boolean {
+    return this.answers(resource) && this.#active.get(resource) !== "starting";
+  }
+
   /** Whether the instance is active and not silenced by the lease gate. */
   answers(resource: ResourceId): boolean {
     return this.#active.has(resource) && this.gate.passes(resource);

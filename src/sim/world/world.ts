@@ -21,6 +21,7 @@ import { DaemonLoop } from "./daemon-loop.js";
 import { Disk } from "./disk.js";
 import { Effects } from "./effects.js";
 import { FenceDevices } from "./fence-devices.js";
+import type { GateCondition } from "./lease-gate.js";
 import { Lifecycle } from "./lifecycle.js";
 import { Machine } from "./machine.js";
 import type { WorldOptions } from "./options.js";
@@ -188,6 +189,14 @@ export class World<State> extends WorldState<State> {
     machine.noCarrier = machine.noCarrier.filter((lost) => lost !== link);
     if (state === "down") machine.noCarrier = [...machine.noCarrier, link];
     if (machine.daemon) this.#lifecycle.reportCarrier(machine, machine.daemon);
+  }
+
+  /** `delayMs` is how late renewals of the lease gate are applied. */
+  setGate(node: NodeName, condition: GateCondition, delayMs: Millis = 0): void {
+    const machine = this.machine(node);
+    machine.resources.gate.delayMs = delayMs;
+    machine.resources.gate.setCondition(condition);
+    if (machine.daemon) this.#lifecycle.reportGate(machine, machine.daemon);
   }
 
   /** Repairs all links and interfaces. */

@@ -39,7 +39,7 @@ export const heartbeat = record<Heartbeat>({
       numbers: list(count),
       quorateMs: optional(number),
       extendedLease: optional(flag),
- claimMs: optional(number),
+      claimMs: optional(number),
     }),
   ),
   downLinks: list(record<DownLinks>({ node: name, links: list(count) })),

@@ -1,7 +1,21 @@
 /** Codecs for the witness protocol (proto/witness.proto). */
 import * as enums from "#enums";
 import type { RemainingClaim, WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
-import { bytes, count, dictionary, enumeration, flag, list, name, number, optional, optionalItems, record, text, union } from "../codec.js";
+import {
+  bytes,
+  count,
+  dictionary,
+  enumeration,
+  flag,
+  list,
+  name,
+  number,
+  optional,
+  optionalItems,
+  record,
+  text,
+  union,
+} from "../codec.js";
 import type { ProtocolVersion } from "../frames.js";
 import { revisionVersion, view } from "./common.js";
 import { tieBreaker } from "./membership-config.js";
@@ -29,7 +43,7 @@ export const witnessFrame = union<WitnessFrame>({
     revision: revisionVersion,
     reconfiguring: flag,
     holdsLease: flag,
-claimMs: optional(number),
+    claimMs: optional(number),
   },
   response: {
     number: count,
@@ -37,8 +51,8 @@ claimMs: optional(number),
     leaseMs: number,
     retryMs: number,
     reason: text,
-claimAcknowledged: optional(flag),
-otherClaims: optionalItems(list(record<RemainingClaim>({ node: name, leftMs: number }))),
+    claimAcknowledged: optional(flag),
+    otherClaims: optionalItems(list(record<RemainingClaim>({ node: name, leftMs: number }))),
   },
   "stage-key": { number: count, key: bytes },
   "commit-key": { number: count, key: bytes },

@@ -141,7 +141,7 @@ function copyDcState(state: DcState): Mutable<DcState> {
     nextCallId: state.nextCallId,
     recheckAt: state.recheckAt,
     clockOffset: state.clockOffset,
-    lastHeartbeatAt: state.lastHeartbeatAt,
+    claimEndsAt: state.claimEndsAt,
     graceEndsAt: state.graceEndsAt,
     lastProposed: state.lastProposed,
     quorumInputs: state.quorumInputs,

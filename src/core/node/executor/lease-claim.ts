@@ -32,7 +32,10 @@ export function updateClaim(context: StepContext): void {
   const lengthMs = enabled ? chooseClaimMs(context.state) : 0;
   if (lengthMs === (claims.at(-1)?.lengthMs ?? 0)) return;
   const since = context.now.mono;
-  const oldestNeeded = Math.max(0, claims.findLastIndex((claim) => claim.since < since - EXTENDED_LEASE_MS));
+  const oldestNeeded = Math.max(
+    0,
+    claims.findLastIndex((claim) => claim.since < since - EXTENDED_LEASE_MS),
+  );
   setLeaseState(context, { claims: [...claims.slice(oldestNeeded), { since, lengthMs }] });
 }
 

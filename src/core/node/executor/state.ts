@@ -88,6 +88,16 @@ type HandoverData = Readonly<Record<ResourceId, string>>;
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
   forcedOperations: {},
-  leases: { leased: [], revision: undefined, held: {}, expired: [], gated: {}, gate: undefined, claims: [], silentAt: Number.NEGATIVE_INFINITY, mayHaveInherited: true },
+  leases: {
+    leased: [],
+    revision: undefined,
+    held: {},
+    expired: [],
+    gated: {},
+    gate: undefined,
+    claims: [],
+    silentAt: Number.NEGATIVE_INFINITY,
+    mayHaveInherited: true,
+  },
   handoverData: {},
 };

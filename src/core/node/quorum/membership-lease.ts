@@ -11,7 +11,13 @@
  * quorum of acknowledgements (claim-quorum.ts). Clusters that use neither send no acknowledgements.
  */
 
-import { claimExpiredAt, EXTENDED_LEASE_MS, forgottenClaimsExpiredAt, leaseMs, lifetimeClaimMs } from "../../lease/lease.js";
+import {
+  claimExpiredAt,
+  EXTENDED_LEASE_MS,
+  forgottenClaimsExpiredAt,
+  leaseMs,
+  lifetimeClaimMs,
+} from "../../lease/lease.js";
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import type { View } from "../../membership/view.js";
@@ -71,7 +77,10 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
     view: heartbeat.inView ? heartbeat.view : undefined,
     quorate: acks?.quorate ?? false,
     quorateMs: acks?.quorateMs,
-    claimEndsAt: Math.max(claimExpiredAt(context.now.mono, claimMs), unreplacedClaimEnd(context.state, from, heartbeat)),
+    claimEndsAt: Math.max(
+      claimExpiredAt(context.now.mono, claimMs),
+      unreplacedClaimEnd(context.state, from, heartbeat),
+    ),
     claimMs,
     claimSentAt: Math.max(
       previous?.claimSentAt ?? Number.NEGATIVE_INFINITY,

@@ -22,7 +22,7 @@ class World {
     this.invariants = new Invariants({
       nodes: ["a", "b", "c"],
       active: (node) => this.running.get(node) ?? [],
-      isActive: (node, resource) => this.running.get(node)?.has(resource) ?? false,
+      answers: (node, resource) => this.running.get(node)?.has(resource) ?? false,
       promoted: (node) => this.promoted.get(node) ?? new Set(),
       isFrozen: () => false,
       revisionsOnDisk: (node) => this.disks.get(node) ?? [],
