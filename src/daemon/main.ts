@@ -22,6 +22,7 @@ import {
 } from "./program.js";
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
+import { deferOptimization } from "./system/jit.js";
 import { setRealtimePriority } from "./system/priority.js";
 import { catchesSignal, isRunning } from "./system/process-status.js";
 import { witnessKey } from "./witness/tls.js";
@@ -124,6 +125,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   const log = openLog(settings.config.logLevel, { node: settings.self });
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
+  deferOptimization();
   const priorityWarning = setRealtimePriority();
   if (priorityWarning) log.logger.warn(priorityWarning);
   let stopRequested = false;
