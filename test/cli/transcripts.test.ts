@@ -525,6 +525,7 @@ exit 105
 $ crm corosync show
 totem {
     cluster_name: web
+    token: 1000
 }
 nodelist {
     node {
@@ -569,7 +570,9 @@ $ crm corosync set nodelist.node.9.quorum_votes 2
 ! ERROR: corosync.set: nodelist.node.9.quorum_votes: there is no such node
 exit 64
 $ crm corosync set totem.token 1000
-! ERROR: corosync.set: totem.token cannot be set: only quorum.* and nodelist.node.N.* are supported
+> {"kind":"edit","edit":{"kind":"property","set":{"timing":"1000ms"},"remove":[]},"comment":"crm corosync set totem.token 1000"}
+$ crm corosync set totem.token 10
+! ERROR: corosync.set: invalid timing '10ms': specify fast, default, relaxed, or a duration from 60ms to 60s
 exit 64
 `);
 });

@@ -8,6 +8,7 @@ import { quorumToolLines } from "../../status/text/quorum-lines.js";
 import { qdeviceLines } from "../../status/text/witness-lines.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { currentTiming, setTiming } from "../operations/timing.js";
 import { linkEdits, membershipChangeRequest } from "./cluster/membership-requests.js";
 import type { Commands } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
@@ -30,8 +31,8 @@ export const COROSYNC: Commands = {
     arguments: "",
     summary: "Show the nodes and quorum options in corosync.conf format.",
     run: async ({ session }) => {
-      const { cluster, layout } = await session.state();
-      session.print(printCorosyncConf(cluster, layout));
+      const state = await session.state();
+      session.print(printCorosyncConf(state.cluster, state.layout, currentTiming(state).tokenMs));
       return ExitCode.ok;
     },
   },
@@ -39,8 +40,8 @@ export const COROSYNC: Commands = {
     arguments: "<path>",
     summary: "Show one corosync.conf value, such as quorum.two_node.",
     run: async ({ args, session }) => {
-      const { cluster, layout } = await session.state();
-      const values = corosyncValues(cluster, layout);
+      const state = await session.state();
+      const values = corosyncValues(state.cluster, state.layout, currentTiming(state).tokenMs);
       const path = args[0] ?? "";
       const value = values.get(path);
       if (value === undefined) throw noSuchObject(`unknown path ${path}${formatSuggestion(path, [...values.keys()])}`);
@@ -50,11 +51,16 @@ export const COROSYNC: Commands = {
   },
   set: {
     arguments: "<path> <value>",
-    summary: "Set a value on all nodes: quorum.OPTION, nodelist.node.N.quorum_votes or nodelist.node.N.ringN_addr.",
+    summary:
+      "Set a value on all nodes: totem.token, quorum.OPTION, nodelist.node.N.quorum_votes or nodelist.node.N.ringN_addr.",
     run: async ({ args, session, line }) => {
       const { layout } = await session.state();
       const change = parseCorosyncChange(layout, args[0] ?? "", args[1] ?? "");
       if (change.kind === "refused") throw usageError(change.reason);
+      if (change.kind === "timing") {
+        await setTiming({ session, line }, change.setting);
+        return ExitCode.ok;
+      }
       const message = await session.request(membershipChangeRequest(change.edit, line, session.options.force));
       if (message) session.info(message);
       return ExitCode.ok;

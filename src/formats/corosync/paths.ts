@@ -2,7 +2,7 @@
  * Presents the membership configuration as corosync.conf(5) keys, such as `quorum.two_node` and
  * `nodelist.node.0.quorum_votes`, and translates changes to those keys.
  *
- * No such file exists. Corosync's other settings, such as timeouts and logging, are not included.
+ * No such file exists. Corosync's other settings, such as logging, are not included.
  */
 import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";
@@ -19,8 +19,13 @@ const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
 };
 
 /** All keys with their values, in corosync.conf order. */
-export function corosyncValues(cluster: string, membership: MembershipConfig): ReadonlyMap<string, string> {
+export function corosyncValues(
+  cluster: string,
+  membership: MembershipConfig,
+  tokenMs?: number,
+): ReadonlyMap<string, string> {
   const values = new Map([["totem.cluster_name", cluster]]);
+  if (tokenMs !== undefined) values.set("totem.token", String(tokenMs));
   for (const [index, node] of nodesById(membership).entries()) {
     const nodePath = `nodelist.node.${index}`;
     const nodeConfig = membership.nodes[node];
@@ -64,10 +69,10 @@ function toCorosyncValue(name: string, value: string, membership: MembershipConf
 }
 
 /** Prints the keys in corosync.conf syntax, one line per array element. */
-export function printCorosyncConf(cluster: string, membership: MembershipConfig): readonly string[] {
+export function printCorosyncConf(cluster: string, membership: MembershipConfig, tokenMs?: number): readonly string[] {
   const lines: string[] = [];
   let openSections: readonly string[] = [];
-  for (const [path, value] of corosyncValues(cluster, membership)) {
+  for (const [path, value] of corosyncValues(cluster, membership, tokenMs)) {
     const components = path.split(".");
     const sections = components.slice(0, -1);
     const key = components.at(-1) ?? "";
@@ -108,16 +113,24 @@ function indent(sections: readonly string[], depth: number): string {
 
 export type CorosyncChange =
   | { readonly kind: "edit"; readonly edit: MembershipEdit }
+  | { readonly kind: "timing"; readonly setting: string }
   | { readonly kind: "refused"; readonly reason: string };
 
-/** Translates `crm corosync set PATH VALUE` to a membership edit, or returns the reason why it cannot be set. */
+/** Translates `crm corosync set PATH VALUE` to a change, or returns the reason why it cannot be set. */
 export function parseCorosyncChange(membership: MembershipConfig, path: string, value: string): CorosyncChange {
+  if (path === "totem.token")
+    return /^\d+$/.test(value)
+      ? { kind: "timing", setting: `${value}ms` }
+      : { kind: "refused", reason: `${path} must be a whole number of milliseconds` };
   const nodeMatch = /^nodelist\.node\.(\d+)\.(.+)$/.exec(path);
   if (nodeMatch)
     return parseNodeChange(membership, path, nodesById(membership)[Number(nodeMatch[1])], nodeMatch[2] ?? "", value);
   const option = WITNESS_OPTIONS[path] ?? /^quorum\.([a-z_]+)$/.exec(path)?.[1];
   if (option === undefined || !Object.hasOwn(QUORUM_OPTIONS, option)) {
-    return { kind: "refused", reason: `${path} cannot be set: only quorum.* and nodelist.node.N.* are supported` };
+    return {
+      kind: "refused",
+      reason: `${path} cannot be set: only totem.token, quorum.* and nodelist.node.N.* are supported`,
+    };
   }
   return { kind: "edit", edit: { kind: "quorum", set: { [option]: value }, remove: [] } };
 }

@@ -22,7 +22,7 @@ const unsupported = (message: string): KeywordHandling => ({ kind: "unsupported"
 const VRRP = unneeded(
   "not needed: Quorate does not use VRRP; nodes are listed in quorate.yaml and authenticate with the cluster key",
 );
-const TIMEOUTS = unneeded("not needed: set the failure detection timeout with `token` in quorate.yaml (default: 1s)");
+const TIMEOUTS = unneeded("not needed: set the failure detection timeout with `crm cluster timing` (default: 1s)");
 const GRATUITOUS_ARP = unneeded(
   "not needed: a moved address is announced immediately, after 1, 5 and 30 s, and when the network recovers",
 );

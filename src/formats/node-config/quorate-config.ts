@@ -1,7 +1,9 @@
 /** The settings in `quorate.yaml` and their defaults. */
+
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
+import { TIMING_PROFILES } from "../../core/model/timing.js";
 
 export interface QuorateConfig {
   readonly cluster: string;
@@ -41,4 +43,4 @@ export const DEFAULT_PATHS = {
 } as const;
 
 export const DEFAULT_PORT = 5405;
-export const DEFAULT_TOKEN_MS: Millis = 1000;
+export const DEFAULT_TOKEN_MS: Millis = TIMING_PROFILES.default;

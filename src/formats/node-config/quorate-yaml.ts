@@ -11,6 +11,7 @@
  * A node with several links has `addresses: [A, B]`, in link order. The options under `quorum` are those of
  * votequorum(5). `nodes` and `quorum` only bootstrap the cluster: later changes are stored as revisions.
  */
+
 import * as z from "zod/mini";
 import type { MembershipConfig, QuorumOptions } from "../../core/cib/membership-config.js";
 import {
@@ -21,6 +22,7 @@ import {
 } from "../../core/cib/options/quorum-options.js";
 import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { nearestName } from "../../core/model/nearest-name.js";
+import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
 import {
   isNodeName,
   MAX_LINKS,
@@ -78,7 +80,7 @@ const SETTINGS = mapping({
   cluster: NAME,
   node: z.optional(NAME),
   key: z._default(ABSOLUTE_PATH, DEFAULT_PATHS.keyFile),
-  token: z._default(duration(60, 60_000), DEFAULT_TOKEN_MS),
+  token: z._default(duration(MIN_TOKEN_MS, MAX_TOKEN_MS), DEFAULT_TOKEN_MS),
   port: z._default(PORT, DEFAULT_PORT),
   link_mode: z._default(oneOf(["passive", "active"]), "passive"),
   nodes: nonEmptyList(mapping(NODE_FIELDS)),

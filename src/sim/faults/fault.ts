@@ -84,6 +84,8 @@ type ClockFault =
 /** Membership changes by an administrator, which the plan schedules like faults. */
 type MembershipFault =
   | { readonly kind: "votes"; readonly node: NodeName; readonly votes: number }
+  /** Sets the property `timing`. When the fault ends, it is unset, often in the middle of the change. */
+  | { readonly kind: "timing"; readonly tokenMs: Millis }
   | { readonly kind: "quorum-options"; readonly set: Values }
   /** The node is stopped and removed, and added again when the fault ends. */
   | { readonly kind: "replaced-node"; readonly node: NodeName };

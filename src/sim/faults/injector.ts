@@ -104,6 +104,9 @@ export class FaultInjector<State> {
       case "resource-dies":
         for (const node of world.holders(fault.resource)) world.killResource(node, fault.resource, fault.detection);
         return;
+      case "timing":
+        this.#setProperties({ timing: `${fault.tokenMs}ms` }, []);
+        return;
       case "standby":
         this.#setStandby(fault.node, "on");
         return;
@@ -170,6 +173,9 @@ export class FaultInjector<State> {
         return;
       case "precondition":
         for (const node of fault.nodes) world.setPrecondition(node, fault.resource, "met", false);
+        return;
+      case "timing":
+        this.#setProperties({}, ["timing"]);
         return;
       case "standby":
         this.#setStandby(fault.node, "off");
@@ -327,6 +333,10 @@ export class FaultInjector<State> {
   }
 
   // --- administrator commands
+
+  #setProperties(set: Readonly<Record<string, string>>, remove: readonly string[]): void {
+    this.#request({ kind: "edit", edit: { kind: "property", set, remove }, comment: "change properties" });
+  }
 
   #setStandby(node: NodeName, value: "on" | "off"): void {
     const edit = { kind: "node-attribute", node, set: { standby: value }, remove: [] } as const;

@@ -2,9 +2,11 @@
  * Generates a fault plan from a seed: which faults begin when, and how long they last. The plan is plain data, made
  * before the run, so that it can be shrunk to the faults that cause a violation.
  */
+
 import type { Values } from "../../core/cib/configuration.js";
 import { formatDuration, type Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
+import { TIMING_PROFILES } from "../../core/model/timing.js";
 import { MIGRATABLE, PROMOTABLE } from "../fuzz/configuration.js";
 import { Random } from "../random.js";
 import type { Link } from "../world/network.js";
@@ -61,7 +63,23 @@ export function planFaults(options: PlanOptions): readonly PlannedFault[] {
     plan.push({ number: plan.length, at, ...drawFault(options, random, generators, plan.length) });
     at += random.between(0, 2 * MEAN_GAP_MS);
   }
-  return plan;
+  return [...plan, ...planTimingChanges(options, plan)];
+}
+
+/** One seed in four changes the token shortly before some of its faults, so that these hit a change in progress. */
+function planTimingChanges({ seed, tokenMs }: PlanOptions, plan: readonly PlannedFault[]): readonly PlannedFault[] {
+  const random = new Random(seed, "timing");
+  if (!random.chance(0.25)) return [];
+  return plan
+    .filter(() => random.chance(0.4))
+    .map(({ at }, index) => ({
+      number: plan.length + index,
+      at: Math.max(0, at - random.between(0, random.pick([30, 4 * tokenMs]))),
+      ...withRandomDuration(random, 15_000, {
+        kind: "timing",
+        tokenMs: Math.max(TIMING_PROFILES.fast, random.pick([0.15, 0.5, 1.5, 3]) * tokenMs),
+      }),
+    }));
 }
 
 export function describeFault({ number, at, durationMs, fault }: PlannedFault): string {

@@ -1,4 +1,6 @@
 /** Warnings about daemon stalls. A node that stalls for longer than the token timeout is declared lost. */
+import { formatDuration } from "../../core/model/duration.js";
+import { MAX_TOKEN_MS } from "../../core/model/timing.js";
 import type { StallReport } from "../../core/protocol/client-api.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
@@ -11,6 +13,7 @@ export function stallLines({ state }: StatusModel): Line[] {
 /** `timeSuffix`, such as ` at 09:28:33`, is inserted after the duration of the stall. */
 export function describeStall(stall: Omit<StallReport, "time">, timeSuffix = ""): string {
   const { node, lateMs, tokenMs, suggestedTokenMs } = stall;
-  const advice = `consider raising the token timeout from ${tokenMs} ms to ${suggestedTokenMs} ms`;
+  const command = `crm cluster timing ${formatDuration(Math.min(suggestedTokenMs, MAX_TOKEN_MS))}`;
+  const advice = `consider raising the token timeout from ${tokenMs} ms (${command})`;
   return `quorated on ${node} stalled for ${lateMs} ms${timeSuffix}: ${advice}`;
 }

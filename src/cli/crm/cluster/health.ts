@@ -6,15 +6,16 @@
  */
 
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
-import { formatRoundedDuration } from "../../../core/model/duration.js";
+import { formatDuration, formatRoundedDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
-import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { describeTakeoverProblem, takeoverProblems } from "../../../status/readiness.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
 import { describeStall } from "../../../status/text/stall-lines.js";
+import { currentTiming, describeTimingChange } from "../../operations/timing.js";
 
 export interface LocalHealth {
   /** The contents of quorate.yaml, or undefined if it is not at the standard path. */
@@ -48,11 +49,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
-    {
-      subject: "token",
-      problems: [...describeMismatches(state, "token"), ...state.stalls.map((stall) => describeStall(stall))],
-      okText: "no node has stalled",
-    },
+    checkToken(state),
     {
       subject: "key",
       problems: [
@@ -69,6 +66,19 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
 
 function describeMismatches({ mismatches = [] }: ClusterState, ...settings: Mismatch["setting"][]): readonly string[] {
   return mismatches.filter(({ setting }) => settings.includes(setting)).map(({ message }) => message);
+}
+
+function checkToken(state: ClusterState): HealthCheck {
+  const { tokenMs } = currentTiming(state);
+  const { fileTokenMs = tokenMs } = state;
+  const change = describeTimingChange(state);
+  const isOverridden = fileTokenMs !== tokenMs && fileTokenMs !== DEFAULT_TOKEN_MS;
+  const override = `the cluster's timing (${formatDuration(tokenMs)}) overrides the token in quorate.yaml (${formatDuration(fileTokenMs)})`;
+  return {
+    subject: "token",
+    problems: [...describeMismatches(state, "token"), ...state.stalls.map((stall) => describeStall(stall))],
+    okText: ["no node has stalled", ...(change ? [change] : []), ...(isOverridden ? [override] : [])].join("; "),
+  };
 }
 
 function checkNodes(state: ClusterState): readonly string[] {

@@ -25,6 +25,8 @@ const WRITE_TIMEOUT_MS = 10_000;
 
 /** The write timeout during a join, in token timeouts. It can be short because other disks have the revision. */
 const JOIN_WRITE_TIMEOUT_TOKENS = 0.5;
+/** A disk is no faster with a short token. */
+const MIN_JOIN_WRITE_TIMEOUT_MS = 500;
 
 type BroadcastKind = "snapshot" | "change-status" | "write-revision" | "recovered";
 type BroadcastBody = {
@@ -58,8 +60,8 @@ function writeTimeout(
   continuation: Continuation,
 ): Pick<PendingBroadcast, "revision" | "timeout"> {
   if (body.kind !== "write-revision") return {};
-  const timeoutMs =
-    continuation.kind === "join" ? JOIN_WRITE_TIMEOUT_TOKENS * context.state.settings.tokenMs : WRITE_TIMEOUT_MS;
+  const joinMs = Math.max(MIN_JOIN_WRITE_TIMEOUT_MS, JOIN_WRITE_TIMEOUT_TOKENS * context.state.settings.tokenMs);
+  const timeoutMs = continuation.kind === "join" ? joinMs : WRITE_TIMEOUT_MS;
   return { revision: body.revision.version, timeout: { forMs: timeoutMs, until: context.now.mono + timeoutMs } };
 }
 

@@ -79,11 +79,16 @@ for (const [path, value, change] of [
   ["nodelist.node.2.quorum_votes", "1", "nodelist.node.2.quorum_votes: there is no such node"],
   ["nodelist.node.0.quorum_votes", "-1", "nodelist.node.0.quorum_votes must be a whole number"],
   ["nodelist.node.0.name", "x", "nodelist.node.0.name cannot be changed"],
-  ["totem.token", "1000", "totem.token cannot be set: only quorum.* and nodelist.node.N.* are supported"],
-  ["quorum.constructor", "1", "quorum.constructor cannot be set: only quorum.* and nodelist.node.N.* are supported"],
+  ["totem.token", "1s", "totem.token must be a whole number of milliseconds"],
+  ["totem.join", "50", "totem.join cannot be set: only totem.token, quorum.* and nodelist.node.N.* are supported"],
+  [
+    "quorum.constructor",
+    "1",
+    "quorum.constructor cannot be set: only totem.token, quorum.* and nodelist.node.N.* are supported",
+  ],
 ] as const) {
   test(`set ${path} ${value}`, () => {
     const result = parseCorosyncChange(MEMBERSHIP, path, value);
-    assert.deepEqual(result.kind === "edit" ? result.edit : result.reason, change);
+    assert.deepEqual(result.kind === "refused" ? result.reason : result.kind === "edit" && result.edit, change);
   });
 }

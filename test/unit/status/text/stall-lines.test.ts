@@ -15,7 +15,7 @@ const MODEL = buildStatusModel(clusterState({ state: { stalls: [STALL] } }), NOW
 test("the summary warns of a stall and suggests a token timeout", () => {
   const lines = statusText(MODEL, DEFAULT_DISPLAY).map(plainText);
   const warning =
-    "  * quorated on lb2 stalled for 700 ms at Sat Nov 21 09:20:30 2026: consider raising the token timeout from 1000 ms to 3500 ms";
+    "  * quorated on lb2 stalled for 700 ms at Sat Nov 21 09:20:30 2026: consider raising the token timeout from 1000 ms (crm cluster timing 3500ms)";
   assert.ok(lines.includes(warning), lines.join("\n"));
 });
 

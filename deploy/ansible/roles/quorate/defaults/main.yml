@@ -8,7 +8,8 @@ quorate_cluster: web
 # The inventory group that contains the nodes.
 quorate_group: cluster
 
-# Further quorate.yaml settings, such as { token: 2s, quorum: { two_node: true } }.
+# Further quorate.yaml settings, such as { quorum: { two_node: true } }. A change restarts the daemons.
+# To change the token without a restart, set the property `timing` in the file that quorate_resources names.
 quorate_options: {}
 
 # Generated once and stored next to the inventory. With Ansible Vault, set the key here instead.
