@@ -7,7 +7,7 @@
  */
 
 import type { NodeName } from "../../model/names.js";
-import { type Configuration } from "../configuration.js";
+import type { Configuration } from "../configuration.js";
 import { isAgentPropertySet } from "../options/agent-properties.js";
 import { findOption } from "../options/option.js";
 import {
