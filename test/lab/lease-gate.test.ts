@@ -3,7 +3,7 @@
  * permanent and on the lab's switch, so only the gate can silence them.
  */
 import assert from "node:assert/strict";
-import { afterEach, before, beforeEach, test } from "node:test";
+import { afterEach, before, beforeEach, describe, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { run, runOrFail } from "../../lab/common/command.js";
 import { PROJECT } from "../../lab/common/project.js";
@@ -31,173 +31,177 @@ function nftPids(): readonly number[] {
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
-  let client: Machine;
-  let gate: LeaseGate;
-  let reports: (string | undefined)[];
-  let now: () => number;
+  describe("the lease gate", () => {
+    let client: Machine;
+    let gate: LeaseGate;
+    let reports: (string | undefined)[];
+    let now: () => number;
 
-  const isConfirmed = () => reports.length > 0 && reports.at(-1) === undefined;
-  const renew = (ms: number, seconds = 600) => gate.setLease("vip", seconds, performance.now() + ms);
-  const ping = async (address: string) => (await client.run(["ping", "-c1", "-W0.2", address])).code === 0;
-  const untilOpen = () => eventually("the gate is open", async () => (await ping(VIP4)) && (await ping(VIP6)));
+    const isConfirmed = () => reports.length > 0 && reports.at(-1) === undefined;
+    const renew = (ms: number, seconds = 600) => gate.setLease("vip", seconds, performance.now() + ms);
+    const ping = async (address: string) => (await client.run(["ping", "-c1", "-W0.2", address])).code === 0;
+    const untilOpen = () => eventually("the gate is open", async () => (await ping(VIP4)) && (await ping(VIP6)));
 
-  async function openGate(maxInputBytes?: number): Promise<void> {
-    reports = [];
-    gate = new LeaseGate(
-      { now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined },
-      maxInputBytes,
-    );
-    gate.setEnabled(true);
-    await eventually("the gate is confirmed", isConfirmed);
-  }
-
-  /** Resolves when nft has applied the lease, because a start waits for that. */
-  async function start(ms: number, seconds?: number): Promise<void> {
-    renew(ms, seconds);
-    await gate.around(operation("start"), async () => SUCCESS);
-  }
-
-  /** First with the client's cached MAC address, then with ARP and NDP. */
-  async function assertSilent(): Promise<void> {
-    assert.deepEqual(await Promise.all([ping(VIP4), ping(VIP6)]), [false, false]);
-    await client.runOrFail(["ip", "neigh", "flush", "all"]);
-    await Promise.all([ping(VIP4), ping(VIP6)]);
-    assert.doesNotMatch(await client.runOrFail(["ip", "neigh"]), /100 .*lladdr/);
-  }
-
-  before(async () => {
-    await eventually("the lab is open", async () => (await run(["nft", "list", "table", "bridge", "lab"])).code === 0);
-    client = await lab().startClient("client");
-    await client.runOrFail(["ip", "address", "add", "fd00:18::51/64", "dev", "eth0", "nodad"]);
-    // The IPv4 address is on another interface than the one that answers for it.
-    const addresses = [`${OWN}/24 dev lab-switch`, `${VIP4}/32 dev lo`, `${VIP6}/64 dev lab-switch nodad`];
-    for (const address of addresses) await runOrFail(["ip", "address", "add", ...address.split(" ")]);
-  });
-
-  beforeEach(async () => {
-    now = () => performance.now();
-    await openGate();
-    await start(LONG_MS);
-    await untilOpen();
-  });
-
-  afterEach(() => gate.close());
-
-  test("the addresses are silent after the deadline, until a renewal or the end of a migration", async () => {
-    await start(100);
-    await delay(110);
-    await assertSilent();
-    await eventually("the node's own address answers", () => ping(OWN));
-    renew(LONG_MS);
-    await untilOpen();
-    await start(0);
-    await gate.around(operation("migrate_to"), async () => SUCCESS);
-    await untilOpen();
-  });
-
-  test("a closed gate suppresses gratuitous ARP, which bypasses the packet filter", async () => {
-    const env = { OCF_RESKEY_CRM_meta_requires: "lease" };
-    const announce = () => run([`${PROJECT}/resource-agents/lib/announce`, "/dev/full", `lab-switch/${VIP4}`], { env });
-    const isAnnounced = async () => (await client.runOrFail(["ip", "neigh", "show", VIP4])).includes("lladdr");
-    await client.runOrFail(["sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_accept"]);
-    await start(0);
-    await client.runOrFail(["ip", "neigh", "flush", "all"]);
-    await announce();
-    assert.equal(await isAnnounced(), false);
-    await start(LONG_MS);
-    await announce();
-    await eventually("the announcement arrives", isAnnounced);
-  });
-
-  test("a renewal that was computed before a freeze does not reopen the gate", async () => {
-    await start(0);
-    const deadline = performance.now() + 2000;
-    gate.setLease("vip", 600, deadline);
-    // The update reads the clock once to see that it is due, and then to compute the timeouts.
-    let reads = 0;
-    now = () => {
-      const time = performance.now();
-      if (++reads === 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 10 - time);
-      return time;
-    };
-    await eventually("the freeze is over", () => reads >= 2);
-    await assertSilent();
-  });
-
-  test("the gate stays closed through a flushed ruleset, and then through the death of the daemon", async () => {
-    await start(0);
-    await runOrFail(["nft", "flush", "ruleset"]);
-    await assertSilent();
-    await start(LONG_MS);
-    await untilOpen();
-    await start(0);
-    await gate.close();
-    await assertSilent();
-    await openGate();
-    await assertSilent();
-  });
-
-  test("a killed or hung nft is reported and replaced", async () => {
-    for (const [signal, problem] of [
-      ["SIGKILL", /nft exited \(SIGKILL\)/],
-      ["SIGSTOP", /nft did not respond/],
-    ] as const) {
-      await start(0);
-      reports.length = 0;
-      for (const pid of nftPids()) process.kill(pid, signal);
-      renew(LONG_MS);
-      await eventually("the gate is confirmed again", isConfirmed);
-      assert.match(reports[0] ?? "", problem);
-      await untilOpen();
+    async function openGate(maxInputBytes?: number): Promise<void> {
+      reports = [];
+      gate = new LeaseGate(
+        { now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined },
+        maxInputBytes,
+      );
+      gate.setEnabled(true);
+      await eventually("the gate is confirmed", isConfirmed);
     }
-  });
 
-  test("a missing nft is reported, does not block the address for long, and is used once it is back", async () => {
-    await start(0, 1);
-    const program = (await runOrFail(["sh", "-c", "command -v nft"])).trim();
-    await runOrFail(["mount", "--bind", "/dev/null", program]);
-    try {
-      for (const pid of nftPids()) process.kill(pid, "SIGKILL");
-      await eventually("it is reported", () => /nft is not installed/.test(reports.at(-1) ?? ""));
-      await start(LONG_MS);
-      await untilOpen();
-    } finally {
-      await runOrFail(["umount", program]);
+    /** Resolves when nft has applied the lease, because a start waits for that. */
+    async function start(ms: number, seconds?: number): Promise<void> {
+      renew(ms, seconds);
+      await gate.around(operation("start"), async () => SUCCESS);
     }
-    await eventually("the gate is confirmed again", isConfirmed);
-    await start(0);
-    await assertSilent();
-  });
 
-  test("nft is replaced before its history grows large, and the gate keeps working", async () => {
-    await gate.close();
-    await openGate(30_000);
-    const old = nftPids();
-    await eventually("nft is replaced", async () => {
-      await start(0);
-      await start(LONG_MS);
-      return !nftPids().some((pid) => old.includes(pid));
+    /** First with the client's cached MAC address, then with ARP and NDP. */
+    async function assertSilent(): Promise<void> {
+      assert.deepEqual(await Promise.all([ping(VIP4), ping(VIP6)]), [false, false]);
+      await client.runOrFail(["ip", "neigh", "flush", "all"]);
+      await Promise.all([ping(VIP4), ping(VIP6)]);
+      assert.doesNotMatch(await client.runOrFail(["ip", "neigh"]), /100 .*lladdr/);
+    }
+
+    before(async () => {
+      client = await lab().startClient("client");
+      await client.runOrFail(["ip", "address", "add", "fd00:18::51/64", "dev", "eth0", "nodad"]);
+      // The IPv4 address is on another interface than the one that answers for it.
+      const addresses = [`${OWN}/24 dev lab-switch`, `${VIP4}/32 dev lo`, `${VIP6}/64 dev lab-switch nodad`];
+      for (const address of addresses) await runOrFail(["ip", "address", "add", ...address.split(" ")]);
     });
-    await untilOpen();
-    await start(0);
-    await runOrFail(["nft", "flush", "ruleset"]);
-    await assertSilent();
-  });
 
-  test("a gate that nobody maintains, or that a saved ruleset restores, opens after the address lifetime", async () => {
-    await start(0, 1);
-    const saved = await runOrFail(["nft", "list", "ruleset"]);
-    await gate.close();
-    await untilOpen();
-    await runOrFail(["nft", "-f", "-"], { input: `flush ruleset\n${saved}` });
-    await untilOpen();
-  });
+    beforeEach(async () => {
+      now = () => performance.now();
+      await openGate();
+      await start(LONG_MS);
+      await untilOpen();
+    });
 
-  test("nothing is left when leases are no longer used", async () => {
-    await start(0);
-    gate.setLease("vip", Number.POSITIVE_INFINITY, undefined);
-    await untilOpen();
-    gate.setEnabled(false);
-    await eventually("the tables are gone", async () => !/quorate/.test(await runOrFail(["nft", "list", "tables"])));
+    afterEach(() => gate.close());
+
+    test("the addresses are silent after the deadline, until a renewal or the end of a migration", async () => {
+      await start(100);
+      await delay(110);
+      await assertSilent();
+      await eventually("the node's own address answers", () => ping(OWN));
+      renew(LONG_MS);
+      await untilOpen();
+      await start(0);
+      await gate.around(operation("migrate_to"), async () => SUCCESS);
+      await untilOpen();
+    });
+
+    test("a closed gate suppresses gratuitous ARP, which bypasses the packet filter", async () => {
+      const env = { OCF_RESKEY_CRM_meta_requires: "lease" };
+      const announce = () =>
+        run([`${PROJECT}/resource-agents/lib/announce`, "/dev/full", `lab-switch/${VIP4}`], { env });
+      const isAnnounced = async () => (await client.runOrFail(["ip", "neigh", "show", VIP4])).includes("lladdr");
+      await client.runOrFail(["sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_accept"]);
+      await start(0);
+      await client.runOrFail(["ip", "neigh", "flush", "all"]);
+      await announce();
+      assert.equal(await isAnnounced(), false);
+      await start(LONG_MS);
+      await announce();
+      await eventually("the announcement arrives", isAnnounced);
+    });
+
+    test("a renewal that was computed before a freeze does not reopen the gate", async () => {
+      await start(0);
+      const deadline = performance.now() + 2000;
+      gate.setLease("vip", 600, deadline);
+      // The update reads the clock once to see that it is due, and then to compute the timeouts.
+      let reads = 0;
+      now = () => {
+        const time = performance.now();
+        if (++reads === 2) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, deadline + 10 - time);
+        return time;
+      };
+      await eventually("the freeze is over", () => reads >= 2);
+      await assertSilent();
+    });
+
+    test("the gate stays closed through a flushed ruleset, and then through the death of the daemon", async () => {
+      await start(0);
+      await runOrFail(["nft", "flush", "ruleset"]);
+      await assertSilent();
+      await start(LONG_MS);
+      await untilOpen();
+      await start(0);
+      await gate.close();
+      await assertSilent();
+      await openGate();
+      await assertSilent();
+    });
+
+    test("a killed or hung nft is reported and replaced", async () => {
+      for (const [signal, problem] of [
+        ["SIGKILL", /nft exited \(SIGKILL\)/],
+        ["SIGSTOP", /nft did not respond/],
+      ] as const) {
+        await start(0);
+        reports.length = 0;
+        for (const pid of nftPids()) process.kill(pid, signal);
+        renew(LONG_MS);
+        await eventually("the gate is confirmed again", isConfirmed);
+        assert.match(reports[0] ?? "", problem);
+        await untilOpen();
+      }
+    });
+
+    test("a missing nft is reported, does not block the address for long, and is used once it is back", async () => {
+      await start(0, 1);
+      const program = (await runOrFail(["sh", "-c", "command -v nft"])).trim();
+      await runOrFail(["mount", "--bind", "/dev/null", program]);
+      try {
+        for (const pid of nftPids()) process.kill(pid, "SIGKILL");
+        await eventually("it is reported", () => /nft is not installed/.test(reports.at(-1) ?? ""));
+        await start(LONG_MS);
+        await untilOpen();
+      } finally {
+        await runOrFail(["umount", program]);
+      }
+      await eventually("the gate is confirmed again", isConfirmed);
+      await start(0);
+      await assertSilent();
+    });
+
+    test("nft is replaced before its history grows large, and the gate keeps working", async () => {
+      await gate.close();
+      await openGate(30_000);
+      const old = nftPids();
+      await eventually("nft is replaced", async () => {
+        await start(0);
+        await start(LONG_MS);
+        return !nftPids().some((pid) => old.includes(pid));
+      });
+      await untilOpen();
+      await start(0);
+      await runOrFail(["nft", "flush", "ruleset"]);
+      await assertSilent();
+    });
+
+    test("a gate that nobody maintains, or that a saved ruleset restores, opens after the address lifetime", async () => {
+      await start(0, 1);
+      const saved = await runOrFail(["nft", "list", "ruleset"]);
+      await gate.close();
+      await untilOpen();
+      await runOrFail(["nft", "-f", "-"], { input: `flush ruleset\n${saved}` });
+      await untilOpen();
+      await openGate();
+      await runOrFail(["nft", "-f", "-"], { input: `flush ruleset\n${saved}` });
+    });
+
+    test("nothing is left when leases are no longer used", async () => {
+      await start(0);
+      gate.setLease("vip", Number.POSITIVE_INFINITY, undefined);
+      await untilOpen();
+      gate.setEnabled(false);
+      await eventually("the tables are gone", async () => !/quorate/.test(await runOrFail(["nft", "list", "tables"])));
+    });
   });
 });

@@ -137,17 +137,17 @@ export class LeaseGate {
     });
   }
 
-  /** Renewals continue while the successor starts. The ordinary tables keep the gate confirmed during the switch. */
+  /** Renewals continue while the successor starts, and the old tables stay until the new ones are filled. */
   private async replace(old: NftProcess): Promise<void> {
     old.bytesSent = 0;
     const next: NftProcess = new NftProcess((reason) => this.fail(next, reason));
-    const isReady = (await next.run([], SETUP_TIMEOUT_MS)) === undefined;
+    const isReady = (await next.run(installCommands(next.id), SETUP_TIMEOUT_MS)) === undefined;
     await this.enqueue(async () => {
-      if (isReady && this.nft === old) await old.run(disownCommands(), RESPONSE_TIMEOUT_MS);
       if (!isReady || this.nft !== old) return next.kill();
       this.nft = next;
-      await next.run(installCommands(), RESPONSE_TIMEOUT_MS);
       await this.update();
+      // An exit would remove the tables too, but blocks all other transactions while it does.
+      await old.run(disownCommands(old.id), RESPONSE_TIMEOUT_MS);
       old.kill();
     });
   }
@@ -161,7 +161,7 @@ export class LeaseGate {
     if (!this.isEnabled || this.nft) return;
     const nft = new NftProcess((reason) => this.fail(nft, reason));
     this.nft = nft;
-    const error = await nft.run(installCommands(), SETUP_TIMEOUT_MS);
+    const error = await nft.run(installCommands(nft.id), SETUP_TIMEOUT_MS);
     if (error !== undefined) return this.fail(nft, `nft refused the rules: ${error}`);
     // An address may be added during an update, and must be covered before the gate is confirmed.
     do await this.update();
@@ -179,7 +179,7 @@ export class LeaseGate {
     this.nft = undefined;
     this.status = "off";
     if (status === "confirmed") this.host.report("the lease gate is not in use");
-    if (uninstall) await nft?.run(uninstallCommands(), RESPONSE_TIMEOUT_MS);
+    if (uninstall) await nft?.run(uninstallCommands(nft.id), RESPONSE_TIMEOUT_MS);
     nft?.kill();
   }
 
@@ -189,7 +189,7 @@ export class LeaseGate {
     let error: string | undefined;
     for (const [attempt, nonceMs] of NONCE_MS.entries()) {
       // One failure is usually a late update. More may mean that somebody has changed the tables.
-      if (attempt > 1) await nft.run(installCommands(), RESPONSE_TIMEOUT_MS);
+      if (attempt > 1) await nft.run(installCommands(nft.id), RESPONSE_TIMEOUT_MS);
       error = await this.tryUpdate(nft, nonceMs);
       if (error === undefined) return;
     }
@@ -209,7 +209,7 @@ export class LeaseGate {
       return { address, openMs: openUntil - (now + nonceMs), guardedMs: guardedUntil - now };
     });
     const released = [...this.applied.keys()].filter((address) => !wanted.has(address));
-    const refusal = await nft.run(updateCommands(timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
+    const refusal = await nft.run(updateCommands(nft.id, timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
     if (refusal === undefined) this.applied = wanted;
     return refusal;
   }
@@ -218,7 +218,7 @@ export class LeaseGate {
     this.nonce = (this.nonce + 1) % 2 ** 31;
     const command = addNonceCommand(this.nonce, nonceMs);
     if ((await nft.run([command], RESPONSE_TIMEOUT_MS)) === undefined) return undefined;
-    const error = await nft.run([...installCommands(), command], RESPONSE_TIMEOUT_MS);
+    const error = await nft.run([...installCommands(nft.id), command], RESPONSE_TIMEOUT_MS);
     if (error === undefined)
       this.host.warn("restored the tables of the lease gate, which were removed, probably by a firewall reload");
     return error;
@@ -235,10 +235,7 @@ export class LeaseGate {
     if (now - this.failedAt > STABLE_MS) this.failures = 0;
     this.failedAt = now;
     const delayMs = BACKOFF_MS[Math.min(this.failures++, BACKOFF_MS.length - 1)];
-    // The next process cannot take over the owned tables before this one has exited.
-    void nft.exited.then(() => {
-      if (this.isEnabled) this.restartTimer = setTimeout(() => this.enqueue(() => this.start()), delayMs);
-    });
+    if (this.isEnabled) this.restartTimer = setTimeout(() => this.enqueue(() => this.start()), delayMs);
     if (isNew) this.host.report(problem);
   }
 }

@@ -1,5 +1,6 @@
 /** A long-running `nft --interactive` that executes one line, and so one transaction, at a time. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import type { Readable, Writable } from "node:stream";
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
@@ -26,8 +27,7 @@ const MARKER_COMMAND = "describe ip ttl";
 const MARKER = /payload expression[^\n]*bits/;
 
 export class NftProcess {
-  /** Resolves when the process is gone, and its tables with it. */
-  readonly exited: Promise<void>;
+  readonly id = randomBytes(4).toString("hex");
   /** nft keeps all its input in memory, as the history of its line editor. */
   bytesSent = 0;
   private readonly child: ChildProcessByStdio<Writable, Readable, null> | undefined;
@@ -40,11 +40,10 @@ export class NftProcess {
   constructor(private readonly onFailure: (reason: string) => void) {
     const child = trySpawn(() => spawn("sh", ["-c", SCRIPT], { stdio: ["pipe", "pipe", "ignore"], env: ENVIRONMENT }));
     if (child instanceof Error) {
-      this.exited = Promise.resolve().then(() => this.fail(`cannot run nft: ${child.message}`));
+      queueMicrotask(() => this.fail(`cannot run nft: ${child.message}`));
       return;
     }
     this.child = child;
-    this.exited = new Promise((resolve) => child.once("error", () => resolve()).once("close", () => resolve()));
     child.on("error", (error) => this.fail(`cannot run nft: ${error.message}`));
     child.on("close", (code, signal) => this.fail(firstLine(this.output) ?? `nft exited (${signal ?? code})`));
     child.stdin.on("error", () => undefined);

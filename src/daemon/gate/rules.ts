@@ -9,8 +9,6 @@ import type { Millis } from "../../core/model/duration.js";
 
 /** Survives the death of nft and of the daemon, but not `flush ruleset`. */
 const ORDINARY = "quorate-lease";
-/** Survives `flush ruleset`, but not the death of nft. */
-const OWNED = "quorate-lease-owned";
 
 /** One tick at 100 Hz. The kernel rounds a shorter timeout down to 0, which means that the element never expires. */
 const MIN_TIMEOUT_MS: Millis = 10;
@@ -34,9 +32,16 @@ const FAMILIES = [
   { family: "arp", versions: [IPV4], chains: [{ hook: "output", priority: 0, rules: [drop("arp saddr ip", "4")] }] },
 ];
 
-const TABLES = FAMILIES.flatMap((family) =>
-  [ORDINARY, OWNED].map((name) => ({ ...family, table: `${family.family} ${name}`, isOwned: name === OWNED })),
-);
+/**
+ * The tables of the nft process `owner`. An owned table survives `flush ruleset`, but not the death of nft. Its name is
+ * unique, because the kernel refuses a saved ruleset that mentions a table which another process owns.
+ */
+function tables(owner: string) {
+  return FAMILIES.flatMap((family) => [
+    { ...family, table: `${family.family} ${ORDINARY}`, isOwned: false },
+    { ...family, table: `${family.family} ${ORDINARY}-${owner}`, isOwned: true },
+  ]);
+}
 
 /** In an ordinary table, so that adding a nonce also detects a flushed ruleset. */
 const NONCES = `inet ${ORDINARY} nonces`;
@@ -46,8 +51,8 @@ function drop(field: string, suffix: string): string {
 }
 
 /** Idempotent. Keeps the elements of a previous daemon, whose addresses may still exist. */
-export function installCommands(): readonly string[] {
-  const commands = TABLES.flatMap(({ table, isOwned, versions, chains }) => [
+export function installCommands(owner: string): readonly string[] {
+  const commands = tables(owner).flatMap(({ table, isOwned, versions, chains }) => [
     `add table ${table}${isOwned ? " { flags owner; }" : ""}`,
     ...versions.flatMap(({ suffix, type }) =>
       ["guarded", "open"].map((set) => `add set ${table} ${set}${suffix} { type ${type}; flags timeout; }`),
@@ -62,13 +67,12 @@ export function installCommands(): readonly string[] {
 }
 
 /** The owned tables go with the process. */
-export function uninstallCommands(): readonly string[] {
-  return TABLES.flatMap(({ table, isOwned }) => (isOwned ? [] : [`add table ${table}`, `delete table ${table}`]));
+export function uninstallCommands(owner: string): readonly string[] {
+  return tables(owner).flatMap(({ table, isOwned }) => (isOwned ? [] : [`add table ${table}`, `delete table ${table}`]));
 }
 
-/** Lets another process create the owned tables. */
-export function disownCommands(): readonly string[] {
-  return TABLES.flatMap(({ table, isOwned }) => (isOwned ? [`delete table ${table}`] : []));
+export function disownCommands(owner: string): readonly string[] {
+  return tables(owner).flatMap(({ table, isOwned }) => (isOwned ? [`delete table ${table}`] : []));
 }
 
 export function addNonceCommand(nonce: number, timeoutMs: Millis): string {
@@ -84,11 +88,12 @@ export interface AddressTimeouts {
 
 /** One transaction that fails as a whole once `nonce` has expired. Addresses must be canonical and distinct. */
 export function updateCommands(
+  owner: string,
   gated: readonly AddressTimeouts[],
   released: readonly string[],
   nonce: number,
 ): readonly string[] {
-  const commands = TABLES.flatMap(({ table, isOwned, versions }) =>
+  const commands = tables(owner).flatMap(({ table, isOwned, versions }) =>
     versions.flatMap(({ suffix, includes }) => {
       const [guarded, open] = [`${table} guarded${suffix}`, `${table} open${suffix}`];
       const present = gated.filter(({ address }) => includes(address));
