@@ -295,8 +295,5 @@ export const WRITE_IN_DOUBT = "the write may have reached the disk";
  */
 export const GATE_MARGIN_MS: Millis = 10;
 
-/**
- * The gate normally closes up to this long before `gateUntil`, so renew earlier. The host may defer an extension while
- * more than 300 ms and more than half of the lease are left.
- */
+/** The gate normally closes up to this long before `gateUntil`, so renew earlier. */
 export const GATE_EARLY_MS: Millis = 20;

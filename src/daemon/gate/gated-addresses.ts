@@ -3,16 +3,13 @@ import { isIP, SocketAddress } from "node:net";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 
-/** How long an address stays guarded after its lifetime. Half of it covers a deferred update. */
+/** How long an address stays guarded after its lifetime. Covers renewals of the lifetime while nft hangs. */
 const GUARD_SLACK_MS: Millis = 1000;
-/** An extension is deferred until half of the lease is left, but at least this much, because each costs CPU time. */
-const MIN_RESERVE_MS: Millis = 300;
 
 /** Monotonic times. */
 export interface GateLease {
   readonly openUntil: Millis;
   readonly guardedUntil: Millis;
-  readonly reserveMs: Millis;
 }
 
 export type GateContents = ReadonlyMap<string, GateLease>;
@@ -30,17 +27,17 @@ export class GatedAddresses {
 
   /** Applies a `lease` effect. */
   setLease(resource: ResourceId, seconds: number | undefined, gateUntil: Millis | undefined, now: Millis): void {
+    const previous = this.leases.get(resource);
     if (gateUntil !== undefined && Number.isFinite(gateUntil + (seconds ?? 0))) {
-      const lifetimeGuard = seconds ? 0 : (this.leases.get(resource)?.guardedUntil ?? 0);
+      const lifetimeGuard = seconds ? 0 : (previous?.guardedUntil ?? 0);
       this.leases.set(resource, {
         openUntil: gateUntil,
         guardedUntil: Math.max(lifetimeGuard, Math.max(gateUntil, now + 1000 * (seconds || 1)) + GUARD_SLACK_MS),
-        reserveMs: Math.max(MIN_RESERVE_MS, (gateUntil - now) / 2),
       });
-    } else if (seconds === 0 && this.leases.has(resource)) {
+    } else if (previous && (seconds === 0 || (seconds === undefined && previous.openUntil <= now))) {
       // The address is removed asynchronously, and a delayed renewal of its lifetime can bring it back for a second.
       const releaseAt = now + 1000 + GUARD_SLACK_MS;
-      this.leases.set(resource, { openUntil: 0, guardedUntil: releaseAt, reserveMs: 0, releaseAt });
+      this.leases.set(resource, { openUntil: 0, guardedUntil: releaseAt, releaseAt });
     } else {
       this.leases.delete(resource);
     }
@@ -62,18 +59,9 @@ export class GatedAddresses {
   /** The time at which a gate that contains `applied` must be updated, or Infinity. */
   nextUpdateAt(applied: GateContents, now: Millis): Millis {
     const wanted = this.wanted(now);
-    if ([...applied.keys()].some((address) => !wanted.has(address))) return now;
-    return Math.min(
-      ...[...wanted].map(([address, lease]) => dueAt(lease, applied.get(address), now)),
-      ...[...this.leases.values()].map(({ releaseAt }) => releaseAt ?? Number.POSITIVE_INFINITY),
-    );
+    if (wanted.size !== applied.size || [...wanted].some(([address, lease]) => applied.get(address) !== lease)) return now;
+    return Math.min(...[...this.leases.values()].map(({ releaseAt }) => releaseAt ?? Number.POSITIVE_INFINITY));
   }
-}
-
-function dueAt(wanted: GateLease, applied: GateLease | undefined, now: Millis): Millis {
-  if (!applied || wanted.openUntil < applied.openUntil) return now;
-  if (wanted.guardedUntil - applied.guardedUntil >= GUARD_SLACK_MS / 2) return now;
-  return wanted.openUntil > applied.openUntil ? applied.openUntil - wanted.reserveMs : Number.POSITIVE_INFINITY;
 }
 
 function canonical(address: string): string {

@@ -175,10 +175,9 @@ export class LeaseGate {
   private async stop(uninstall: boolean): Promise<void> {
     clearTimeout(this.timer);
     clearTimeout(this.restartTimer);
-    const { nft, status } = this;
+    const { nft } = this;
     this.nft = undefined;
     this.status = "off";
-    if (status === "confirmed") this.host.report("the lease gate is not in use");
     if (uninstall) await nft?.run(uninstallCommands(nft.id), RESPONSE_TIMEOUT_MS);
     nft?.kill();
   }

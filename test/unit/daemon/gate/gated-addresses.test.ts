@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { GatedAddresses } from "../../../../src/daemon/gate/gated-addresses.js";
+
+function leasedUntil(deadline: number, words = ["198.18.0.100"]): GatedAddresses {
+  const gated = new GatedAddresses();
+  gated.setAddresses("vip", words);
+  gated.setLease("vip", 1, deadline, 0);
+  return gated;
+}
+
+test("only distinct, valid addresses reach nft", () => {
+  const gated = leasedUntil(100, ["FD00:0::1", "fd00::1", "fe80::1%eth0", "1.2.3.4 }; flush ruleset", ""]);
+  assert.deepEqual([...gated.wanted(0).keys()], ["fd00::1"]);
+});
+
+test("an expired address stays guarded while a renewal of its lifetime from before a freeze may add it again", () => {
+  const gated = leasedUntil(100);
+  gated.setLease("vip", 0, 60_000, 60_000);
+  gated.setLease("vip", undefined, undefined, 60_000);
+  const applied = gated.wanted(61_100);
+  assert.equal(applied.get("198.18.0.100")?.openUntil, 0);
+  assert.equal(gated.wanted(gated.nextUpdateAt(applied, 61_100)).size, 0);
+});
+
+test("an address that becomes permanent is released at once, even behind a closed gate", () => {
+  const gated = leasedUntil(100);
+  const applied = gated.wanted(0);
+  assert.equal(gated.nextUpdateAt(applied, 200), Number.POSITIVE_INFINITY);
+  gated.setLease("vip", Number.POSITIVE_INFINITY, undefined, 200);
+  assert.equal(gated.nextUpdateAt(applied, 200), 200);
+  assert.equal(gated.wanted(200).size, 0);
+});
