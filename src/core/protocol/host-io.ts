@@ -292,8 +292,6 @@ export const WRITE_IN_DOUBT = "the write may have reached the disk";
 /**
  * A confirmed gate is closed this long after `gateUntil`. The host accounts for its own delays, and the kernel rounds
  * timeouts down, so this covers only one late tick of the kernel's clock at the lowest rate, 100 Hz.
+ * Normally the gate closes up to 20 ms before `gateUntil`.
  */
 export const GATE_MARGIN_MS: Millis = 10;
-
-/** The gate normally closes up to this long before `gateUntil`, so renew earlier. */
-export const GATE_EARLY_MS: Millis = 20;

@@ -59,7 +59,8 @@ export class GatedAddresses {
   /** The time at which a gate that contains `applied` must be updated, or Infinity. */
   nextUpdateAt(applied: GateContents, now: Millis): Millis {
     const wanted = this.wanted(now);
-    if (wanted.size !== applied.size || [...wanted].some(([address, lease]) => applied.get(address) !== lease)) return now;
+    if (wanted.size !== applied.size || [...wanted].some(([address, lease]) => applied.get(address) !== lease))
+      return now;
     return Math.min(...[...this.leases.values()].map(({ releaseAt }) => releaseAt ?? Number.POSITIVE_INFINITY));
   }
 }

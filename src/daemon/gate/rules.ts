@@ -68,7 +68,9 @@ export function installCommands(owner: string): readonly string[] {
 
 /** The owned tables go with the process. */
 export function uninstallCommands(owner: string): readonly string[] {
-  return tables(owner).flatMap(({ table, isOwned }) => (isOwned ? [] : [`add table ${table}`, `delete table ${table}`]));
+  return tables(owner).flatMap(({ table, isOwned }) =>
+    isOwned ? [] : [`add table ${table}`, `delete table ${table}`],
+  );
 }
 
 export function disownCommands(owner: string): readonly string[] {
