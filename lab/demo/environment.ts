@@ -1,6 +1,6 @@
 /**
- * The demo's environment: three nodes with a power switch for fencing, a floating address with a proxy, two web
- * servers, and a client that sends 200 requests per second.
+ * The demo's environment: three nodes that each run a proxy, a floating address, two web servers, and a client that
+ * sends 200 requests per second. A lease protects the address until `useFenceDevice` is called.
  */
 import { stringify } from "yaml";
 import type { Millis } from "../../src/core/model/duration.js";
@@ -17,6 +17,8 @@ const CLUSTER_SIZE = 3;
 export const REQUESTS_PER_SECOND = 200;
 
 export class DemoEnvironment {
+  hasFenceDevice = false;
+
   private constructor(
     readonly lab: Lab,
     readonly cluster: Cluster,
@@ -42,7 +44,7 @@ export class DemoEnvironment {
     return new DemoEnvironment(lab, cluster, proxy, vip, prober, lab.watchAddress(vip, machines));
   }
 
-  /** Loads the resources. Waits for all nodes first, because a missing node would be fenced. */
+  /** Waits for all nodes, and loads the resources. */
   async configure(): Promise<void> {
     await this.cluster.waitFor("all nodes are members", (model) =>
       Object.values(model.state.status.nodes).every((node) => node.state === "member"),
@@ -50,12 +52,20 @@ export class DemoEnvironment {
     await this.cluster.load(this.configuration());
   }
 
-  /** Waits until the proxy is active and returns its node. Rejects on timeout. */
+  /** Adds the power switch as a fence device, and lets a takeover wait for it instead of the lease. */
+  async useFenceDevice(): Promise<void> {
+    const hosts = this.cluster.nodes.map((node) => node.name).join(" ");
+    const params = [`switch=${this.lab.powerDirectory}`, `pcmk_host_list="${hosts}"`];
+    await this.cluster.crm("--wait", "configure", "primitive", "power", "stonith:fence_lab", "params", ...params);
+    await this.cluster.crm("--wait", "resource", "meta", "vip", "set", "requires", "fencing");
+    this.hasFenceDevice = true;
+  }
+
+  /** Waits until the address is active and returns its node. Rejects on timeout. */
   async activeNode(timeoutMs?: Millis): Promise<NodeName> {
-    const isProxyActive = (model: Parameters<typeof activeNode>[0]) => activeNode(model, "proxy") !== undefined;
-    const model = await this.cluster.waitFor("the proxy is active on one node", isProxyActive, timeoutMs);
-    const node = activeNode(model, "proxy");
-    if (!node) throw new LabError("the proxy is not running on any node");
+    const isActive = (model: Parameters<typeof activeNode>[0]) => activeNode(model, "vip") !== undefined;
+    const node = activeNode(await this.cluster.waitFor("the address is active", isActive, timeoutMs), "vip");
+    if (!node) throw new LabError("the address is not active on any node");
     return node;
   }
 
@@ -69,21 +79,15 @@ export class DemoEnvironment {
   private configuration(): string {
     const monitor = { interval: "1s", timeout: "10s" };
     const vip = { ip: this.vip, cidr_netmask: "24", nic: "eth0" };
-    const fence = {
-      switch: this.lab.powerDirectory,
-      pcmk_host_list: this.cluster.nodes.map((node) => node.name).join(" "),
-    };
     return stringify({
-      properties: { "stonith-enabled": true },
       rsc_defaults: { "resource-stickiness": 100 },
       resources: {
-        power: { agent: "stonith:fence_lab", params: fence, op: { monitor: { interval: "30s" } } },
-        web: {
-          group: {
-            vip: { agent: "ocf:quorate:vip", params: vip, op: { monitor } },
-            proxy: { ...this.proxy.primitive, op: { monitor } },
-          },
-        },
+        proxies: { clone: { proxy: { ...this.proxy.primitive, meta: { requires: "quorum" }, op: { monitor } } } },
+        vip: { agent: "ocf:quorate:vip", params: vip, meta: { requires: "lease" }, op: { monitor } },
+      },
+      constraints: {
+        "vip-with-proxy": { colocation: "vip", with: "proxies", score: "INFINITY" },
+        "vip-after-proxy": { order: ["proxies", "vip"], kind: "Mandatory" },
       },
     });
   }

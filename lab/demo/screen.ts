@@ -35,9 +35,10 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   s: { label: "put the active node in standby", run: (screen) => screen.standby() },
   o: { label: "bring all nodes online", run: (screen) => screen.online() },
   k: { label: "kill the proxy", run: (screen) => screen.killProxy() },
-  p: { label: "power off the active node", run: (screen) => screen.powerCut() },
+  p: { label: "power the active node off/on", run: (screen) => screen.togglePower() },
   l: { label: "unplug/reconnect the active node", run: (screen) => screen.toggleCable() },
   f: { label: "freeze/resume its daemon", run: (screen) => screen.toggleFreeze() },
+  d: { label: "use a fence device instead of the lease", run: (screen) => screen.useFenceDevice() },
 };
 
 export class Screen {
@@ -45,6 +46,7 @@ export class Screen {
   private lastAction = { label: "the start", atMs: monotonicMs() };
   private statusMessage = "";
   private unpluggedNode: NodeName | undefined;
+  private poweredOffNode: NodeName | undefined;
   private frozenNode: NodeName | undefined;
   private quitting = false;
 
@@ -87,10 +89,23 @@ export class Screen {
     return `${this.demo.proxy.title} was killed on ${node}`;
   }
 
-  async powerCut(): Promise<string> {
+  async useFenceDevice(): Promise<string> {
+    if (!this.demo.hasFenceDevice) await this.demo.useFenceDevice();
+    return "a lost node is now fenced before the address moves";
+  }
+
+  async togglePower(): Promise<string> {
+    if (this.poweredOffNode !== undefined) {
+      const node = this.poweredOffNode;
+      this.poweredOffNode = undefined;
+      await this.demo.cluster.node(node).machine.powerOn();
+      return `${node} is powered on`;
+    }
     const node = this.servingNode();
     await this.demo.cluster.node(node).machine.cutPower();
-    return `${node} lost power; fencing will power it back on`;
+    if (this.demo.hasFenceDevice) return `${node} lost power; fencing will power it back on`;
+    this.poweredOffNode = node;
+    return `${node} lost power; press p to power it on`;
   }
 
   async toggleCable(): Promise<string> {
@@ -116,12 +131,12 @@ export class Screen {
     const node = this.servingNode();
     this.demo.cluster.node(node).signalDaemon("SIGSTOP");
     this.frozenNode = node;
-    return `froze the daemon on ${node} (the proxy keeps running); press f to resume it before it is fenced`;
+    return `froze the daemon on ${node} (the proxy keeps running); press f to resume it`;
   }
 
   /** Returns the active node according to the cluster, or else the holder of the address. */
   private servingNode(): NodeName {
-    const node = (this.model && activeNode(this.model, "proxy")) ?? this.demo.watch.holder();
+    const node = (this.model && activeNode(this.model, "vip")) ?? this.demo.watch.holder();
     if (node === undefined) throw new LabError("no node is active at the moment");
     return node;
   }
@@ -157,7 +172,7 @@ export class Screen {
     const outage = prober.measureSoFar({ fromMs: this.lastAction.atMs, toMs: now });
     const lastSuccess = prober.lastSuccess();
     const isServiceUp = lastSuccess && now - lastSuccess.endedMs < 300;
-    const proxy = this.model && activeNode(this.model, "proxy");
+    const proxy = this.model && activeNode(this.model, "vip");
     const conflictText =
       watch.conflicts.length === 0 ? "no address conflict" : `ADDRESS CONFLICT seen ${watch.conflicts.length} times`;
     return [

@@ -35,8 +35,11 @@ const STEPS: readonly TourStep[] = [
   { name: "put the active node in standby", run: standby },
   { name: "bring it back online", run: online },
   { name: "kill the proxy", run: killProxy },
-  { name: "power off the active node", run: powerCut },
-  { name: "unplug the active node", run: linkCut },
+  { name: "lease: power off the active node", run: powerCut },
+  { name: "lease: unplug the active node", run: linkCut },
+  { name: "use a fence device instead of the lease", run: useFenceDevice },
+  { name: "fence device: power off the active node", run: powerCut },
+  { name: "fence device: unplug the active node", run: linkCut },
 ];
 
 /** Runs the steps and reports each one as it ends. The service must already be up. */
@@ -106,14 +109,20 @@ async function killProxy(demo: DemoEnvironment): Promise<string> {
   if (!(await demo.prober.firstSuccess(failure?.sentMs ?? faultMs, RESPONSE_TIMEOUT_MS * 4)))
     throw new LabError("the service did not recover");
   const currentNode = await activeWhenSettled(demo);
-  const where = currentNode === node ? "restarted on the same node" : `restarted on ${currentNode}`;
+  const where = currentNode === node ? "restarted there" : `the address moved to ${currentNode}`;
   return `${demo.proxy.title} was killed on ${node} and ${where}`;
+}
+
+async function useFenceDevice(demo: DemoEnvironment): Promise<string> {
+  await demo.useFenceDevice();
+  return `the power switch is now a fence device, and the service stayed on ${await activeWhenSettled(demo)}`;
 }
 
 async function powerCut(demo: DemoEnvironment): Promise<string> {
   const victim = await demo.activeNode();
   const cut = () => demo.cluster.node(victim).machine.cutPower();
   const failoverSummary = await failOver(demo, victim, cut);
+  if (!demo.hasFenceDevice) await demo.cluster.node(victim).machine.powerOn();
   const rejoinMs = await waitForRejoin(demo, victim);
   return `${victim} lost power; ${failoverSummary}; ${victim} rejoined ${formatSeconds(rejoinMs)} later`;
 }
@@ -126,13 +135,14 @@ async function linkCut(demo: DemoEnvironment): Promise<string> {
   return `${victim} was unplugged; ${failoverSummary}; ${victim} rejoined ${formatSeconds(rejoinMs)} after being reconnected`;
 }
 
-/** Injects the fault, waits until the node is fenced and the service has moved, and returns a summary. */
+/** Injects the fault, waits until the service has moved, and returns a summary. */
 async function failOver(demo: DemoEnvironment, victim: NodeName, injectFault: () => Promise<void>): Promise<string> {
   const previousIds = new Set(
     successfulFencings((await demo.cluster.waitUntilSettled()).state, victim).map(({ id }) => id),
   );
   const faultMs = monotonicMs();
   await injectFault();
+  if (!demo.hasFenceDevice) return `its lease expired and the service moved to ${await waitUntilMoved(demo, victim)}`;
   const findNewFencing = (model: StatusModel) =>
     successfulFencings(model.state, victim).find(({ id }) => !previousIds.has(id));
   const model = await demo.cluster.waitFor(`${victim} is fenced`, (current) => findNewFencing(current) !== undefined);
@@ -159,9 +169,9 @@ async function activeWhenSettled(demo: DemoEnvironment): Promise<NodeName> {
 }
 
 async function waitUntilMoved(demo: DemoEnvironment, from: NodeName): Promise<NodeName> {
-  const hasMoved = (model: StatusModel) => ![undefined, from].includes(activeNode(model, "proxy"));
-  const model = await demo.cluster.waitFor(`the proxy is active on a node other than ${from}`, hasMoved);
-  return activeNode(model, "proxy") ?? from;
+  const hasMoved = (model: StatusModel) => ![undefined, from].includes(activeNode(model, "vip"));
+  const model = await demo.cluster.waitFor(`the address is on a node other than ${from}`, hasMoved);
+  return activeNode(model, "vip") ?? from;
 }
 
 function labErrorMessage(error: unknown): string {

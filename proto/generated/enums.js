@@ -208,6 +208,12 @@ export const RepairOutcome = {
   "REPAIR_OUTCOME_FAILED": 2,
   "REPAIR_OUTCOME_LEFT": 3
 };
+export const AgentOutcome = {
+  "AGENT_OUTCOME_UNSPECIFIED": 0,
+  "AGENT_OUTCOME_EXITED": 1,
+  "AGENT_OUTCOME_TIMED_OUT": 2,
+  "AGENT_OUTCOME_NOT_RUN": 3
+};
 export const FaultKind = {
   "FAULT_KIND_UNSPECIFIED": 0,
   "FAULT_KIND_CONNECTION": 1,
@@ -221,12 +227,6 @@ export const LinkMode = {
   "LINK_MODE_UNSPECIFIED": 0,
   "LINK_MODE_PASSIVE": 1,
   "LINK_MODE_ACTIVE": 2
-};
-export const AgentOutcome = {
-  "AGENT_OUTCOME_UNSPECIFIED": 0,
-  "AGENT_OUTCOME_EXITED": 1,
-  "AGENT_OUTCOME_TIMED_OUT": 2,
-  "AGENT_OUTCOME_NOT_RUN": 3
 };
 export const StorageHealth = {
   "STORAGE_HEALTH_UNSPECIFIED": 0,

@@ -124,6 +124,7 @@ url_is_served() {
 # Predicts the outcome of start_with_fallback.
 server_ready() {
   read_server_state
+  ! is_proposed || check_proposal
   usable_conf=$OCF_RESKEY_conf
   if ! could_start "$usable_conf" || was_rejected; then
     conf_error=$error_message usable_conf=$good_conf
@@ -133,6 +134,14 @@ server_ready() {
   check_certificates "$usable_conf"
   check_unit "$OCF_RESKEY_unit"
   exit_with_warnings
+}
+
+# A new service must not depend on the last good configuration, or compete with a systemd unit after the next boot.
+check_proposal() {
+  check_unit "$OCF_RESKEY_unit"
+  [ -z "$warnings" ] || fail "$OCF_ERR_GENERIC" "$warnings"
+  could_start "$OCF_RESKEY_conf" && could_serve_addresses "$OCF_RESKEY_conf" && return 0
+  fail "$OCF_ERR_GENERIC" "$error_message"
 }
 
 could_start() {

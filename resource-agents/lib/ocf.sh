@@ -62,6 +62,11 @@ fail() {
 
 # add_warning TEXT, exit_with_warnings: collect the problems that do not keep a resource from working, and report them.
 warnings=
+# True in the ready action of a resource that is about to be configured (docs/internals/readiness.md).
+is_proposed() {
+  [ "${OCF_RESKEY_CRM_meta_proposed:-}" = true ]
+}
+
 add_warning() {
   warnings="${warnings:+$warnings; }$1"
 }

@@ -15,8 +15,36 @@ ports_are_free() {
   wanted=$(print_configuration "$1" | list_listeners)
   [ -n "$(ss -Hltn 2>/dev/null | match_listeners candidates)" ] || return 0
   find_foreign_listener configured || return 0
+  # The server that a proposed one replaces is stopped first.
+  [ "${foreign_process%% *}" != "${OCF_RESKEY_CRM_meta_replaces:-}" ] || return 0
   error_message="$foreign_address is already in use by $foreign_process"
   return 1
+}
+
+# could_serve_addresses FILE: false, with $error_message, if the server could not start on a node that lacks one of the
+# proposed virtual addresses. Warns about an address on which it would not listen.
+could_serve_addresses() {
+  listeners=$(print_configuration "$1" | list_listeners | listener_addresses)
+  # HAProxy's `transparent` option binds an absent address.
+  strict_listeners=$(print_configuration "$1" | sed '/^[[:blank:]]*bind[^#]*[[:blank:]]transparent/d' | list_listeners | listener_addresses)
+  for address in ${OCF_RESKEY_CRM_meta_addresses:-}; do
+    case $address in
+      *:*) setting=net.ipv6.ip_nonlocal_bind wildcards='::' ;;
+      *) setting=net.ipv4.ip_nonlocal_bind wildcards="0.0.0.0$newline::" ;;
+    esac
+    printf '%s\n' "$listeners" | grep -qxF -e "$address" -e "$wildcards" ||
+      add_warning "$1 has no TCP listener for $address"
+    printf '%s\n' "$strict_listeners" | grep -qxF -e "$address" || continue
+    [ "$(cat "/proc/sys/$(echo "$setting" | tr . /)")" != 1 ] || continue
+    error_message="$1 listens on $address, which a standby node does not have: listen on all addresses, or run"
+    error_message="$error_message 'echo $setting=1 >>/etc/sysctl.d/90-quorate.conf; sysctl -p /etc/sysctl.d/90-quorate.conf'"
+    return 1
+  done
+}
+
+# Reduces the output of list_listeners to addresses.
+listener_addresses() {
+  tr 'A-F' 'a-f' | sed -e 's/:\{0,1\}[0-9-]*$//' -e 's/[][]//g' -e 's/^\*\{0,1\}$/0.0.0.0/'
 }
 
 # False, with $error_message, if another process takes connections from the running server.

@@ -166,9 +166,9 @@ export class Session {
     }
   }
 
-  /** Runs an agent operation on the local node, bypassing the scheduler, and returns its result. */
+  /** Runs an agent operation or a readiness check, bypassing the scheduler, and returns its result. */
   async runForcedOperation(
-    request: Extract<Request, { kind: "force-operation" }>,
+    request: Extract<Request, { kind: "force-operation" | "check-resource" }>,
   ): Promise<Extract<Response, { kind: "operation" }>> {
     const response = await this.exchange(request);
     if (response.kind === "operation") return response;

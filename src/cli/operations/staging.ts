@@ -23,10 +23,20 @@ export async function validateAndStage(
   after: Configuration,
   replaceAll = false,
 ): Promise<number> {
-  const issues = await findNewIssues(before, after, !call.session.options.force);
+  const warnings = await requireValid(before, after, !call.session.options.force);
+  return stageChange(call, before, after, warnings.map(problemText), replaceAll);
+}
+
+/** Returns the new warnings. Throws CommandError with all new errors. */
+export async function requireValid(
+  before: ClusterState,
+  after: Configuration,
+  checkAgents: boolean,
+): Promise<readonly Issue[]> {
+  const issues = await findNewIssues(before, after, checkAgents);
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(problemText).join("\n"));
-  return stageChange(call, before, after, issues.map(problemText), replaceAll);
+  return issues;
 }
 
 /** Omits issues that existed before, so that they do not block an unrelated change. */

@@ -52,6 +52,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
       return "status";
     case "fence":
     case "query-device":
+    case "check-resource":
     case "force-operation":
     case "confirm-fenced":
     case "change-membership":

@@ -33,6 +33,7 @@ import { rejectRequest, rejectRevision } from "./peers/compatibility.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
 import { handleReadinessReport } from "./readiness/dc.js";
+import { startResourceCheck } from "./readiness/proposals.js";
 import { handleCheckRequest } from "./readiness/report.js";
 import { acknowledge, recordAcknowledgement } from "./replication/broadcast.js";
 import { onRevisionTransferred, syncHistory } from "./replication/history-sync.js";
@@ -117,6 +118,9 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
       return;
     case "check-readiness":
       if (from === message.view.node) handleCheckRequest(context, message.view, message.round);
+      return;
+    case "check-resource":
+      if (from === message.view.node) startResourceCheck(context, message);
       return;
     case "grant-shutdown":
       if (from === message.view.node && context.state.stopping) completeShutdown(context);
@@ -218,6 +222,7 @@ type MessageToDc = Extract<
       | "request-shutdown"
       | "request-restart"
       | "readiness"
+      | "resource-checked"
       | "watchdog-armed";
   }
 >;
@@ -261,6 +266,9 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       return;
     case "readiness":
       handleReadinessReport(context, from, message);
+      return;
+    case "resource-checked":
+      replyToClient(context, { node: message.node, id: message.id }, message.response);
       return;
     case "watchdog-armed":
       handleWatchdogArmed(context, from, message.watchdogMs);

@@ -7,6 +7,7 @@ import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
 import type { Edit } from "../cib/editing/edits.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
+import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
@@ -48,6 +49,7 @@ export const REQUEST_CLASSES: Readonly<
   "get-join-tokens": "read",
   "query-device": "read",
   "check-readiness": "read",
+  "check-resource": "read",
   "confirm-configuration": "read",
   "replace-configuration": "revision",
   edit: "revision",
@@ -126,6 +128,8 @@ export type RequestBody =
     }
   /** Repeats the readiness checks of all members. Answered when the status has the results. */
   | { readonly kind: "check-readiness" }
+  /** Runs the readiness check of a resource that need not be configured, on one member. Answered with `operation`. */
+  | { readonly kind: "check-resource"; readonly node: NodeName; readonly operation: OperationSpec }
   /** Runs a resource agent action on the receiving node, bypassing the scheduler. `level` is OCF_CHECK_LEVEL. */
   | {
       readonly kind: "force-operation";

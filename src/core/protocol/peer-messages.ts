@@ -34,10 +34,25 @@ export type PeerMessage =
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
   | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
 
-  // Readiness. Older versions drop both messages, which is safe.
+  // Readiness. Older versions drop these messages, which is safe.
   /** All readiness attributes of the sender, for the DC. `round` answers a `check-readiness`, or is 0. */
   | { readonly kind: "readiness"; readonly view: ViewId; readonly attributes: Values; readonly round: number }
   | { readonly kind: "check-readiness"; readonly view: ViewId; readonly round: number }
+  /** The DC relays a `check-resource` request, which `node` received as `id`, to the member that it names. */
+  | {
+      readonly kind: "check-resource";
+      readonly view: ViewId;
+      readonly node: NodeName;
+      readonly id: number;
+      readonly operation: OperationSpec;
+    }
+  | {
+      readonly kind: "resource-checked";
+      readonly view: ViewId;
+      readonly node: NodeName;
+      readonly id: number;
+      readonly response: Response;
+    }
 
   // Join: a new view synchronises the configuration and status of all members.
   /** Sent to the coordinator by each member after it has installed the view. */

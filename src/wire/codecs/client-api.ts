@@ -22,6 +22,7 @@ import { refusalCode, revisionVersion, stringMap } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
+import { operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import { fencingAction } from "./status.js";
 
@@ -74,6 +75,7 @@ const requestBody = union<RequestBody>({
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
   "check-readiness": {},
+  "check-resource": { node: text, operation: operationSpec },
   "change-credentials": { change: credentialChange, comment: text },
   "query-device": {
     device: text,

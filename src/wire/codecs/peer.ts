@@ -96,6 +96,8 @@ const sentMessage = union<SentMessage>({
   "handover-data": { resource: name, text },
   readiness: { view: viewId, attributes: stringMap, round: count },
   "check-readiness": { view: viewId, round: count },
+  "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
+  "resource-checked": { view: viewId, node: name, id: count, response },
   "watchdog-armed": { view: viewId, watchdogMs: number },
   report: { view: viewId, report: memberReport },
   "fetch-revision": { view: viewId, version: revisionVersion },

@@ -382,6 +382,15 @@ const membershipEdit = oneOf<MembershipEdit>({
   quorum: fc.record(changes),
 });
 
+const operationSpec: fc.Arbitrary<OperationSpec> = fc.record({
+  resource: text,
+  agent,
+  operation: text,
+  interval: number,
+  timeoutMs: number,
+  params: values,
+});
+
 const requestBody = oneOf<Request>({
   "confirm-configuration": fc.record({ version, epoch: count }),
   "get-state": fc.record({}),
@@ -404,6 +413,7 @@ const requestBody = oneOf<Request>({
   "change-membership": fc.record({ edits: fc.array(membershipEdit, few), force: fc.boolean(), comment: text }),
   "get-join-tokens": fc.record({}),
   "check-readiness": fc.record({}),
+  "check-resource": fc.record({ node: text, operation: operationSpec }),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
   "cancel-wait-for-all": fc.record({}),
   "query-device": withOptional({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
@@ -560,15 +570,6 @@ const response = oneOf<Response>({
   operation: fc.record({ timedOut: fc.boolean(), rc: number, reason: text }),
 });
 
-const operationSpec: fc.Arbitrary<OperationSpec> = fc.record({
-  resource: text,
-  agent,
-  operation: text,
-  interval: number,
-  timeoutMs: number,
-  params: values,
-});
-
 const fenceAgentSpec: fc.Arbitrary<FenceAgentSpec> = fc.record({
   device: text,
   agent: text,
@@ -651,6 +652,8 @@ export const peerMessage = oneOf<SentMessage>({
   "handover-data": fc.record({ resource: name, text }),
   readiness: fc.record({ view: viewId, attributes: values, round: count }),
   "check-readiness": fc.record({ view: viewId, round: count }),
+  "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
+  "resource-checked": fc.record({ view: viewId, node: name, id: count, response }),
   "watchdog-armed": fc.record({ view: viewId, watchdogMs: number }),
   report: fc.record({ view: viewId, report }),
   "fetch-revision": fc.record({ view: viewId, version }),

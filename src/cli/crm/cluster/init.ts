@@ -18,6 +18,7 @@ import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
 import { requireTiming, setTiming } from "../../operations/timing.js";
 import type { Command, Invocation } from "../command.js";
+import { SETUP_HINT } from "../setup/hint.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
   configStep,
@@ -119,6 +120,7 @@ async function init(call: Invocation): Promise<number> {
   if (dryRun) return ExitCode.ok;
   log(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
   log("to keep the token out of the process list, run `crm cluster join` without arguments and paste it at the prompt");
+  log(`when all machines have joined, ${SETUP_HINT}`);
   await createToken(session, TOKEN_USES);
   return ExitCode.ok;
 }

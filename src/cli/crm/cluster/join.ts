@@ -23,6 +23,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
+import { SETUP_HINT } from "../setup/hint.js";
 import { STAGE_ADVICE } from "./init.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import { membershipChangeRequest } from "./membership-requests.js";
@@ -106,10 +107,12 @@ async function join(call: Invocation): Promise<number> {
     await session.request(
       membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, HISTORY_COMMENT, false),
     );
-  if (quorumSettings) log("enabled two_node: either node can continue alone after fencing the other");
+  if (quorumSettings) log("enabled two_node: either node has quorum alone");
   log(
     `${joiner.node} joined ${token.cluster}; the other nodes are ${nodeNames.filter((name) => name !== joiner.node).join(" ")}`,
   );
+  if ((await session.state()).revision.configuration.resources.length === 0)
+    log(`when all machines have joined, ${SETUP_HINT}`);
   return ExitCode.ok;
 }
 

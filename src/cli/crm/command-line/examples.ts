@@ -53,6 +53,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "cibstatus op": ["crm cibstatus op monitor vip not_running"],
   "cluster quorum": ["crm cluster quorum", "crm cluster quorum set wait_for_all 1"],
   "cluster add": ["crm cluster add lb4 192.0.2.4,198.51.100.4"],
+  "setup load-balancer": [
+    "crm setup load-balancer --vip 192.0.2.10 --proxy haproxy",
+    "crm setup load-balancer --vip 192.0.2.10/24 --vip 2001:db8::10/64 --nic eth1 --proxy nginx --dry-run",
+  ],
   "fence test": ["crm fence test lb1 --ask-only", "crm fence test lb1"],
   "corosync link": ["crm corosync link add lb1=192.0.2.1 lb2=192.0.2.2", "crm corosync link remove 1"],
   "corosync set": ["crm corosync set quorum.two_node 1"],

@@ -33,6 +33,10 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     description: "Set up the cluster and manage its membership and quorum.",
     load: async () => (await import("../cluster/commands.js")).CLUSTER,
   },
+  setup: {
+    description: "Set up a complete service with one command.",
+    load: async () => (await import("../setup/commands.js")).SETUP,
+  },
   fence: { description: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
   corosync: {
     description: "Show links and quorum in corosync's formats.",

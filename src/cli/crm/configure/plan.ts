@@ -90,7 +90,8 @@ async function readPlannedConfiguration(
   return configuration;
 }
 
-function formatImpact(state: ClusterState): readonly string[] {
+/** What the cluster would do in this state, and which services that would interrupt. */
+export function formatImpact(state: ClusterState): readonly string[] {
   const run = runScheduler(buildSchedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });
   if (summary.length === 0) return ["The cluster would take no action."];

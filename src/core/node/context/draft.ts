@@ -86,6 +86,7 @@ function copyNodeState(state: NodeState): Mutable<NodeState> {
     readinessSent: state.readinessSent,
     readinessRound: state.readinessRound,
     heldFailures: state.heldFailures,
+    resourceChecks: state.resourceChecks,
     peerExits: state.peerExits,
     revisionSentAt: state.revisionSentAt,
     fencedButAlive: state.fencedButAlive,

@@ -17,6 +17,7 @@ import type { StepContext } from "../context/step-context.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
 import { getCheck, nextDue, recheck, startCheck, updateCheck } from "./checks.js";
+import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
 import type { Check, HeldFailure } from "./state.js";
 import { activeResources, interpretResult, isAddress, isSelfContained, primitiveId } from "./verdict.js";
@@ -75,6 +76,7 @@ function forgetProblem(context: StepContext, resource: ResourceId): void {
 }
 
 export function handleCheckResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
+  finishResourceCheck(context, correlationId, result);
   const { state, now } = context;
   const entry = Object.entries(state.readinessChecks).find(([, { running }]) => running === correlationId);
   if (!entry) return;

@@ -22,6 +22,12 @@ export interface ReadinessSlice {
   /** Set while the DC waits for fresh results. */
   readonly readinessRound: { readonly view: ViewId; readonly number: number; readonly since: number } | undefined;
   readonly heldFailures: readonly HeldFailure[];
+  /** The running checks of `check-resource` requests. */
+  readonly resourceChecks: readonly {
+    readonly correlationId: number;
+    readonly view: ViewId;
+    readonly client: RequestOrigin;
+  }[];
 }
 
 /** What this node checks, and the inputs from which that was computed. */
@@ -75,6 +81,7 @@ export const INITIAL_READINESS_STATE: ReadinessSlice = {
   readinessSent: undefined,
   readinessRound: undefined,
   heldFailures: [],
+  resourceChecks: [],
 };
 
 export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { readinessRequests: [] };

@@ -15,6 +15,7 @@ import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js
 import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { checkReadiness } from "../readiness/dc.js";
+import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { refuse, requestClient, runJournaled } from "./common.js";
@@ -48,6 +49,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "set-status-attributes" && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);
   else if (request.kind === "check-readiness") checkReadiness(context, client);
+  else if (request.kind === "check-resource") refuse(context, client, relayResourceCheck(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);
   else runJournaled(context, queued, () => executeRequest(context, queued, request));
 }
@@ -84,7 +86,7 @@ function writesConfiguration(request: Request): boolean {
 function executeRequest(
   context: StepContext,
   queued: QueuedRequest,
-  request: Exclude<Request, MoveRequest | ConfirmRequest | { kind: "check-readiness" }>,
+  request: Exclude<Request, MoveRequest | ConfirmRequest | { kind: "check-readiness" | "check-resource" }>,
 ): Refusal | undefined {
   const client = requestClient(queued);
   switch (request.kind) {

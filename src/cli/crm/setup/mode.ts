@@ -1,0 +1,62 @@
+/** Chooses the safest way to keep an address on one node that the cluster's membership and fence devices allow. */
+import { clusterProperty } from "../../../core/cib/options/registry.js";
+import { fencingPlan } from "../../../core/fencing/summary.js";
+import { sortedKeys } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+
+export interface Mode {
+  readonly name: "leases" | "fencing" | "availability" | "single node";
+  /** Why the mode was chosen, and what it guarantees. */
+  readonly explanation: readonly string[];
+  /** How to make the cluster safer. */
+  readonly advice: readonly string[];
+}
+
+const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
+
+export function chooseMode({ layout, revision: { configuration } }: ClusterState): Mode {
+  const nodes = sortedKeys(layout.nodes);
+  if (nodes.length === 1) {
+    return {
+      name: "single node",
+      explanation: ["The proxy is restarted if it fails, but no other node can take over the address."],
+      advice: ["Add a node: run `crm cluster token` here and its output there, and then repeat this command."],
+    };
+  }
+  if (nodes.length > 2 || layout.quorum.witness) {
+    const voters = `${nodes.length} nodes${layout.quorum.witness ? " and a witness" : ""}`;
+    return {
+      name: "leases",
+      explanation: [
+        `The cluster has ${voters}, so a majority remains when one node fails. No fence device is needed.`,
+        "A node that loses the majority stops answering for the address before another node takes it over.",
+      ],
+      advice: [],
+    };
+  }
+  const hasDevice = (node: string) => {
+    const { levels, dynamic } = fencingPlan(configuration, node);
+    return levels.length + dynamic.length > 0;
+  };
+  if (clusterProperty(configuration, "stonith-enabled") && nodes.every(hasDevice)) {
+    return {
+      name: "fencing",
+      explanation: [
+        "Two nodes have no majority when one fails, but both have a fence device.",
+        "A lost node is fenced before the other one takes over the address.",
+      ],
+      advice: [
+        `Test the fence devices: crm fence test ${nodes[0]}`,
+        `To fail over without waiting for them, add a witness on a third machine: ${ADD_WITNESS}`,
+      ],
+    };
+  }
+  return {
+    name: "availability",
+    explanation: [
+      "Two nodes without a witness or fence devices cannot tell a failed peer from a broken network.",
+      "NOT GUARANTEED: while the nodes cannot reach each other, both may answer for the address, as with VRRP.",
+    ],
+    advice: [`To rule out two holders, add a witness on a third machine and repeat this command: ${ADD_WITNESS}`],
+  };
+}

@@ -1,0 +1,57 @@
+/**
+ * Checks of resources that are not configured yet (`check-resource`). The DC relays the request to one member, and its
+ * result back to the client. The result never enters the status.
+ */
+import { memberNames } from "../../membership/view.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { Request, RequestOrigin } from "../../protocol/client-api.js";
+import type { ReadinessResult } from "../../protocol/host-io.js";
+import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { StepContext } from "../context/step-context.js";
+import { setReadinessState } from "./writer.js";
+
+const MAX_RUNNING = 8;
+/** Resource ids and agent names become parts of file names. */
+const SAFE_NAME = /^\w[\w.:@-]*$/;
+
+export function relayResourceCheck(
+  context: StepContext,
+  client: RequestOrigin,
+  { node, operation }: Extract<Request, { kind: "check-resource" }>,
+): Refusal | undefined {
+  const { view } = context.dc;
+  if (!memberNames(view).includes(node)) return { code: "invalid", message: `${node} is not online` };
+  const { resource, agent } = operation;
+  if (agent.class !== "ocf" || ![resource, agent.provider ?? "", agent.type].every((name) => SAFE_NAME.test(name)))
+    return { code: "invalid", message: "only a resource with a valid id and an OCF agent can be checked" };
+  context.send([node], { kind: "check-resource", view: view.id, ...client, operation });
+  return undefined;
+}
+
+export function startResourceCheck(
+  context: StepContext,
+  { view, node, id, operation }: Extract<PeerMessage, { kind: "check-resource" }>,
+): void {
+  const { resourceChecks } = context.state;
+  if (resourceChecks.length >= MAX_RUNNING) {
+    const message = `${context.self} is running too many checks: try again later`;
+    const response = { kind: "refused", code: "conflict", message } as const;
+    context.send([view.node], { kind: "resource-checked", view, node, id, response });
+    return;
+  }
+  const correlationId = context.allocateCorrelationId();
+  setReadinessState(context, { resourceChecks: [...resourceChecks, { correlationId, view, client: { node, id } }] });
+  context.emit({ kind: "check-readiness", correlationId, operation });
+}
+
+/** Ignores the results of other checks. */
+export function finishResourceCheck(context: StepContext, correlationId: number, result: ReadinessResult): void {
+  const { resourceChecks } = context.state;
+  const check = resourceChecks.find((each) => each.correlationId === correlationId);
+  if (!check) return;
+  setReadinessState(context, { resourceChecks: resourceChecks.filter((each) => each !== check) });
+  const { view, client } = check;
+  const { kind, rc, exitReason: reason } = result;
+  const response = { kind: "operation", timedOut: kind === "timed-out", rc, reason } as const;
+  context.send([view.node], { kind: "resource-checked", view, ...client, response });
+}

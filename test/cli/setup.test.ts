@@ -1,0 +1,95 @@
+/** `crm setup load-balancer` against a simulated cluster. The tutorials run it with real agents. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { chooseMode } from "../../src/cli/crm/setup/mode.js";
+import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
+import { readConfiguration } from "../../src/sim/scenario/configuration-text.js";
+import { CommandRunner } from "./support/command-runner.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+const SETUP = "setup load-balancer --proxy haproxy --vip 198.18.0.100";
+
+let cluster: SimulatedCluster;
+let runner: CommandRunner;
+
+before(async () => {
+  cluster = await SimulatedCluster.open(`primitive old-vip ocf:quorate:vip params ip=198.18.0.200 meta requires=lease
+property two-node-mode=availability`);
+  runner = await CommandRunner.start(cluster.socket);
+});
+after(async () => {
+  await runner.close();
+  await cluster.close();
+});
+
+const crm = (line: string) => runner.run("crm", line.split(" "));
+
+async function expectNoChange(line: string, exitCode: number, output: RegExp): Promise<void> {
+  const { version } = cluster.state.revision;
+  const result = await crm(line);
+  assert.match(result.stdout + result.stderr, output);
+  assert.equal(result.exitCode, exitCode, result.stderr);
+  assert.deepEqual(cluster.state.revision.version, version);
+}
+
+test("invalid options are refused", async () => {
+  await expectNoChange("setup load-balancer --proxy haproxy", 64, /specify an unused address/);
+  await expectNoChange(`${SETUP} --proxy squid`, 64, /--proxy haproxy or --proxy nginx/);
+  await expectNoChange(`${SETUP} --config haproxy.cfg`, 64, /absolute path/);
+  await expectNoChange(`${SETUP} --vip 198.18.0.101/24`, 64, /same prefix length/);
+  await expectNoChange(`${SETUP} --timing soon`, 64, /invalid timing/);
+  for (const vip of ["198.18.0.256", "198.18.0.1/33", "198.18.0.255/24", "127.0.0.2", "ff02::1", "lb.example"])
+    await expectNoChange(`setup load-balancer --proxy haproxy --vip ${vip}`, 64, /--vip '/);
+});
+
+test("foreign resources and their addresses are left alone, even with --force", async () => {
+  await expectNoChange(`${SETUP} --force --name old`, 78, /old-vip was not created by this command/);
+  await expectNoChange(`${SETUP} --force --vip 198.18.0.200`, 78, /already belongs to the resource old-vip/);
+});
+
+test("a check that fails on another node changes nothing", async () => {
+  cluster.setPrecondition("lb3", "lb-proxy", "missing");
+  await expectNoChange(`${SETUP} --yes`, 107, /lb2: ok\n {2}lb3: FAILED: simulated: not installed/);
+  cluster.setPrecondition("lb3", "lb-proxy", "met");
+});
+
+test("the plan is applied only when it is confirmed", async () => {
+  await expectNoChange(`${SETUP} --dry-run --yes`, 0, /Mode: leases.*- property two-node-mode.*\+ primitive lb-vip/s);
+  await expectNoChange(SETUP, 107, /confirmation required/);
+  await expectNoChange(`${SETUP} --no`, 1, /cancelled/);
+});
+
+test("a second run changes nothing, and other options keep the administrator's changes", async () => {
+  assert.match((await crm(`${SETUP} --yes`)).stdout, /serves 198.18.0.100, and haproxy runs on lb1, lb2, lb3/);
+  await crm("resource meta lb-vip set resource-stickiness 7");
+  await expectNoChange(SETUP, 0, /already up to date/);
+  assert.match(
+    (await crm(`${SETUP} --vip FD00:0::1/64 --timing relaxed --yes`)).stdout,
+    /serves 198.18.0.100, fd00::1,/,
+  );
+  assert.match((await crm("setup load-balancer --proxy nginx --vip 198.18.0.101 --yes")).stdout, /nginx runs on/);
+  const { stdout } = await crm("configure show");
+  assert.match(stdout, /ip=198.18.0.101.*resource-stickiness=7/s);
+  assert.match(stdout, /timing=relaxed/);
+  assert.doesNotMatch(stdout, /lb-vip6|haproxy|stonith-enabled/);
+});
+
+test("the mode is the safest that the cluster allows", () => {
+  const modeOf = (size: number, lines: readonly string[], hasWitness = false) => {
+    const { state } = cluster;
+    const nodes = Object.fromEntries(Object.entries(state.layout.nodes).slice(0, size));
+    const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } as never;
+    const layout = { nodes, quorum: { ...DEFAULT_QUORUM, ...(hasWitness && { witness }) } };
+    const configuration = readConfiguration(["property cluster-name=web", ...lines], { lb1: 1, lb2: 2, lb3: 3 });
+    return chooseMode({ ...state, layout, revision: { ...state.revision, configuration } }).name;
+  };
+  const device = (hosts: string) => `primitive power stonith:fence_sim params pcmk_host_list="${hosts}"`;
+  assert.equal(modeOf(1, []), "single node");
+  assert.equal(modeOf(2, []), "availability");
+  assert.equal(modeOf(2, [device("lb1")]), "availability");
+  assert.equal(modeOf(2, [device("lb1 lb2"), "property stonith-enabled=false"]), "availability");
+  assert.equal(modeOf(2, [device("lb1 lb2")]), "fencing");
+  assert.equal(modeOf(2, [device("lb1 lb2")], true), "leases");
+  assert.equal(modeOf(3, []), "leases");
+});
