@@ -283,6 +283,7 @@ export class Daemon {
       persist: (record) => store.persist(record),
       runOperation: (operation) => components.gate.around(operation, () => executor.runOperation(operation)),
       checkReadiness: (operation) => executor.checkReadiness(operation),
+      probeNetwork: (probe) => executor.probeNetwork(probe),
       runFenceAgent: (run) => executor.runFenceAgent(run),
       runScheduler: (job) => store.runScheduler(job),
       reply: (id, response) => ipc.reply(id, response),

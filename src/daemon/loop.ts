@@ -8,6 +8,7 @@
  * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
+import type { NetworkProbe, NetworkProbeResult } from "../core/protocol/host-io.js";
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
@@ -57,6 +58,7 @@ export interface EffectHost {
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
   readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
+  readonly probeNetwork: (probe: NetworkProbe) => Promise<NetworkProbeResult>;
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
   readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
   readonly reply: (id: number, response: Response) => void;
@@ -214,6 +216,11 @@ export class Loop {
       case "check-readiness":
         this.inputWhenDone(host.checkReadiness(effect.operation), (result) => {
           return { kind: "readiness-checked", correlationId: effect.correlationId, result };
+        });
+        break;
+      case "probe-network":
+        this.inputWhenDone(host.probeNetwork(effect.probe), (result) => {
+          return { kind: "network-probed", correlationId: effect.correlationId, result };
         });
         break;
       case "run-fence-agent":

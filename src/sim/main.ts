@@ -25,6 +25,7 @@ interface Options extends Partial<Pick<FuzzOptions, "seed" | "links" | "quorum" 
   readonly minutes: number;
   readonly token?: Millis;
   readonly witness?: string;
+  readonly availability?: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -84,6 +85,7 @@ function createCommand(): Command {
     .option("--disk-loss", "let power cuts wipe, roll back or damage disks")
     .option("--watchdog", "fence with watchdogs only (default: one seed in eight)")
     .option("--leased", "lease the service address (default: one seed in eight)")
+    .option("--availability", "check two nodes in two-node-mode=availability instead")
     .addHelpText("after", EXAMPLES)
     .exitOverride();
 }
@@ -117,6 +119,7 @@ function clusterOptions(options: Options): Omit<FuzzOptions, "seed"> {
     ...(diskLoss ? { diskLoss } : {}),
     ...(watchdog ? { watchdog } : {}),
     ...(leased ? { leased } : {}),
+    ...(options.availability ? { availability: true, nodes: 2 } : {}),
     ...(token === undefined ? {} : { tokenMs: token }),
     ...(links === undefined ? {} : { links }),
     ...(quorum === undefined ? {} : { quorum }),

@@ -7,6 +7,7 @@
  * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
+import { usesAvailabilityMode } from "./two-node.js";
 import { describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
@@ -29,7 +30,8 @@ export const NO_DEVICE_MESSAGE =
   "add one: crm configure primitive fence-NODE stonith:AGENT params ...";
 
 /** Assesses the whole cluster. Returns undefined if there are no resources or if every node has a watchdog. */
-export function assessClusterFencing({ state, view, now }: StatusModel): FencingReadiness | undefined {
+export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
+  const { state, view, now } = model;
   if (!view.settings.options["stonith-enabled"]) {
     return isSafeWithoutFencing(view.settings)
       ? { style: "good", text: "off (not needed: addresses are leased)" }
@@ -38,8 +40,9 @@ export function assessClusterFencing({ state, view, now }: StatusModel): Fencing
   if (view.resources.length === 0) return undefined;
   if (view.settings.leasesReplaceFencing) {
     const waiting = view.settings.primitives.filter(needsFencing).map(({ id }) => id);
+    const reason = usesAvailabilityMode(model) ? "no resource requires it" : "addresses are leased";
     return waiting.length === 0
-      ? { style: "good", text: "no device (not needed: addresses are leased)" }
+      ? { style: "good", text: `no device (not needed: ${reason})` }
       : { style: "bad", text: describeWaitForDevice(waiting) };
   }
   if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };

@@ -6,6 +6,7 @@
  * service is down or would not be recovered.
  */
 
+import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
@@ -58,7 +59,7 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
     ({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined),
   );
   return [
-    ...(state.quorate ? [] : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
+    ...(state.quorate || usesAvailabilityMode(model) ? [] : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
     ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
     ...unclean.map(({ name }) => nodeProblem(`unclean node: ${name}`, name, true)),
     ...failed.map(({ id, historyId }) => resourceProblem(`failed resource: ${id}`, historyId, true)),
@@ -75,6 +76,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
   const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
+    ...(!state.quorate && usesAvailabilityMode(model) ? [clusterWarning(`no quorum (${state.quorumNote})`)] : []),
     ...(state.dc === undefined ? [clusterWarning("No DC")] : []),
     ...offline.map(({ name, pending }) => nodeProblem(`${pending ? "pending" : "offline"} node: ${name}`, name)),
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
@@ -144,6 +146,7 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   return [
     ...takeoverProblems(model.view).map((problem) => nodeProblem(describeTakeoverProblem(problem), problem.node)),
     ...(fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)]),
+    ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];
 }

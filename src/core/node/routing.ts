@@ -1,5 +1,6 @@
 /** Routes each input from the host to the subsystem that handles it. Peer messages go on to message-routing.ts. */
 
+import { handleProbeResult } from "./readiness/two-node.js";
 import { maskExitReason } from "../access/secret-masking.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
@@ -80,6 +81,9 @@ export function handleInput(context: StepContext, input: NodeInput): void {
     case "readiness-checked":
       handleCheckResult(context, input.correlationId, maskExitReason(input.result, newestRevision(context.state)));
       exitIfStopped(context);
+      return;
+    case "network-probed":
+      handleProbeResult(context, input);
       return;
     case "persisted":
       handlePersisted(context, input.correlationId, input.error);

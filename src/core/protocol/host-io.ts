@@ -52,6 +52,7 @@ export type NodeInput =
   /** An interface or its addresses have changed, whether or not the cluster's links use it. */
   | { readonly kind: "network-changed" }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
+  | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
   | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
@@ -108,6 +109,8 @@ export type NodeEffect =
    * resource's operations or delay them. Completed by `readiness-checked`.
    */
   | { readonly kind: "check-readiness"; readonly correlationId: number; readonly operation?: OperationSpec }
+  /** Completed by `network-probed`. */
+  | { readonly kind: "probe-network"; readonly correlationId: number; readonly probe: NetworkProbe }
   | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }
   /** Runs `runSchedulerJob`, on any thread. Completed by `scheduler-finished`. */
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }
@@ -169,6 +172,28 @@ export type NodeEffect =
       /** The daemon must not be restarted until an administrator has investigated. */
       readonly final?: true;
     };
+
+/** A leased address resource and its surroundings. */
+export interface ProbeTarget {
+  readonly resource: ResourceId;
+  readonly addresses: readonly string[];
+  /** If empty, the interface whose network contains the address. */
+  readonly nic: string;
+  /** If empty, the default gateways of the interface. */
+  readonly gateways: readonly string[];
+}
+
+/** `gateway` pings the gateways. `address` sends ARP or NDP requests for the addresses, and for those in `peer`. */
+export type NetworkProbe = ProbeTarget & { readonly waitMs: Millis } & (
+    | { readonly kind: "gateway" }
+    | { readonly kind: "address"; readonly peer: readonly string[] }
+  );
+
+export interface NetworkProbeResult {
+  /** Whether any gateway, or another host with any of the addresses, responded. Absent if there was nothing to ask. */
+  readonly responded?: boolean;
+  readonly peerResponded?: boolean;
+}
 
 export type HeartbeatHint =
   | { readonly setting: "key" | "cluster" | "protocol" }

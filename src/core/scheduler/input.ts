@@ -30,6 +30,8 @@ export interface ScheduleInput {
   readonly globalCallIds?: boolean;
   /** Absent if leases cannot be relied on (core/lease/lease.ts). Then `requires=lease` means `fencing`. */
   readonly leases?: LeaseExpiry;
+  /** Whether the quorum option `two_node` is on, without which `two-node-mode` has no effect. */
+  readonly twoNode?: boolean;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }

@@ -29,6 +29,7 @@ export interface ClusterSnapshot {
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;
   readonly leases?: LeaseExpiry;
+  readonly twoNode?: boolean;
   /** Not needed for a view of the current state. */
   readonly dc?: NodeName;
   /** Milliseconds since the epoch. */
@@ -39,8 +40,8 @@ export interface ClusterSnapshot {
  * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
  * quorum.
  */
-export function leaseInput({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<ClusterSnapshot, "leases"> {
-  if (quorum.twoNode) return {};
+export function leaseInput({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<ClusterSnapshot, "leases" | "twoNode"> {
+  if (quorum.twoNode) return { twoNode: true };
   return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
 }
 
@@ -50,6 +51,7 @@ export function snapshotToInput({
   nodeIds,
   quorate,
   leases,
+  twoNode,
   dc,
   now,
 }: ClusterSnapshot): ScheduleInput {
@@ -68,6 +70,7 @@ export function snapshotToInput({
     haveWatchdog: hasWatchdog(configuration),
     globalCallIds: true,
     ...(leases ? { leases } : {}),
+    ...(twoNode ? { twoNode } : {}),
     now,
   };
 }

@@ -17,6 +17,7 @@ interface TakeoverTarget {
   readonly spec: OperationSpec;
   /** The primitives that it is colocated with or ordered after, directly. */
   readonly dependencies: readonly ResourceId[];
+  readonly availability?: PrimitiveSettings["availability"];
 }
 
 export interface TakeoverPlan {
@@ -42,7 +43,7 @@ export function planTakeover(snapshot: ClusterSnapshot, name: NodeName): Takeove
   const dependencies = directDependencies(model);
   const targets = settings.primitives
     .filter((each) => allowed.has(each) && each.managed && !each.isFenceDevice)
-    .map((each) => [each.id, { spec: readySpec(each, node), dependencies: [...new Set(dependencies.get(each))] }]);
+    .map((each) => [each.id, { spec: readySpec(each, node), dependencies: [...new Set(dependencies.get(each))], ...(each.availability && { availability: each.availability }) }]);
   return { targets: Object.fromEntries(targets), expiresAt };
 }
 

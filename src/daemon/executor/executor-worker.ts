@@ -1,4 +1,5 @@
 /** The worker that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
+import { NetworkProber } from "./network-probe.js";
 import { join } from "node:path";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -14,6 +15,7 @@ export interface ExecutorService
   > {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   alert(run: AlertRun): void;
+  probeNetwork: NetworkProber["probe"];
 }
 
 /** Callbacks that the main process provides. */
@@ -23,6 +25,7 @@ export function runExecutorWorker(): void {
   let executor: Executor | undefined;
   let tools: ToolProcess | undefined;
   const requireExecutor = () => executor as Executor;
+  const prober = new NetworkProber();
   const service: ExecutorService = {
     open: (paths, activeDevices) => {
       tools = new ToolProcess(join(paths.runDirectory, "tools"), paths.socket, logger);
@@ -33,6 +36,7 @@ export function runExecutorWorker(): void {
     runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
     announceAddresses: () => requireExecutor().announceAddresses(),
     storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),
+    probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {
       executor?.close();

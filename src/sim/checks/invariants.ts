@@ -87,6 +87,8 @@ export class Invariants {
   #singlyPromoted: ReadonlySet<ResourceId> = new Set();
   /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
+  /** The resources that `two-node-mode=availability` exempts from S1 while `two_node` is on. */
+  #mayRunTwice: ReadonlySet<ResourceId> = new Set();
   #unmanaged: ReadonlySet<ResourceId> = new Set();
   #fencing = true;
   #maintenance = false;
@@ -98,6 +100,7 @@ export class Invariants {
   }
 
   becameActive(node: NodeName, resource: ResourceId): void {
+    if (this.#mayRunTwice.has(resource) && this.#claims.get(node)?.twoNode) return;
     if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
     const candidates = this.truth.nodes.filter((other) => other !== node && !this.#falselyFenced.has(other));
     const elsewhere = candidates.filter((other) => this.truth.answers(other, resource));
@@ -306,6 +309,7 @@ export class Invariants {
     this.#multiInstance = multiInstanceResources(configuration);
     this.#singlyPromoted = singlyPromotedResources(configuration);
     this.#leased = leasedResources(configuration);
+    this.#mayRunTwice = availabilityResources(configuration);
     this.#unmanaged = unmanagedResources(configuration);
     this.#fencing = clusterProperty(configuration, "stonith-enabled");
     this.#maintenance = clusterProperty(configuration, "maintenance-mode");
@@ -363,6 +367,12 @@ function markUnfenced(unfenced: Map<ResourceId, Set<NodeName>>, node: NodeName, 
 function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
   const leased = resources.flatMap(primitivesOf).filter(({ meta }) => meta.requires === "lease");
   return new Set(leased.map(({ id }) => id));
+}
+
+function availabilityResources(configuration: Configuration): ReadonlySet<ResourceId> {
+  if (clusterProperty(configuration, "two-node-mode") !== "availability") return new Set();
+  const primitives = configuration.resources.flatMap(primitivesOf);
+  return new Set(primitives.filter(({ meta }) => ["lease", "quorum"].includes(meta.requires ?? "")).map(({ id }) => id));
 }
 
 /** The primitives with `is-managed=false`. Values inherited from a parent or from defaults are not considered. */

@@ -29,6 +29,8 @@ export interface FuzzOptions {
   readonly watchdog?: boolean;
   /** Lease the service address. By default one seed in eight does. */
   readonly leased?: boolean;
+  /** Check two nodes in `two-node-mode=availability` instead (checks/availability.ts). */
+  readonly availability?: boolean;
 }
 
 export interface FuzzCluster {

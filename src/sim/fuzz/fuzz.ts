@@ -4,6 +4,7 @@
  * gives the same trace, byte for byte.
  */
 
+import { checkAvailability, withAvailabilityMode } from "../checks/availability.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import {
@@ -42,6 +43,7 @@ const ROUND_MS = 60_000;
 const RECOVERY_SEEDS = 4;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
+  if (options.availability) return [];
   const { nodes, tokenMs, links, quorum } = fuzzCluster(options);
   return planFaults({
     seed: options.seed,
@@ -62,6 +64,7 @@ export function fuzz<State>(
   core: NodeCore<State>,
   plan: readonly PlannedFault[] = fuzzPlan(options),
 ): FuzzResult {
+  if (options.availability) return fuzzAvailability(options, core);
   const world = newWorld(options, core);
   const faults = new FaultInjector(world);
   const violation = catchViolation(() => {
@@ -83,6 +86,12 @@ export function fuzz<State>(
   if (liveness?.violation) return liveness;
   const recovery = violation || options.seed % RECOVERY_SEEDS !== 0 ? undefined : fuzzServiceRecovery(options, core);
   return recovery?.violation ? recovery : buildResult(world, violation, plan);
+}
+
+function fuzzAvailability<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
+  const world = newWorld({ ...options, nodes: 2, quorum: "two_node" }, core, withAvailabilityMode);
+  const violation = catchViolation(() => checkAvailability(world, options.minutes * 60_000));
+  return buildResult(world, violation, []);
 }
 
 /** Runs the check of S9 in a new world. `configure` adapts the seed's configuration. */

@@ -33,6 +33,8 @@
  *   reset NODE...                             peers see its connections closed, but the daemon lives
  *   link-down NODE LINK | link-up NODE LINK   one interface
  *   address NODE ADDRESS                      add an address to the machine
+ *   segment detach|attach NODE...             the clients' network, which is separate from the cluster's links
+ *   gateway lost|ok NODE...                   whether the node reaches the gateway of that network
  *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
  *   witness kill|crash|start|rate=1.01        its process, power and clock
  *
@@ -55,6 +57,7 @@
  *   status                                    each DC's node states, and what really runs on the nodes
  *   holders RSC                               where the resource really runs
  *   outage RSC for=5s                         run without a trace, and show for how long no node answered for it
+ *   served RSC for=5s                         like `run`, then the nodes that clients reached at the address
  *   reported NODE                             the faults and resources in the node's status report
  *   history NODE                              the revisions on its disk, newest first
  *   fencing NODE                              its fencing history, newest first
@@ -244,11 +247,39 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     ...scenario.world.machine(requireArgument(positional, 0)).resources.takeNotifications(),
   ],
   fencing: (scenario, { positional }) => formatFencingHistory(scenario, requireArgument(positional, 0)),
+  segment: ({ world }, { positional: [change = "", ...nodes] }) =>
+    setMembers(world.segment.detached, nodes, oneOf(["detach", "attach"], change) === "detach"),
+  gateway: ({ world }, { positional: [change = "", ...nodes] }) =>
+    setMembers(world.segment.withoutGateway, nodes, oneOf(["lost", "ok"], change) === "lost"),
+  served: (scenario, { positional, named }) =>
+    watchServers(scenario, requireArgument(positional, 0), requireDuration(requireNamed(named, "for"))),
   holders: (scenario, { positional }) => {
     const resource = requireArgument(positional, 0);
     return [`${resource}: ${scenario.world.holders(resource).join(" ") || "none"}`];
   },
 };
+
+function setMembers(set: Set<NodeName>, nodes: readonly NodeName[], isMember: boolean): undefined {
+  for (const node of nodes) {
+    if (isMember) set.add(node);
+    else set.delete(node);
+  }
+}
+
+function watchServers<State>(scenario: Scenario<State>, resource: string, durationMs: number): readonly string[] {
+  const { queue, segment } = scenario.world;
+  let server = segment.server(resource);
+  const changes = [server ?? "none"];
+  const sample = (elapsed: number) => {
+    if (elapsed < durationMs) queue.after(1, () => sample(elapsed + 1));
+    if (server === segment.server(resource)) return;
+    server = segment.server(resource);
+    changes.push(`${server ?? "none"} from +${(elapsed / 1000).toFixed(1)}s`);
+  };
+  sample(0);
+  const trace = scenario.runFor(durationMs);
+  return [...trace, `${resource}: ${changes.join(", ")}`];
+}
 
 function createCluster<State>(scenario: Scenario<State>, { positional, named }: Arguments): undefined {
   const boot = named.get("boot") ?? "10s";

@@ -27,6 +27,8 @@ import { transmit } from "./wire.js";
 
 /** For speed, only one in this many heartbeats is encoded and decoded. They are most of the traffic, and all alike. */
 const HEARTBEAT_SAMPLING = 16;
+/** The time that the agent takes to announce an address. On a busy machine, that is longer than a stop. */
+const ANNOUNCE_MS = 100;
 
 export class Effects<State> {
   #keysGenerated = 0;
@@ -66,6 +68,19 @@ export class Effects<State> {
             this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),
           ),
         );
+        return;
+      case "probe-network": {
+        const { correlationId, probe } = effect;
+        const result = this.world.segment.probe(daemon.node, probe);
+        const delay = probe.kind === "gateway" && result.responded ? 1 : probe.waitMs;
+        const deliver = () => this.loop.deliver(daemon, { kind: "network-probed", correlationId, result });
+        this.world.queue.after(delay, () => daemon.gates.executor.runWhenOpen(deliver));
+        return;
+      }
+      case "network-healed":
+        this.world.queue.after(ANNOUNCE_MS, () => {
+          for (const resource of machine.resources.active.keys()) this.world.segment.announce(daemon.node, resource);
+        });
         return;
       case "run-fence-agent":
         this.#runFenceAgent(machine, daemon, effect.correlationId, effect.run);
@@ -131,7 +146,6 @@ export class Effects<State> {
       case "alert":
       case "keyring":
       case "changed":
-      case "network-healed":
       case "handover-data":
         return;
       case "trace":
@@ -197,6 +211,8 @@ export class Effects<State> {
     }
     machine.resources.run(operation, (result) => {
       if (operation.interval === 0) this.world.markActivity();
+      if (["start", "migrate_from"].includes(operation.operation))
+        this.world.segment.announce(daemon.node, operation.resource);
       daemon.gates.executor.runWhenOpen(() =>
         this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result }),
       );

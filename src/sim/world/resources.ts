@@ -206,7 +206,8 @@ export class Resources {
     if (activatesResource(spec) && !this.#active.has(spec.resource)) this.#setActivity(spec.resource, "starting");
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
-    const workMs = failure?.kind === "slow" ? failure.takesMs : (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS);
+    const usualMs = (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS) + Number(spec.params.CRM_meta_stop_delay ?? 0);
+    const workMs = failure?.kind === "slow" ? failure.takesMs : usualMs;
     const killed = failure?.kind === "hangs" || workMs > spec.timeoutMs;
     const beganAt = this.queue.now;
     this.queue.after(killed ? spec.timeoutMs : workMs, () => {

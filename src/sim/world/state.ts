@@ -1,4 +1,5 @@
 /** The state that all parts of a world share: time, machines, network, trace and invariants. */
+import { Segment } from "./segment.js";
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Millis } from "../../core/model/duration.js";
@@ -29,6 +30,7 @@ export class WorldState<State> {
   /** When something other than a heartbeat or a recurring monitor last happened. */
   protected lastActivity: Millis = 0;
   protected readonly machinesByName = new Map<NodeName, Machine<State>>();
+  readonly segment = new Segment(this.machinesByName);
   readonly #allNodes: MembershipConfig;
 
   constructor(

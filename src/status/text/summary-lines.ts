@@ -1,5 +1,6 @@
 /** The "Cluster Summary" section: DC, quorum, timestamps, counts and cluster-wide warnings. */
 
+import { twoNodeWarnings } from "../two-node.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
@@ -85,6 +86,7 @@ function warningLines(model: StatusModel): Line[] {
     ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
+    ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
     ...stallLines(model),
     ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
     ...(state.mismatches ?? []).map(({ message }) => item(1, styled(message, "bad"))),

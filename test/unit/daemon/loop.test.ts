@@ -32,6 +32,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     send: noop,
     persist: (record) => new Promise((done) => writes.put({ record, done })),
     runOperation: () => Promise.reject(new Error("unexpected operation")),
+    probeNetwork: () => new Promise(() => undefined),
     checkReadiness: () => new Promise(() => undefined),
     runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
     runScheduler: (job) => Promise.resolve(runSchedulerJob(job)),

@@ -9,6 +9,7 @@
  * Never: a revision number is used twice.
  */
 
+import { isAvailabilityMode } from "../../cib/two-node.js";
 import { findAddressConflicts } from "../../cib/address-conflicts.js";
 import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
@@ -64,11 +65,16 @@ export interface RevisionDraft {
  * could be lost. A single node therefore waits until its peer is known to be down.
  */
 export function findWriteObstacle(context: StepContext): string | undefined {
-  if (!isQuorate(context.state)) return "this partition has no quorum";
-  if (!context.state.membershipConfig.quorum.twoNode) return undefined;
+  const { membershipConfig } = context.state;
+  // In this mode nothing fences the peer, so the obstacle lasts until an administrator acts.
+  const needsHint = isAvailabilityMode(context.dc.revision.configuration, membershipConfig);
+  const hint = (command: string) => (needsHint ? ` (if the other node is off, run: ${command})` : "");
+  if (!isQuorate(context.state)) return `this partition has no quorum${hint("crm cluster quorum cancel-wait")}`;
+  if (!membershipConfig.quorum.twoNode) return undefined;
   const { nodes } = context.state.status;
   const unconfirmedNode = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
-  return unconfirmedNode === undefined ? undefined : `${unconfirmedNode} is not confirmed down yet`;
+  if (unconfirmedNode === undefined) return undefined;
+  return `${unconfirmedNode} is not confirmed down yet${hint(`crm node clearstate ${unconfirmedNode}`)}`;
 }
 
 /** Refuses a change that introduces a validation error. `membership` is the one after the change. */

@@ -87,6 +87,8 @@ function copyNodeState(state: NodeState): Mutable<NodeState> {
     readinessRound: state.readinessRound,
     heldFailures: state.heldFailures,
     resourceChecks: state.resourceChecks,
+    twoNode: state.twoNode,
+    twoNodeAttributes: state.twoNodeAttributes,
     peerExits: state.peerExits,
     revisionSentAt: state.revisionSentAt,
     fencedButAlive: state.fencedButAlive,

@@ -1,5 +1,6 @@
 /** Builds the scheduler's input from the DC's current state. */
 
+import { DEFAULT_CLAIM_ATTRIBUTE, isAvailabilityMode } from "../../cib/two-node.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
@@ -15,7 +16,7 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalle
 export function currentSchedulerInput(context: StepContext): ClusterSnapshot {
   return {
     configuration: withSecretValues(context.dc.revision),
-    status: withImpliedStandby(context),
+    status: withDefaultClaim(context, withImpliedStandby(context)),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
     ...leaseInput(context.state.status, context.state.membershipConfig),
@@ -45,4 +46,12 @@ function withImpliedStandby(context: StepContext): ClusterStatus {
 /** True if the node's only records are probes that found nothing. */
 function runsNothing({ operations }: NodeStatus): boolean {
   return Object.values(operations).every((record) => isProbe(record) && INACTIVE_CODES.includes(record.rc));
+}
+
+/** A lone node takes no address before its first probe has ended. */
+function withDefaultClaim({ state, self, dc }: StepContext, status: ClusterStatus): ClusterStatus {
+  const own = status.nodes[self];
+  if (!own || !isAvailabilityMode(dc.revision.configuration, state.membershipConfig)) return status;
+  const attributes = { ...own.attributes, [DEFAULT_CLAIM_ATTRIBUTE]: "probing" };
+  return { ...status, nodes: { ...status.nodes, [self]: { ...own, attributes } } };
 }

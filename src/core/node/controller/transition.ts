@@ -9,6 +9,8 @@
  * as pending.
  */
 
+import { isAvailabilityMode } from "../../cib/two-node.js";
+import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
 import { fencerDeadline, nextRetryTime } from "../../fencing/fencer.js";
@@ -198,12 +200,20 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
  */
 function remainingDeadtimeMs(context: StepContext, input: ClusterSnapshot): number {
   const { configuration, status, quorate, now } = input;
+  if (isDeadtimePointless(context, configuration)) return 0;
   const hasUnseenNodes = Object.values(status.nodes).some((node) => node.state === "unseen");
   const deadtimeEndsAt = context.state.startedAt + clusterProperty(configuration, "dc-deadtime");
   const mayRecover = quorate || clusterOptions(configuration, now)["no-quorum-policy"] === "ignore";
   if (!hasUnseenNodes || !mayRecover || deadtimeEndsAt <= context.now.mono) return 0;
   // Without a device no node is fenced, and whatever can start is protected by a lease or harmless to run twice.
   return tryView(input)?.settings.leasesReplaceFencing ? 0 : deadtimeEndsAt - context.now.mono;
+}
+
+/** Without a device nothing is fenced, whatever needs fencing waits anyway, and addresses are probed. */
+function isDeadtimePointless({ state }: StepContext, configuration: Configuration): boolean {
+  if (!isAvailabilityMode(configuration, state.membershipConfig)) return false;
+  const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
+  return clusterProperty(configuration, "stonith-enabled") && !hasDevice;
 }
 
 function logTransitionStart(context: StepContext, transition: Transition, plan: TransitionPlan, reason: string): void {

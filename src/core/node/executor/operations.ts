@@ -5,6 +5,7 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
+import { withStopDelay } from "./duplicate-addresses.js";
 import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { traceForRun } from "../../cib/options/tracing.js";
@@ -46,7 +47,7 @@ const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degra
 /** Starts an operation that the DC has dispatched. */
 export function executeOperation(context: StepContext, message: Extract<PeerMessage, { kind: "execute" }>): void {
   const { callId, expectedRc, digest } = message;
-  const spec = withActiveParams(context, message.operation);
+  const spec = withStopDelay(context.state, withActiveParams(context, message.operation));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
   if (spec.interval > 0)

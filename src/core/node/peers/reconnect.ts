@@ -9,6 +9,8 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 
 export function detectReconnect(context: StepContext, before: NodeState): void {
+  // Both nodes may hold an address. readiness/two-node.ts announces it once it is known which of them keeps it.
+  if (context.state.twoNode && context.state.twoNode.phase !== "single") return;
   if (hasNewMember(before, context.state) || hasRecoveredLink(before, context.state))
     context.emit({ kind: "network-healed" });
 }

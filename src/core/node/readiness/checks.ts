@@ -27,14 +27,18 @@ export function setChecks(context: StepContext, readinessChecks: Checks): void {
   const entries = Object.entries(readinessChecks);
   const waiting = entries.filter(([, { running }]) => running === undefined);
   const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
-  const readiness = Object.fromEntries(
-    entries.flatMap(([id, { problem }]) => (problem ? [[readinessAttribute(id), formatReadiness(problem)]] : [])),
+  const readinessDue = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
+  setReadinessState(context, { readinessChecks, readinessDue });
+  publishReadiness(context);
+}
+
+/** Updates the attributes that this node reports to the DC. */
+export function publishReadiness(context: StepContext): void {
+  const problems = Object.entries(context.state.readinessChecks).flatMap(([id, { problem }]) =>
+    problem ? [[readinessAttribute(id), formatReadiness(problem)]] : [],
   );
-  setReadinessState(context, {
-    readinessChecks,
-    readinessDue: isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due)),
-    ...(deepEqual(readiness, context.state.readiness) ? {} : { readiness }),
-  });
+  const readiness = { ...Object.fromEntries(problems), ...context.state.twoNodeAttributes };
+  if (!deepEqual(readiness, context.state.readiness)) setReadinessState(context, { readiness });
 }
 
 export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {

@@ -1,5 +1,6 @@
 /** The DC's side of the readiness protocol: replicates the members' reports, and asks for fresh ones. */
 
+import { twoNodeAttributeResource } from "../../cib/two-node.js";
 import type { Values } from "../../cib/configuration.js";
 import { isProbe } from "../../cib/operation-result.js";
 import {
@@ -52,7 +53,7 @@ function storeReport(context: StepContext, node: NodeName, status: NodeStatus, r
   const operations = obsoleteProbes(status, reported);
   const reprobes = clearingChanges(node, { attributes: [], operations });
   changeStatus(context, [{ kind: "attributes", node, set, remove }, ...reprobes], { kind: "nothing" });
-  const resources = names.flatMap((name) => readinessAttributeResource(name) || []);
+  const resources = names.flatMap((name) => readinessAttributeResource(name) || twoNodeAttributeResource(name) || []);
   if (resources.length === 0 || context.dc.phase !== "ready") return;
   const reason = cause("readiness", [node], `the readiness of ${node} for ${resources.join(", ")} changed`);
   if (operations.length > 0) context.abortTransition(reason);

@@ -54,13 +54,14 @@ function carryOver(
   return previous?.revision === plan.revision ? check : { ...check, due: Math.min(check.due, due) };
 }
 
-function computePlan({ state, self, now }: StepContext): TakeoverPlan {
+export function computePlan({ state, self, now }: StepContext): TakeoverPlan {
   const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
   const snapshot = {
     configuration: withSecretValues(newestRevision(state)),
     status: { nodes: { [self]: own }, fencing: [], oneShotRequests: [] },
     nodeIds: state.nodeIds,
     quorate: true,
+    twoNode: state.membershipConfig.quorum.twoNode,
     now: now.wall,
   };
   try {

@@ -1,4 +1,5 @@
 /** Standby readiness: the work of every step, and the timer. See docs/internals/readiness.md. */
+import { twoNodeDeadline, updateTwoNode } from "./two-node.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { runDueChecks } from "./checks.js";
@@ -11,11 +12,13 @@ export function updateReadiness(context: StepContext): void {
   updatePlan(context);
   runDueChecks(context);
   releaseOverdueFailures(context);
+  updateTwoNode(context);
   reportReadiness(context);
   if (context.state.dc) answerReadinessRequests(context);
 }
 
 /** Monotonic time. Replanning and resending are not urgent, and wait for the next heartbeat. */
-export function readinessDeadline({ readinessDue, heldFailures, dc }: NodeState): number {
-  return Math.min(readinessDue, heldFailures[0]?.until ?? Infinity, dc?.readinessRequests[0]?.until ?? Infinity);
+export function readinessDeadline(state: NodeState): number {
+  const { readinessDue, heldFailures, dc } = state;
+  return Math.min(twoNodeDeadline(state), readinessDue, heldFailures[0]?.until ?? Infinity, dc?.readinessRequests[0]?.until ?? Infinity);
 }

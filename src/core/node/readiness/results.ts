@@ -6,6 +6,7 @@
  * wrong, a block also ends after a backoff, and the node is then tried again as a last resort (S9).
  */
 
+import { recordLostRace } from "./two-node.js";
 import { withoutDegraded } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
@@ -37,6 +38,11 @@ export function finishOperation(context: StepContext, correlationId: number, res
   const resource = primitiveId(call.spec.resource);
   // The results of one resource must stay in order.
   releaseFailures(context, (held) => held.resource === resource, false);
+  if (recordLostRace(context, call, result)) {
+    reportReadiness(context);
+    handleOperationFinished(context, correlationId, { ...result, notReady: true });
+    return;
+  }
   if (mayLackPrecondition(context, resource, call, result)) {
     const { mono } = context.now;
     const held = { resource, correlationId, result, startedAt: mono - result.execMs, until: mono + MAX_HOLD_MS };

@@ -1,4 +1,5 @@
 /** State of the readiness checks. All times are monotonic. */
+import type { Claim, GatewayState } from "../../cib/two-node.js";
 import type { Values } from "../../cib/configuration.js";
 import type { ReadinessProblem } from "../../cib/readiness.js";
 import type { Revision } from "../../cib/revision.js";
@@ -6,7 +7,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
+import type { OperationResult, ProbeTarget, ReadinessResult } from "../../protocol/host-io.js";
 import type { TakeoverPlan } from "../../scheduler/takeover.js";
 
 export interface ReadinessSlice {
@@ -28,6 +29,45 @@ export interface ReadinessSlice {
     readonly view: ViewId;
     readonly client: RequestOrigin;
   }[];
+  /** Present in `two-node-mode=availability`. */
+  readonly twoNode: TwoNodeState | undefined;
+  /** The part of `readiness` that is derived from `twoNode`. */
+  readonly twoNodeAttributes: Values;
+}
+
+export interface TwoNodeState {
+  readonly addresses: Readonly<Record<ResourceId, AddressWatch>>;
+  /** The inputs from which the addresses were computed. `expiresAt` is wall-clock time. */
+  readonly revision: Revision;
+  readonly nodeAttributes: Values | undefined;
+  readonly expiresAt: number;
+  /** Whether the peer is a member, and holds an address that this node holds too. */
+  readonly phase: "alone" | "duplicate" | "peer-stopping" | "single";
+}
+
+export interface AddressWatch {
+  readonly target: ProbeTarget;
+  readonly gateway: GatewayTracker;
+  /** See `ClaimInput.hadGateway`. */
+  readonly hadGateway: boolean;
+  /** Present while the peer is absent. */
+  readonly claim?: ClaimTracker | undefined;
+}
+
+interface ProbeTracker {
+  /** The number of consecutive answered probes, or minus that of unanswered ones. */
+  readonly streak: number;
+  /** Infinity while a probe runs. */
+  readonly due: number;
+  readonly running?: { readonly correlationId: number; readonly since: number };
+}
+
+export interface GatewayTracker extends ProbeTracker {
+  readonly state?: GatewayState;
+}
+
+export interface ClaimTracker extends ProbeTracker {
+  readonly claim: Claim;
 }
 
 /** What this node checks, and the inputs from which that was computed. */
@@ -82,6 +122,8 @@ export const INITIAL_READINESS_STATE: ReadinessSlice = {
   readinessRound: undefined,
   heldFailures: [],
   resourceChecks: [],
+  twoNode: undefined,
+  twoNodeAttributes: {},
 };
 
 export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { readinessRequests: [] };

@@ -1,5 +1,6 @@
 /** The compile stage: turns the configuration and the observed state into the model that later stages work on. */
 
+import { withTwoNodeRules } from "./two-node.js";
 import { append } from "../../model/collections.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation } from "../observe/observation.js";
@@ -33,7 +34,8 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     ...ordering.relations,
     ...capacityRelations(context),
   ];
-  const instances = withReadiness(context, withRebalancing(context, compileInstances(context, tickets)), relations);
+  const balanced = withRebalancing(context, compileInstances(context, tickets));
+  const instances = withTwoNodeRules(context, withReadiness(context, balanced, relations));
   const candidates = new Candidates(context.observation.nodes, instances, relations);
   const strategy = settings.options["placement-strategy"];
 

@@ -76,7 +76,9 @@ export function multipleActivePolicy(
     ({ node, pending, departed }) =>
       !departed && (observation.nodes[node]?.unclean ? awaitsFencing : pending !== "stop"),
   );
-  return counted.length > 1 ? resource.multipleActive : undefined;
+  if (counted.length <= 1) return undefined;
+  // Quorate rule: two instances are expected after a partition in availability mode, and one of them keeps serving.
+  return resource.availability && resource.multipleActive === "stop_start" ? "stop_unexpected" : resource.multipleActive;
 }
 
 /** Why the instance must restart even if it stays where it is: `multiple-active=stop_start`, or a restart request. */

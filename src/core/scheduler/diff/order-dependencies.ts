@@ -39,17 +39,20 @@ function constraintRules(model: Model, steps: StepsByInstance, order: InstanceOr
   const earlier = findStepsOnSide(steps, first).filter((step) => isActivation(then.action) || !isCutOff(model, step));
   const ordering = mandatory ? "mandatory" : "preferred";
   const tolerance = mandatory ? orderTolerance(model, steps, order, earlier) : { tolerance: Infinity };
-  const unexpected = order.restarts ? unexpectedStops(steps, first) : [];
+  const unexpected = order.restarts ? unexpectedStops(model, steps, first) : [];
   return [
     { earlier: [...earlier, ...unexpected], later, ordering, ...tolerance },
     ...migrationRules(steps, order, earlier, later),
   ];
 }
 
-/** Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes"). */
-export function unexpectedStops(steps: StepsByInstance, { instances }: OrderSide): LifeCycleStep[] {
+/**
+ * Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes").
+ * Quorate rule: not so in availability mode, where a second instance does no harm to the first.
+ */
+export function unexpectedStops(model: Model, steps: StepsByInstance, { instances }: OrderSide): LifeCycleStep[] {
   return findSteps(steps, instances, "stop").filter(
-    ({ cause, implied }) => !implied && cause.kind === "multiple-active",
+    ({ cause, implied, instance }) => !implied && cause.kind === "multiple-active" && !instanceAt(model, instance).resource.availability,
   );
 }
 

@@ -94,7 +94,7 @@ function findDisruption(
   // An instance stays available while it migrates.
   const actions = findStepsOnSide(steps, first).filter(({ operation }) => operation !== "migrate_from");
   const undone = findSteps(steps, first.instances, first.action === "promote" ? "demote" : "stop");
-  const triggers = [...actions, ...unexpectedStops(steps, first)];
+  const triggers = [...actions, ...unexpectedStops(model, steps, first)];
   if (triggers.length === 0) return undefined;
   const isOutage = countSatisfied(model, steps, first) < needed;
   return {

@@ -68,7 +68,7 @@ function hasFenceDevice({ haveWatchdog }: ScheduleInput, primitives: Settings["p
 }
 
 function hasLeases(primitives: Settings["primitives"]): boolean {
-  return primitives.some(({ requires }) => requires === "lease");
+  return primitives.some(({ requires, availability }) => requires === "lease" || availability === "address");
 }
 
 function withDescendants(resource: ResourceSettings): readonly ResourceSettings[] {

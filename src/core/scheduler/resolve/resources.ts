@@ -134,6 +134,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const common = resolveCommon(primitive, layers, scope, clone);
   const typed = readResourceMeta(common.meta);
   const isFenceDevice = agent.class === "stonith";
+  const availability = availabilityKind(typed.requires, isFenceDevice, scope);
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
@@ -159,7 +160,8 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
     isFenceDevice,
     providesUnfencing: isFenceDevice && (typed.provides ?? deviceParameters.provides) === "unfencing",
     stickiness: clone && common.meta["resource-stickiness"] === undefined ? 1 : typed["resource-stickiness"],
-    requires: effectiveRequires(typed.requires, isFenceDevice, scope),
+    requires: availability ? "nothing" : effectiveRequires(typed.requires, isFenceDevice, scope),
+    ...(availability && { availability }),
     migrationThreshold: typed["migration-threshold"],
     failureTimeout: typed["failure-timeout"],
     allowMigrate: common.meta["allow-migrate"] === undefined ? supportsHandover(agent) : typed["allow-migrate"],
@@ -181,6 +183,12 @@ function effectiveRequires(configured: Requires | undefined, isFenceDevice: bool
   if (configured === "fencing" || configured === "lease") return "fencing";
   if (isFenceDevice) return "quorum";
   return configured ?? (scope.unfencing ? "unfencing" : "fencing");
+}
+
+function availabilityKind(configured: Requires | undefined, isFenceDevice: boolean, { input, options }: ClusterScope) {
+  if (!input.twoNode || options["two-node-mode"] !== "availability" || isFenceDevice) return undefined;
+  if (configured === "lease") return "address";
+  return configured === "quorum" ? "service" : undefined;
 }
 
 /** Quorate rule: these agents of ours keep client connections through a migration, so they migrate by default. */

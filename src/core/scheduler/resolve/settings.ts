@@ -102,6 +102,11 @@ export interface PrimitiveSettings extends CommonSettings {
   readonly stickiness: Score;
   /** Never `fencing` or `unfencing` while fencing is disabled, and `lease` only if the input has leases. */
   readonly requires: Requires;
+  /**
+   * Set if `two-node-mode=availability` lets the resource run in both partitions, so that it requires `nothing`:
+   * `address` if it is configured with `requires=lease`, `service` with `requires=quorum`.
+   */
+  readonly availability?: "address" | "service";
   /** 0: failures never ban it from a node. */
   readonly migrationThreshold: number;
   /** 0: failures never expire. */

@@ -1,0 +1,40 @@
+/**
+ * Resolves an address that both nodes hold after a partition in `two-node-mode=availability`, without a gap.
+ *
+ * The scheduler stops it on one node. The other announces it as soon as that stop is recorded as pending, and again
+ * when it is done. The stop is delayed, so that the neighbours have switched before the address disappears.
+ */
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { NodeStatus, OperationRecord } from "../../cib/status.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import type { NodeState } from "../context/state.js";
+
+const STOP_DELAY_MS: Millis = 300;
+
+/** Asks the agent to delay the stop of an address that the peer holds too. */
+export function withStopDelay(state: NodeState, spec: OperationSpec): OperationSpec {
+  const isAddressStop = spec.operation === "stop" && state.twoNode?.addresses[spec.resource] !== undefined;
+  if (!isAddressStop || holding(peerStatus(state), spec.resource) !== "holds") return spec;
+  if (holding(state.status.nodes[state.settings.self], spec.resource) !== "stopping") return spec;
+  return { ...spec, params: { ...spec.params, CRM_meta_stop_delay: String(STOP_DELAY_MS) } };
+}
+
+/** The status of the other node, if it is a member. */
+export function peerStatus({ status, settings }: NodeState): NodeStatus | undefined {
+  return Object.entries(status.nodes).find(([node, { state }]) => node !== settings.self && state === "member")?.[1];
+}
+
+/** Whether a node has the address, by its records. `stopping`: it has, but a stop is pending. */
+export function holding(node: NodeStatus | undefined, resource: ResourceId): "holds" | "stopping" | "no" {
+  const records = Object.values(node?.operations ?? {}).filter((record) => record.resource === resource);
+  const [latest, previous] = records.sort((a, b) => b.callId - a.callId);
+  if (latest?.operation === "stop" && latest.outcome === "pending") return showsHeld(previous) ? "stopping" : "no";
+  return showsHeld(latest) ? "holds" : "no";
+}
+
+function showsHeld(record: OperationRecord | undefined): boolean {
+  if (record?.outcome !== "complete" || ["stop", "migrate_to"].includes(record.operation)) return false;
+  return record.rc === OcfRc.ok || record.rc === OcfRc.degraded;
+}

@@ -1,0 +1,57 @@
+/**
+ * Decides from ARP or NDP probes whether a node without its peer may have an address (cib/two-node.ts).
+ *
+ * The two nodes cannot talk, so each decides alone, and the counts below order their decisions.
+ */
+import type { GatewayState } from "../../cib/two-node.js";
+import type { Millis } from "../../model/duration.js";
+import type { ClaimTracker } from "./state.js";
+
+/** The first probe is part of every outage. Later ones wait longer, because a holder is known to exist. */
+const FIRST_WAIT_MS: Millis = 30;
+const WAIT_MS: Millis = 100;
+/** Pauses between probes while another host answers, and while none does. */
+const CONTESTED_PAUSE_MS: Millis = 150;
+const QUIET_PAUSE_MS: Millis = 1000;
+/** Unanswered probes after which a host that has answered counts as gone. */
+const MISSES_TO_FREE = 3;
+/** Separates the times at which two holders would yield by more than the pause between quiet probes. */
+const ANSWERS_PER_RANK = 6;
+/** How long a node that has yielded leaves the address to its peer. */
+const YIELD_MS: Millis = 2000;
+
+export interface ClaimInput {
+  readonly isHeld: boolean;
+  /** Another host has answered for the address. */
+  readonly isAnswered: boolean;
+  /** The peer's machine has answered on the address's network, and its daemon may be running. */
+  readonly isPeerPresent: boolean;
+  readonly gateway: GatewayState | undefined;
+  /** The node reached the gateway at some time since it last acquired or yielded the address. */
+  readonly hadGateway: boolean;
+  readonly hasLowerId: boolean;
+}
+
+export function probeWaitMs({ claim }: ClaimTracker): Millis {
+  return claim === "probing" ? FIRST_WAIT_MS : WAIT_MS;
+}
+
+/** `now` is monotonic time. */
+export function trackClaim(previous: ClaimTracker, input: ClaimInput, now: number): ClaimTracker {
+  const streak = input.isAnswered ? Math.max(previous.streak, 0) + 1 : Math.min(previous.streak, 0) - 1;
+  if (input.isHeld && mustYield(input, streak)) return { claim: "yielding", streak: 0, due: now + YIELD_MS };
+  if (input.isAnswered) return { claim: "in-use", streak, due: now + CONTESTED_PAUSE_MS };
+  if (previous.claim === "in-use" && streak > -MISSES_TO_FREE) return { claim: "in-use", streak, due: now };
+  return { claim: "free", streak, due: now + QUIET_PAUSE_MS };
+}
+
+/**
+ * A holder that has lost its gateway offers the address to the peer once. Of two holders, the one without a gateway
+ * yields first, and then the one with the higher id.
+ */
+function mustYield({ isPeerPresent, gateway, hadGateway, hasLowerId }: ClaimInput, answers: number): boolean {
+  if (!isPeerPresent) return false;
+  if (gateway === "unreachable" && hadGateway) return true;
+  if (gateway === "unreachable") return answers > (hasLowerId ? 1 + ANSWERS_PER_RANK : 1);
+  return !hasLowerId && answers > 1 + 2 * ANSWERS_PER_RANK;
+}

@@ -1,0 +1,190 @@
+/**
+ * Watches the network of each leased address in `two-node-mode=availability`, and reports the findings as node
+ * attributes (cib/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
+ */
+import { clusterProperty } from "../../cib/options/registry.js";
+import { claimAttribute, gatewayAttribute, isAvailabilityMode } from "../../cib/two-node.js";
+import { actingView } from "../../membership/membership.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/host-io.js";
+import { currentQuorum, newestRevision } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { holding, peerStatus } from "../executor/duplicate-addresses.js";
+import type { Call } from "../executor/state.js";
+import { publishReadiness } from "./checks.js";
+import { probeWaitMs, trackClaim } from "./claim.js";
+import { GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
+import { computePlan } from "./plan.js";
+import type { AddressWatch, TwoNodeState } from "./state.js";
+import { setReadinessState } from "./writer.js";
+
+/** The exit reason of the vip agent's own conflict check. */
+const CONFLICT = /is in use by another host/;
+
+export function updateTwoNode(context: StepContext): void {
+  updateAddresses(context);
+  const { twoNode, membership } = context.state;
+  if (!twoNode) return;
+  const view = actingView(membership);
+  for (const [resource, watch] of Object.entries(twoNode.addresses)) {
+    if (view && (view.members.length === 1) !== (watch.claim !== undefined)) {
+      const claim = watch.claim ? undefined : ({ claim: "probing", streak: 0, due: context.now.mono } as const);
+      updateWatch(context, resource, { claim });
+    }
+    startDueProbes(context, resource);
+  }
+  announceAfterHeal(context);
+}
+
+/** Monotonic time at which the next probe is due. */
+export function twoNodeDeadline({ twoNode }: NodeState): number {
+  if (!twoNode) return Infinity;
+  const dueTimes = Object.values(twoNode.addresses).flatMap(({ gateway, claim }) => [gateway.due, claim?.due]);
+  return Math.min(...dueTimes.map((due) => due ?? Infinity));
+}
+
+function updateAddresses(context: StepContext): void {
+  const { state, now, self } = context;
+  const revision = newestRevision(state);
+  const previous = state.twoNode;
+  if (!isAvailabilityMode(revision.configuration, state.membershipConfig)) {
+    if (previous) setTwoNode(context, undefined);
+    return;
+  }
+  const nodeAttributes = state.status.nodes[self]?.attributes;
+  if (previous?.revision === revision && previous.nodeAttributes === nodeAttributes && now.wall < previous.expiresAt)
+    return;
+  const { targets, expiresAt } = computePlan(context);
+  const gateways = splitAddresses(clusterProperty(revision.configuration, "two-node-gateway"));
+  const addresses = Object.entries(targets).flatMap(([resource, { spec, availability }]) => {
+    if (availability !== "address") return [];
+    const target = { resource, addresses: splitAddresses(spec.params.ip), nic: spec.params.nic ?? "", gateways };
+    const known = getOwn(previous?.addresses ?? {}, resource);
+    const fresh: AddressWatch = { target, gateway: { streak: 0, due: now.mono }, hadGateway: false };
+    return [[resource, known && deepEqual(known.target, target) ? known : fresh] as const];
+  });
+  const phase = previous?.phase ?? "single";
+  setTwoNode(context, { revision, nodeAttributes, expiresAt, phase, addresses: Object.fromEntries(addresses) });
+}
+
+function splitAddresses(text = ""): string[] {
+  return text.split(/[\s,]+/).filter((word) => word !== "");
+}
+
+function startDueProbes(context: StepContext, resource: ResourceId): void {
+  const watch = context.state.twoNode?.addresses[resource];
+  if (!watch) return;
+  const { target, gateway, claim } = watch;
+  const start = (probe: NetworkProbe) => {
+    const correlationId = context.allocateCorrelationId();
+    context.emit({ kind: "probe-network", correlationId, probe });
+    return { due: Infinity, running: { correlationId, since: context.now.mono } };
+  };
+  if (gateway.due <= context.now.mono) {
+    const started = start({ kind: "gateway", ...target, waitMs: GATEWAY_TIMEOUT_MS });
+    updateWatch(context, resource, { gateway: { ...gateway, ...started } });
+  }
+  if (claim && claim.due <= context.now.mono) {
+    const peer = context.state.execution.active[resource] ? (absentPeer(context)?.addresses ?? []) : [];
+    const started = start({ kind: "address", ...target, peer, waitMs: probeWaitMs(claim) });
+    updateWatch(context, resource, { claim: { ...claim, ...started } });
+  }
+}
+
+/** Undefined if the peer is known to be down. */
+function absentPeer({ state, self }: StepContext) {
+  const mayRun = (node: string) => !["left", "fenced"].includes(state.status.nodes[node]?.state ?? "");
+  return Object.entries(state.membershipConfig.nodes).find(([node]) => node !== self && mayRun(node))?.[1];
+}
+
+export function handleProbeResult(context: StepContext, input: Extract<NodeInput, { kind: "network-probed" }>): void {
+  const { correlationId, result } = input;
+  for (const [resource, watch] of Object.entries(context.state.twoNode?.addresses ?? {})) {
+    if (watch.gateway.running?.correlationId === correlationId)
+      recordGateway(context, watch, result.responded, watch.gateway.running.since);
+    if (watch.claim?.running?.correlationId === correlationId)
+      recordClaim(context, resource, result.responded ?? false, result.peerResponded ?? false);
+  }
+}
+
+function recordGateway(context: StepContext, watch: AddressWatch, responded: boolean | undefined, since: number): void {
+  const { resource } = watch.target;
+  const gateway = trackGateway(watch.gateway, responded, since);
+  const isHeld = context.state.execution.active[resource] !== undefined;
+  const hadGateway = gateway.state === "reachable" || (watch.hadGateway && isHeld);
+  updateWatch(context, resource, { gateway, hadGateway });
+  // While this node was cut off, the peer may have announced the address and then failed.
+  const isBack = gateway.state === "reachable" && watch.gateway.state !== "reachable";
+  if (isBack && isHeld && watch.claim?.claim === "free") context.emit({ kind: "network-healed" });
+  if (gateway.state === "unreachable" && watch.gateway.state !== "unreachable")
+    context.trace("warn", "operation.gateway-lost", { resource }, `${resource}: the gateway does not answer pings`);
+}
+
+function recordClaim(context: StepContext, resource: ResourceId, isAnswered: boolean, isPeerPresent: boolean): void {
+  const { state, now, self } = context;
+  const watch = state.twoNode?.addresses[resource];
+  if (!watch?.claim) return;
+  const isHeld = state.execution.active[resource] !== undefined;
+  const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
+  const { hadGateway, gateway } = watch;
+  const input = { isHeld, isAnswered, isPeerPresent, gateway: gateway.state, hadGateway, hasLowerId };
+  const claim = trackClaim(watch.claim, input, now.mono);
+  updateWatch(context, resource, { claim, hadGateway: hadGateway && claim.claim !== "yielding" });
+  // The other holder has gone, and the neighbours may still use its MAC address.
+  if (isHeld && !isAnswered && watch.claim.streak > 0) context.emit({ kind: "network-healed" });
+  if (claim.claim === watch.claim.claim) return;
+  const text = `${resource}: ${CLAIM_TEXTS[claim.claim]}`;
+  context.trace(claim.claim === "free" ? "info" : "warn", "operation.claim", { resource, claim: claim.claim }, text);
+}
+
+const CLAIM_TEXTS = {
+  probing: "probing the address",
+  free: "no other host answers for the address",
+  "in-use": "the peer is absent, but another host answers for the address",
+  yielding: "yielding the address to the peer",
+} as const;
+
+/** True if a start has only lost the race for an address to the absent peer. That is not a failure of this node. */
+export function recordLostRace(context: StepContext, { spec }: Call, { exitReason }: OperationResult): boolean {
+  const watch = getOwn(context.state.twoNode?.addresses ?? {}, spec.resource);
+  if (!watch?.claim || spec.operation !== "start" || !CONFLICT.test(exitReason)) return false;
+  updateWatch(context, spec.resource, { claim: { claim: "in-use", streak: 0, due: context.now.mono } });
+  return true;
+}
+
+/** Replaces the announcement of peers/reconnect.ts, which would also come from the node that is about to stop. */
+function announceAfterHeal(context: StepContext): void {
+  const { twoNode } = context.state;
+  if (!twoNode || !currentQuorum(context.state)) return;
+  const phase = healPhase(context, Object.keys(twoNode.addresses));
+  if (phase === twoNode.phase) return;
+  setTwoNode(context, { ...twoNode, phase });
+  if (phase === "peer-stopping" || phase === "single") context.emit({ kind: "network-healed" });
+}
+
+function healPhase({ state, self }: StepContext, resources: readonly ResourceId[]): TwoNodeState["phase"] {
+  const peer = peerStatus(state);
+  if (!peer) return "alone";
+  const own = resources.filter((resource) => holding(state.status.nodes[self], resource) !== "no");
+  if (own.some((resource) => holding(peer, resource) === "stopping")) return "peer-stopping";
+  return own.some((resource) => holding(peer, resource) === "holds") ? "duplicate" : "single";
+}
+
+function updateWatch(context: StepContext, resource: ResourceId, changes: Partial<AddressWatch>): void {
+  const { twoNode } = context.state;
+  const watch = twoNode?.addresses[resource];
+  if (!twoNode || !watch) return;
+  setTwoNode(context, { ...twoNode, addresses: { ...twoNode.addresses, [resource]: { ...watch, ...changes } } });
+}
+
+function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): void {
+  const attributes = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, { gateway, claim }]) => [
+    ...(gateway.state ? [[gatewayAttribute(resource), gateway.state]] : []),
+    ...(claim && claim.claim !== "probing" ? [[claimAttribute(resource), claim.claim]] : []),
+  ]);
+  setReadinessState(context, { twoNode, twoNodeAttributes: Object.fromEntries(attributes) });
+  publishReadiness(context);
+}

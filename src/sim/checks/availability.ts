@@ -1,0 +1,122 @@
+/**
+ * Injects random faults into two nodes in `two-node-mode=availability`, one at a time, and checks after each:
+ *
+ * A1: Clients reach the address if a node with a running daemon reaches the gateway. Some node holds it even if none
+ * does.
+ * A2: Connected nodes have one holder, which reaches the gateway if either of them does.
+ * A3: A cut or healed cluster link interrupts no client, and restarts no proxy.
+ * A4: No fail count is recorded.
+ */
+import type { Configuration, Primitive } from "../../core/cib/configuration.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { NodeName } from "../../core/model/names.js";
+import { Random } from "../random.js";
+import type { World } from "../world/world.js";
+import { Violation } from "./violation.js";
+
+/** Covers the detection of a lost gateway, a restart grace period, and the damping of a flapping node. */
+const SETTLE_MS: Millis = 15_000;
+const SAMPLE_MS: Millis = 10;
+
+function primitive(id: string, type: string, requires: string): Primitive {
+  const operations = [{ name: "monitor", interval: 5000, options: {} }];
+  const agent = { class: "ocf", provider: "test", type } as const;
+  return { kind: "primitive", id, agent, params: {}, meta: { requires }, operations };
+}
+
+/** Replaces the resources. `db` needs fencing, so S1 applies to it. */
+export function withAvailabilityMode(configuration: Configuration): Configuration {
+  const proxy = primitive("proxy", "Dummy", "quorum");
+  return {
+    ...configuration,
+    properties: { "two-node-mode": "availability" },
+    resources: [
+      primitive("vip", "vip", "lease"),
+      { kind: "clone", id: "proxy-clone", meta: {}, child: proxy },
+      primitive("db", "Dummy", "fencing"),
+    ],
+    constraints: [],
+    fencingTopology: [],
+  };
+}
+
+/** Throws a Violation. */
+export function checkAvailability<State>(world: World<State>, durationMs: Millis): void {
+  const random = new Random(world.options.seed, "availability");
+  const { nodes } = world.options;
+  let isCut = false;
+  const toggleLink = () => {
+    isCut = !isCut;
+    if (isCut) world.network.partition(nodes.map((node) => [node]));
+    else world.heal();
+  };
+  world.runFor(SETTLE_MS);
+  while (world.now < durationMs) {
+    const node = random.pick(nodes);
+    const fault = random.pick(["link", "link", "isolation", "isolation", "gateway", "power", "daemon", "freeze"]);
+    const isLinkOnly = fault === "link" || (fault === "isolation" && isCut && world.segment.detached.has(node));
+    const mustServe = isLinkOnly && nodes.every((each) => isRunning(world, each)) && isServedWithGateway(world);
+    world.recordInfo(node, "world.fault", { fault }, `toggling ${fault}`);
+    if (fault === "isolation") toggle(world.segment.detached, node);
+    if (fault === "link" || (fault === "isolation" && isCut !== world.segment.detached.has(node))) toggleLink();
+    if (fault === "gateway") toggle(world.segment.withoutGateway, node);
+    toggleMachine(world, node, fault);
+    settle(world, mustServe);
+    checkHolders(world, isCut);
+    world.runFor(random.between(0, 1000));
+  }
+}
+
+function toggle(set: Set<NodeName>, node: NodeName): void {
+  if (!set.delete(node)) set.add(node);
+}
+
+/** A machine that already has a fault recovers from it. */
+function toggleMachine<State>(world: World<State>, node: NodeName, fault: string): void {
+  if (!["power", "daemon", "freeze"].includes(fault)) return;
+  const { powered, daemon } = world.machine(node);
+  if (!powered) world.boot(node);
+  else if (fault === "power") world.crash(node);
+  else if (!daemon) world.startDaemon(node);
+  else if (daemon.frozen) world.thaw(node);
+  else if (fault === "daemon") world.killDaemon(node);
+  else world.freeze(node);
+}
+
+function isRunning<State>(world: World<State>, node: NodeName): boolean {
+  return world.machine(node).daemon?.frozen === false;
+}
+
+function isServedWithGateway<State>({ segment }: World<State>): boolean {
+  const server = segment.server("vip");
+  return server !== undefined && segment.reachesGateway(server);
+}
+
+function settle<State>(world: World<State>, mustServe: boolean): void {
+  const proxies = world.holders("proxy").join();
+  for (let elapsed = 0; elapsed < SETTLE_MS; elapsed += SAMPLE_MS) {
+    world.runFor(SAMPLE_MS);
+    if (mustServe && !world.segment.server("vip")) throw new Violation("A3: clients were interrupted", {});
+    if (mustServe && world.holders("proxy").join() !== proxies) throw new Violation("A3: a proxy was stopped", {});
+  }
+}
+
+function checkHolders<State>(world: World<State>, isCut: boolean): void {
+  const { segment } = world;
+  const running = world.options.nodes.filter((node) => isRunning(world, node));
+  const holders = world.holders("vip");
+  const details = { holders, running };
+  const hasGateway = running.some((node) => segment.reachesGateway(node));
+  if (running.length > 0 && holders.length === 0) throw new Violation("A1: no node holds the address", details);
+  // A holder without a daemon cannot announce, so clients find it only when their ARP entry expires.
+  const isReachable = segment.server("vip") || segment.responders("vip").some((node) => !running.includes(node));
+  if (hasGateway && !isReachable) throw new Violation("A1: clients cannot reach the address", details);
+  if (running.length === 2 && !isCut) {
+    if (holders.length > 1) throw new Violation("A2: connected nodes both hold the address", details);
+    if (hasGateway && !isServedWithGateway(world)) throw new Violation("A2: the holder has no gateway", details);
+  }
+  for (const node of running) {
+    const names = Object.keys(world.stateOf(node)?.status.nodes[node]?.attributes ?? {});
+    if (names.some((name) => name.startsWith("fail-count"))) throw new Violation("A4: a failure was counted", { node });
+  }
+}

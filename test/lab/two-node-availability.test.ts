@@ -1,0 +1,58 @@
+/** Tests `two-node-mode=availability` with real ARP probes, pings and announcements. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
+import { SITE_ADDRESS } from "../../lab/services/site.js";
+import { eventually } from "./support/eventually.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
+
+const CONFIGURATION = `
+property two-node-mode=availability
+primitive vip ocf:quorate:vip params ip=${SITE_ADDRESS} op monitor interval=5s meta requires=lease
+`;
+
+await inLab(import.meta.url, () => {
+  const lab = openLabForFile({ bootDelayMs: 200 });
+
+  test("two nodes fail over by ARP probes and the gateway, and keep one holder after a partition", async () => {
+    const gateway = lab().addMachine("gateway", "web");
+    await gateway.powerOn();
+    const cluster = await Cluster.start(lab(), { size: 2, twoNode: true });
+    const { network } = lab();
+    const holds = async (name: string) =>
+      (await cluster.node(name).machine.runOrFail(["ip", "addr", "show", "to", SITE_ADDRESS])) !== "";
+    const attribute = async (name: string, key: string) =>
+      (await cluster.node(name).state())?.status.nodes[name]?.attributes[key];
+    await cluster.waitFor("both are members", (model) => isMember(model, "lb1") && isMember(model, "lb2"));
+    for (const { machine } of cluster.nodes)
+      await machine.runOrFail(["ip", "route", "replace", "default", "via", gateway.address]);
+    await cluster.load(CONFIGURATION, "cluster.crm");
+    const first = activeNode(await cluster.waitUntilSettled(), "vip") ?? "";
+    const second = first === "lb1" ? "lb2" : "lb1";
+    const { stdout } = await cluster.node(first).command("crm_mon", "-1");
+    assert.match(stdout, /both nodes may hold an address .* crm cluster init qdevice/);
+
+    cluster.node(first).signalDaemon("SIGSTOP");
+    await eventually("the frozen peer answers", async () => (await attribute(second, "#claim-vip")) === "in-use");
+    assert.deepEqual([await holds(first), await holds(second)], [true, false]);
+
+    await network.isolate(first);
+    await eventually("the address is taken over", () => holds(second));
+    cluster.node(first).signalDaemon("SIGCONT");
+    await eventually("the gateway is missed", async () => (await attribute(first, "#gateway-vip")) === "unreachable");
+    assert.ok(await holds(first), "a node that hears nobody keeps the address");
+
+    await network.heal();
+    await eventually("the node without clients releases the address", async () => !(await holds(first)));
+    assert.equal(activeNode(await cluster.waitUntilSettled(), "vip"), second);
+
+    await network.block(second, "gateway");
+    await eventually("the address follows the gateway", async () => (await holds(first)) && !(await holds(second)));
+
+    await network.heal();
+    for (const { machine } of cluster.nodes) await machine.cutPower();
+    await cluster.node(second).machine.powerOn();
+    await eventually("a lone node serves", () => holds(second));
+    assert.deepEqual(cluster.unexpectedExits, []);
+  });
+});
