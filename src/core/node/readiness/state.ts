@@ -50,6 +50,8 @@ export interface AddressWatch {
   readonly gateway: GatewayTracker;
   /** See `ClaimInput.hadGateway`. */
   readonly hadGateway: boolean;
+  /** While this node is the only holder without its peer: the gateway's state, whose recovery is announced. */
+  readonly announced?: GatewayState | "unknown" | undefined;
   /** Present while the peer is absent. */
   readonly claim?: ClaimTracker | undefined;
 }

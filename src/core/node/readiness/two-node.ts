@@ -35,6 +35,7 @@ export function updateTwoNode(context: StepContext): void {
       updateWatch(context, resource, { claim });
     }
     startDueProbes(context, resource);
+    announceIfSoleHolder(context, resource);
   }
   announceAfterHeal(context);
 }
@@ -116,9 +117,6 @@ function recordGateway(context: StepContext, watch: AddressWatch, responded: boo
   const isHeld = context.state.execution.active[resource] !== undefined;
   const hadGateway = gateway.state === "reachable" || (watch.hadGateway && isHeld);
   updateWatch(context, resource, { gateway, hadGateway });
-  // While this node was cut off, the peer may have announced the address and then failed.
-  const isBack = gateway.state === "reachable" && watch.gateway.state !== "reachable";
-  if (isBack && isHeld && watch.claim?.claim === "free") context.emit({ kind: "network-healed" });
   if (gateway.state === "unreachable" && watch.gateway.state !== "unreachable")
     context.trace("warn", "operation.gateway-lost", { resource }, `${resource}: the gateway does not answer pings`);
 }
@@ -153,6 +151,17 @@ export function recordLostRace(context: StepContext, { spec }: Call, { exitReaso
   if (!watch?.claim || spec.operation !== "start" || !CONFLICT.test(exitReason)) return false;
   updateWatch(context, spec.resource, { claim: { claim: "in-use", streak: 0, due: context.now.mono } });
   return true;
+}
+
+/** While this node was cut off or its daemon was down, the peer may have announced the address and then failed. */
+function announceIfSoleHolder(context: StepContext, resource: ResourceId): void {
+  const watch = context.state.twoNode?.addresses[resource];
+  if (!watch) return;
+  const isSoleHolder = watch.claim?.claim === "free" && context.state.execution.active[resource] !== undefined;
+  const announced = isSoleHolder ? (watch.gateway.state ?? "unknown") : undefined;
+  if (announced === watch.announced) return;
+  updateWatch(context, resource, { announced });
+  if (isSoleHolder && (!watch.announced || announced === "reachable")) context.emit({ kind: "network-healed" });
 }
 
 /** Replaces the announcement of peers/reconnect.ts, which would also come from the node that is about to stop. */
