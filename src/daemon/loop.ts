@@ -8,7 +8,6 @@
  * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
-import type { NetworkProbe, NetworkProbeResult } from "../core/protocol/host-io.js";
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
@@ -28,6 +27,8 @@ import type { ClusterState, Response } from "../core/protocol/client-api.js";
 import type {
   DiskRecord,
   DiskState,
+  NetworkProbe,
+  NetworkProbeResult,
   NodeEffect,
   NodeInput,
   NodeSettings,

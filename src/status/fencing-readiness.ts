@@ -7,7 +7,6 @@
  * leased (core/lease) and all other resources are declared safe to run on two nodes.
  */
 
-import { usesAvailabilityMode } from "./two-node.js";
 import { describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
@@ -15,6 +14,7 @@ import type { ClusterState } from "../core/protocol/client-api.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../core/scheduler/resolve/settings.js";
 import { hasArmedWatchdog } from "./membership.js";
 import type { StatusModel } from "./model.js";
+import { usesAvailabilityMode } from "./two-node.js";
 
 export interface FencingReadiness {
   /** `warning`: fencing might not work. `bad`: it cannot work. */

@@ -6,7 +6,6 @@
  * service is down or would not be recovered.
  */
 
-import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
@@ -21,6 +20,7 @@ import { failedLinks, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
 import { pluralize, printable, type Subject } from "./text/lines.js";
+import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
 
 export interface Health {
   /** 0 is OK, 1 WARN, 2 CRIT. */
@@ -59,7 +59,9 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
     ({ on }) => on.length > 1 && on.every(({ pending }) => pending === undefined),
   );
   return [
-    ...(state.quorate || usesAvailabilityMode(model) ? [] : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
+    ...(state.quorate || usesAvailabilityMode(model)
+      ? []
+      : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
     ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
     ...unclean.map(({ name }) => nodeProblem(`unclean node: ${name}`, name, true)),
     ...failed.map(({ id, historyId }) => resourceProblem(`failed resource: ${id}`, historyId, true)),

@@ -1,5 +1,5 @@
 /** What status and health say about `two-node-mode=availability`. */
-import { gatewayAttribute, isAvailabilityMode, claimAttribute } from "../core/cib/two-node.js";
+import { claimAttribute, gatewayAttribute, isAvailabilityMode } from "../core/cib/two-node.js";
 import type { StatusModel } from "./model.js";
 
 const CAVEAT =

@@ -3,9 +3,10 @@
  * stored, as transient node attributes: `#readiness-RESOURCE`, or `#readiness` for the node as a whole. The value is
  * `STATE SINCE REASON`, with SINCE in seconds since 1970.
  */
-import { twoNodeAttributeResource } from "./two-node.js";
+
 import type { ResourceId } from "../model/names.js";
 import type { Values } from "./configuration.js";
+import { twoNodeAttributeResource } from "./two-node.js";
 
 /**
  * - `warning`: the resource could start, but something needs attention. Placement is not affected.
@@ -39,7 +40,9 @@ export function readinessAttributeResource(attribute: string): ResourceId | unde
 
 /** The attributes of a readiness report, which also carries those of cib/two-node.ts. */
 export function readinessAttributes(attributes: Values): Values {
-  return Object.fromEntries(Object.entries(attributes).filter(([name]) => NAME.test(name) || twoNodeAttributeResource(name)));
+  return Object.fromEntries(
+    Object.entries(attributes).filter(([name]) => NAME.test(name) || twoNodeAttributeResource(name)),
+  );
 }
 
 export function formatReadiness({ state, since, reason }: ReadinessProblem): string {

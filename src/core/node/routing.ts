@@ -1,6 +1,5 @@
 /** Routes each input from the host to the subsystem that handles it. Peer messages go on to message-routing.ts. */
 
-import { handleProbeResult } from "./readiness/two-node.js";
 import { maskExitReason } from "../access/secret-masking.js";
 import { withoutCredentials } from "../cib/revision.js";
 import { describeSchedulerError } from "../cib/status.js";
@@ -46,6 +45,7 @@ import { recordHeartbeatAcks } from "./quorum/membership-lease.js";
 import { handleWitnessOutcome } from "./quorum/witness-client.js";
 import { handleNetworkChange } from "./readiness/checks.js";
 import { finishOperation, handleCheckResult } from "./readiness/results.js";
+import { handleProbeResult } from "./readiness/two-node.js";
 import { overdueWrites } from "./replication/broadcast.js";
 import { handleHistorySyncTimer, onRevisionFetched } from "./replication/history-sync.js";
 import { onRevisionPersisted, recordRevisionWrite } from "./replication/revision-store.js";

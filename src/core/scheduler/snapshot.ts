@@ -40,7 +40,10 @@ export interface ClusterSnapshot {
  * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
  * quorum.
  */
-export function leaseInput({ leases }: ClusterStatus, { quorum }: MembershipConfig): Pick<ClusterSnapshot, "leases" | "twoNode"> {
+export function leaseInput(
+  { leases }: ClusterStatus,
+  { quorum }: MembershipConfig,
+): Pick<ClusterSnapshot, "leases" | "twoNode"> {
   if (quorum.twoNode) return { twoNode: true };
   return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
 }

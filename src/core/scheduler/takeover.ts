@@ -43,7 +43,14 @@ export function planTakeover(snapshot: ClusterSnapshot, name: NodeName): Takeove
   const dependencies = directDependencies(model);
   const targets = settings.primitives
     .filter((each) => allowed.has(each) && each.managed && !each.isFenceDevice)
-    .map((each) => [each.id, { spec: readySpec(each, node), dependencies: [...new Set(dependencies.get(each))], ...(each.availability && { availability: each.availability }) }]);
+    .map((each) => [
+      each.id,
+      {
+        spec: readySpec(each, node),
+        dependencies: [...new Set(dependencies.get(each))],
+        ...(each.availability && { availability: each.availability }),
+      },
+    ]);
   return { targets: Object.fromEntries(targets), expiresAt };
 }
 

@@ -10,7 +10,13 @@ import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import type { NetworkProbe, NetworkProbeResult, OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
+import type {
+  NetworkProbe,
+  NetworkProbeResult,
+  OperationResult,
+  OperationRun,
+  ReadinessResult,
+} from "../../core/protocol/host-io.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";

@@ -1,11 +1,12 @@
 /** The worker that runs agents. Looking them up, parsing their meta-data and starting processes can all block. */
-import { NetworkProber } from "./network-probe.js";
+
 import { join } from "node:path";
 import type { AlertRun } from "../../core/alerts/alert-runs.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { AlertRunner } from "./alert-runner.js";
 import { Executor, type ExecutorCallbacks, type ExecutorPaths } from "./executor.js";
+import { NetworkProber } from "./network-probe.js";
 import { ToolProcess } from "./tool-process.js";
 
 export interface ExecutorService

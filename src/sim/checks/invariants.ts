@@ -372,7 +372,9 @@ function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> 
 function availabilityResources(configuration: Configuration): ReadonlySet<ResourceId> {
   if (clusterProperty(configuration, "two-node-mode") !== "availability") return new Set();
   const primitives = configuration.resources.flatMap(primitivesOf);
-  return new Set(primitives.filter(({ meta }) => ["lease", "quorum"].includes(meta.requires ?? "")).map(({ id }) => id));
+  return new Set(
+    primitives.filter(({ meta }) => ["lease", "quorum"].includes(meta.requires ?? "")).map(({ id }) => id),
+  );
 }
 
 /** The primitives with `is-managed=false`. Values inherited from a parent or from defaults are not considered. */

@@ -4,9 +4,9 @@
  * gives the same trace, byte for byte.
  */
 
-import { checkAvailability, withAvailabilityMode } from "../checks/availability.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
+import { checkAvailability, withAvailabilityMode } from "../checks/availability.js";
 import {
   convergenceProblems,
   dcStates,

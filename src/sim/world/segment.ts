@@ -20,7 +20,7 @@ export class Segment {
 
   /** The nodes that answer ARP requests for the address. */
   responders(resource: ResourceId): readonly NodeName[] {
-    const holders = [...this.machines.values()].filter(({ resources }) => resources.active.has(resource));
+    const holders = [...this.machines.values()].filter(({ resources }) => resources.answers(resource));
     return holders.map(({ name }) => name).filter((node) => !this.detached.has(node));
   }
 

@@ -1,5 +1,5 @@
 /** The state that all parts of a world share: time, machines, network, trace and invariants. */
-import { Segment } from "./segment.js";
+
 import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Millis } from "../../core/model/duration.js";
@@ -14,6 +14,7 @@ import type { TraceLine } from "../trace-log.js";
 import type { Daemon, Machine } from "./machine.js";
 import { Network } from "./network.js";
 import { membershipConfig, type WorldOptions } from "./options.js";
+import { Segment } from "./segment.js";
 import { Witness } from "./witness.js";
 
 export class WorldState<State> {

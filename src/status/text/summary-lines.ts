@@ -1,11 +1,11 @@
 /** The "Cluster Summary" section: DC, quorum, timestamps, counts and cluster-wide warnings. */
 
-import { twoNodeWarnings } from "../two-node.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { resourceCounts } from "../resources.js";
+import { twoNodeWarnings } from "../two-node.js";
 import { formatDate } from "./date.js";
 import { keyRotationWarnings } from "./key-rotation.js";
 import { heading, item, type Line, line, pluralize, type Span, styled } from "./lines.js";

@@ -9,7 +9,6 @@
  * Never: a revision number is used twice.
  */
 
-import { isAvailabilityMode } from "../../cib/two-node.js";
 import { findAddressConflicts } from "../../cib/address-conflicts.js";
 import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
@@ -18,6 +17,7 @@ import { isEmptyVersion } from "../../cib/history.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { formatVersion, type Revision, type SecretValues } from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
+import { isAvailabilityMode } from "../../cib/two-node.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";

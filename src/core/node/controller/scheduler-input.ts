@@ -1,9 +1,9 @@
 /** Builds the scheduler's input from the DC's current state. */
 
-import { DEFAULT_CLAIM_ATTRIBUTE, isAvailabilityMode } from "../../cib/two-node.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
+import { DEFAULT_CLAIM_ATTRIBUTE, isAvailabilityMode } from "../../cib/two-node.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { type ClusterSnapshot, leaseInput } from "../../scheduler/snapshot.js";
 import { isQuorate } from "../context/queries.js";

@@ -9,10 +9,10 @@
  * as pending.
  */
 
-import { isAvailabilityMode } from "../../cib/two-node.js";
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
+import { isAvailabilityMode } from "../../cib/two-node.js";
 import { fencerDeadline, nextRetryTime } from "../../fencing/fencer.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import type { Millis } from "../../model/duration.js";

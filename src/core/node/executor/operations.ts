@@ -5,7 +5,6 @@
  * Never: an operation dispatched in another view is run; two runs of a recurring monitor overlap; its schedule drifts.
  */
 
-import { withStopDelay } from "./duplicate-addresses.js";
 import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { traceForRun } from "../../cib/options/tracing.js";
@@ -23,6 +22,7 @@ import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
+import { withStopDelay } from "./duplicate-addresses.js";
 import { NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation } from "./state.js";
 import { setExecutorState } from "./writer.js";

@@ -1,6 +1,5 @@
 /** The DC's side of the readiness protocol: replicates the members' reports, and asks for fresh ones. */
 
-import { twoNodeAttributeResource } from "../../cib/two-node.js";
 import type { Values } from "../../cib/configuration.js";
 import { isProbe } from "../../cib/operation-result.js";
 import {
@@ -11,6 +10,7 @@ import {
 } from "../../cib/readiness.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { clearingChanges } from "../../cib/status-changes.js";
+import { twoNodeAttributeResource } from "../../cib/two-node.js";
 import { attributeError } from "../../cib/validation/limits.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";

@@ -20,7 +20,6 @@ export function trackGateway(
   if (responded === undefined) return { streak: 0, due: startedAt + INTERVAL_MS };
   const streak = responded ? Math.max(previous, 0) + 1 : Math.min(previous, 0) - 1;
   if (streak <= -FAILURES_TO_UNREACHABLE) return { streak, state: "unreachable", due: startedAt + GATEWAY_TIMEOUT_MS };
-  if (streak >= SUCCESSES_TO_REACHABLE)
-    return { streak, state: "reachable", due: startedAt + INTERVAL_MS };
+  if (streak >= SUCCESSES_TO_REACHABLE) return { streak, state: "reachable", due: startedAt + INTERVAL_MS };
   return { streak, due: startedAt + GATEWAY_TIMEOUT_MS };
 }

@@ -1,5 +1,5 @@
 /** Standby readiness: the work of every step, and the timer. See docs/internals/readiness.md. */
-import { twoNodeDeadline, updateTwoNode } from "./two-node.js";
+
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { runDueChecks } from "./checks.js";
@@ -7,6 +7,7 @@ import { answerReadinessRequests } from "./dc.js";
 import { updatePlan } from "./plan.js";
 import { reportReadiness } from "./report.js";
 import { releaseOverdueFailures } from "./results.js";
+import { twoNodeDeadline, updateTwoNode } from "./two-node.js";
 
 export function updateReadiness(context: StepContext): void {
   updatePlan(context);
@@ -20,5 +21,10 @@ export function updateReadiness(context: StepContext): void {
 /** Monotonic time. Replanning and resending are not urgent, and wait for the next heartbeat. */
 export function readinessDeadline(state: NodeState): number {
   const { readinessDue, heldFailures, dc } = state;
-  return Math.min(twoNodeDeadline(state), readinessDue, heldFailures[0]?.until ?? Infinity, dc?.readinessRequests[0]?.until ?? Infinity);
+  return Math.min(
+    twoNodeDeadline(state),
+    readinessDue,
+    heldFailures[0]?.until ?? Infinity,
+    dc?.readinessRequests[0]?.until ?? Infinity,
+  );
 }

@@ -6,7 +6,6 @@
  * wrong, a block also ends after a backoff, and the node is then tried again as a last resort (S9).
  */
 
-import { recordLostRace } from "./two-node.js";
 import { withoutDegraded } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
@@ -21,6 +20,7 @@ import { getCheck, nextDue, recheck, startCheck, updateCheck } from "./checks.js
 import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
 import type { Check, HeldFailure } from "./state.js";
+import { recordLostRace } from "./two-node.js";
 import { activeResources, interpretResult, isAddress, isSelfContained, primitiveId } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 

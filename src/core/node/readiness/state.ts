@@ -1,8 +1,9 @@
 /** State of the readiness checks. All times are monotonic. */
-import type { Claim, GatewayState } from "../../cib/two-node.js";
+
 import type { Values } from "../../cib/configuration.js";
 import type { ReadinessProblem } from "../../cib/readiness.js";
 import type { Revision } from "../../cib/revision.js";
+import type { Claim, GatewayState } from "../../cib/two-node.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";

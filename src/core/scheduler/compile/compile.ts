@@ -1,6 +1,5 @@
 /** The compile stage: turns the configuration and the observed state into the model that later stages work on. */
 
-import { withTwoNodeRules } from "./two-node.js";
 import { append } from "../../model/collections.js";
 import type { ScheduleInput } from "../input.js";
 import type { Observation } from "../observe/observation.js";
@@ -17,6 +16,7 @@ import { withReadiness } from "./readiness.js";
 import { withRebalancing } from "./rebalance.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
+import { withTwoNodeRules } from "./two-node.js";
 
 /** Constraints that name an unknown resource or node have no effect; validation reports them. */
 export function compile(input: ScheduleInput, settings: Settings, observation: Observation): Model {

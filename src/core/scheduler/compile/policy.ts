@@ -78,7 +78,9 @@ export function multipleActivePolicy(
   );
   if (counted.length <= 1) return undefined;
   // Quorate rule: two instances are expected after a partition in availability mode, and one of them keeps serving.
-  return resource.availability && resource.multipleActive === "stop_start" ? "stop_unexpected" : resource.multipleActive;
+  return resource.availability && resource.multipleActive === "stop_start"
+    ? "stop_unexpected"
+    : resource.multipleActive;
 }
 
 /** Why the instance must restart even if it stays where it is: `multiple-active=stop_start`, or a restart request. */

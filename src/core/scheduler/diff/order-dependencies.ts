@@ -52,7 +52,8 @@ function constraintRules(model: Model, steps: StepsByInstance, order: InstanceOr
  */
 export function unexpectedStops(model: Model, steps: StepsByInstance, { instances }: OrderSide): LifeCycleStep[] {
   return findSteps(steps, instances, "stop").filter(
-    ({ cause, implied, instance }) => !implied && cause.kind === "multiple-active" && !instanceAt(model, instance).resource.availability,
+    ({ cause, implied, instance }) =>
+      !implied && cause.kind === "multiple-active" && !instanceAt(model, instance).resource.availability,
   );
 }
 
