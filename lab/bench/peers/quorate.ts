@@ -1,5 +1,6 @@
 /** The Quorate stack. */
 import type { Millis } from "../../../src/core/model/duration.js";
+import type { StatusModel } from "../../../src/status/model.js";
 import { Cluster } from "../../cluster/cluster.js";
 import { LabWitness } from "../../cluster/witness.js";
 import { LabError } from "../../common/command.js";
@@ -40,7 +41,10 @@ export class Quorate implements ClusterManager {
     if (profile.timing === "fast") await this.cluster.crm("cluster", "timing", "fast");
   }
 
+  /** A witness that has just started withholds its vote, so the votes are awaited too. */
   async settle(): Promise<void> {
+    const hasAllVotes = ({ state: { status } }: StatusModel) => status.quorum?.votes === status.quorum?.expected;
+    await this.startedCluster.waitFor("all votes are present", hasAllVotes, TIMEOUT_MS);
     await this.startedCluster.waitUntilSettled(TIMEOUT_MS);
   }
 

@@ -55,23 +55,6 @@ export const SCENARIOS: readonly Scenario[] = [
     run: (testbed, { busyMinutes }) => testbed.observe(() => keepCoresBusy(busyMinutes * 60)),
   },
   {
-    letter: "J",
-    title: "power cut of an idle node, which is not the DC",
-    run: (testbed) => loseIdleNode(testbed, false),
-  },
-  {
-    letter: "J-DC",
-    title: "power cut of an idle node, which is the DC",
-    appliesTo: hasDc,
-    run: (testbed) => loseIdleNode(testbed, true),
-  },
-  {
-    letter: "J-WITNESS",
-    title: "power cut of the witness",
-    appliesTo: ({ topology }) => topology === "witness",
-    run: (testbed) => testbed.measureFault({ inject: async () => testbed.stack.witness?.cutPower() }),
-  },
-  {
     letter: "D",
     title: "active node unplugged for 10 s or until the service recovers, then plugged in",
     run: linkCut("unplug"),
@@ -92,6 +75,23 @@ export const SCENARIOS: readonly Scenario[] = [
     title: "power cut of the active node, which is the DC",
     appliesTo: hasDc,
     run: (testbed) => powerCut(testbed, true),
+  },
+  {
+    letter: "J",
+    title: "power cut of an idle node, which is not the DC",
+    run: (testbed) => loseIdleNode(testbed, false),
+  },
+  {
+    letter: "J-DC",
+    title: "power cut of an idle node, which is the DC",
+    appliesTo: hasDc,
+    run: (testbed) => loseIdleNode(testbed, true),
+  },
+  {
+    letter: "J-WITNESS",
+    title: "power cut of the witness",
+    appliesTo: ({ topology }) => topology === "witness",
+    run: (testbed) => testbed.measureFault({ inject: async () => testbed.stack.witness?.cutPower() }),
   },
   {
     letter: "F",

@@ -16,7 +16,7 @@ import type { Prober } from "../../measure/prober.js";
 import { WireWatch } from "../../measure/wire-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import type { WebServer } from "../../services/web-server.js";
+import { WEB_SERVER_PORT } from "../../services/web-server.js";
 import type { Metrics, Timeline } from "./outcome.js";
 import type { Stack } from "./stack.js";
 import type { TakeTurn } from "./turns.js";
@@ -59,7 +59,7 @@ export class Testbed {
   /** Starts the stack. Call `restore` to wait for the service. */
   static build(lab: Lab, makeStack: (haproxyFile: string) => Stack, takeTurn: TakeTurn): Promise<Testbed> {
     return takeTurn(async () => {
-      const servers = await Promise.all(["web1", "web2"].map((name) => lab.startWebServer(name)));
+      const servers = await Promise.all(["web1", "web2"].map((name) => startBackend(lab, name)));
       const client = await lab.startClient("client");
       const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
       writeFileSync(haproxyFile, haproxyConf(servers));
@@ -209,6 +209,26 @@ export class Testbed {
   }
 }
 
+/** HAProxy serves the page, because the lab's own web server takes several times as much CPU from the stacks. */
+async function startBackend(lab: Lab, name: string): Promise<Machine> {
+  const machine = lab.addMachine(name, "web");
+  const file = join(machine.disk, "backend.cfg");
+  writeFileSync(
+    file,
+    `global
+  nbthread 1
+frontend page
+  mode http
+  timeout client 10m
+  bind *:${WEB_SERVER_PORT}
+  http-request return status 200 content-type text/plain string ${name}
+`,
+  );
+  await machine.powerOn();
+  await machine.runOrFail(["haproxy", "-D", "-f", file]);
+  return machine;
+}
+
 function startProber(lab: Lab, machine: Machine): Prober {
   return lab.startProber({ machine, host: SITE_ADDRESS, port: 80 });
 }
@@ -218,7 +238,7 @@ function timeoutMessage(): string {
 }
 
 /** Keeps idle connections open for ten minutes, so that only the stack can break them. */
-function haproxyConf(servers: readonly WebServer[]): string {
+function haproxyConf(servers: readonly Machine[]): string {
   return `defaults
   mode http
   option redispatch
@@ -233,6 +253,6 @@ frontend site
 backend servers
   balance roundrobin
   option httpchk GET /health
-${servers.map(({ name, endpoint }) => `  server ${name} ${endpoint} check inter 1s`).join("\n")}
+${servers.map(({ name, address }) => `  server ${name} ${address}:${WEB_SERVER_PORT} check inter 1s`).join("\n")}
 `;
 }
