@@ -7561,6 +7561,7 @@ export namespace quorate {
         reason: string;
         claimAcknowledged?: (boolean|null);
         otherClaims: quorate.WitnessClaim.$Properties[];
+        longestLeaseMs?: (number|null);
         static encode(message: quorate.WitnessResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessResponse & quorate.WitnessResponse.$Shape;
     }
@@ -7574,6 +7575,7 @@ export namespace quorate {
             reason?: (string|null);
             claimAcknowledged?: (boolean|null);
             otherClaims?: (quorate.WitnessClaim.$Properties[]|null);
+            longestLeaseMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.WitnessResponse.$Properties;

@@ -31988,12 +31988,19 @@ export const quorate = $root.quorate = (() => {
         WitnessResponse.prototype.reason = "";
         WitnessResponse.prototype.claimAcknowledged = null;
         WitnessResponse.prototype.otherClaims = $util.emptyArray;
+        WitnessResponse.prototype.longestLeaseMs = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(WitnessResponse.prototype, "_claimAcknowledged", {
             get: $util.oneOfGetter($oneOfFields = ["claimAcknowledged"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(WitnessResponse.prototype, "_longestLeaseMs", {
+            get: $util.oneOfGetter($oneOfFields = ["longestLeaseMs"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -32019,6 +32026,8 @@ export const quorate = $root.quorate = (() => {
             if (message.otherClaims != null && message.otherClaims.length)
                 for (let i = 0; i < message.otherClaims.length; ++i)
                     $root.quorate.WitnessClaim.encode(message.otherClaims[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.longestLeaseMs != null && $Object.hasOwnProperty.call(message, "longestLeaseMs"))
+                writer.uint32(81).double(message.longestLeaseMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -32110,6 +32119,13 @@ export const quorate = $root.quorate = (() => {
                         if (!(message.otherClaims && message.otherClaims.length))
                             message.otherClaims = [];
                         message.otherClaims.push($root.quorate.WitnessClaim.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 10: {
+                        if (wireType !== 1)
+                            break;
+                        message.longestLeaseMs = reader.double();
+                        message._longestLeaseMs = "longestLeaseMs";
                         continue;
                     }
                 }

@@ -146,7 +146,8 @@ function handleRequest(
   const withRequest = validationError === undefined ? recordRequest(record, node, request, now) : record;
   const vote = decideVote(state, withRequest, request, validationError, now);
   const { record: after, verdict, denial } = validationError ? vote : handleClaim(state, vote, input, now);
-  const response = { leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
+  const { longestLeaseMs } = state;
+  const response = { longestLeaseMs, leaseMs: 0, retryMs: 0, reason: "", ...verdict, number: request.number };
   const traces = traceNewHolder(record, after, cluster);
   const oldest = response.verdict === "granted" ? updateMinRevisions(state, input) : state.oldest;
   return {

@@ -39,6 +39,8 @@ export interface WitnessClientState {
   };
   /** When this node sent the last claim that the witness acknowledged. */
   readonly claimSentAt?: Millis;
+  /** The witness's `longest_lease`, from its last answer. */
+  readonly longestLeaseMs?: Millis;
   /** The view that needs votes, the revision that the witness must persist (if any), and since when. */
   readonly voteRequest?: { readonly view: ViewId; readonly change?: RevisionVersion; readonly since: Millis };
   /** The last verdict on `voteRequest`. */
@@ -74,6 +76,8 @@ export interface WitnessClientEnvironment {
   readonly change?: RevisionVersion;
   /** If true, the votes count only once the witness has persisted `change`. Otherwise an earlier grant counts too. */
   readonly strict: boolean;
+  /** Sets the rate of requests while the token changes. Defaults to `tokenMs`. */
+  readonly minTokenMs?: Millis;
   /** The view in which this node acts as the DC. */
   readonly view: View | undefined;
   /** This node's claim to leased addresses (lease/lease.ts), given the time. */
@@ -94,6 +98,11 @@ const MIN_LEASE_MS: Millis = 1500;
 const VERDICT_TIMEOUT_TOKENS = 1;
 /** The minimum gap between requests, even if the witness suggests an earlier retry. */
 const MIN_RETRY_MS: Millis = 5;
+
+/** The lease that a node requests. The witness refuses it if it exceeds `longest_lease`. */
+export function witnessLeaseMs(tokenMs: Millis): Millis {
+  return Math.max(MIN_LEASE_MS, LEASE_TOKENS * tokenMs);
+}
 
 export const INITIAL_WITNESS_CLIENT: WitnessClientState = { number: 0, nextAt: Number.NEGATIVE_INFINITY };
 
@@ -229,17 +238,18 @@ function unchanged(state: WitnessClientState): WitnessClientStep {
 function handleAnswer(
   state: WitnessClientState,
   response: WitnessResponse,
-  { tokenMs }: WitnessClientEnvironment,
+  { tokenMs, minTokenMs = tokenMs }: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientStep {
   const { inFlight, ...rest } = state;
   const retryAt = response.retryMs > 0 ? now + Math.max(response.retryMs, MIN_RETRY_MS) : Number.POSITIVE_INFINITY;
-  const nextAt = Math.max(now, Math.min(retryAt, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN));
+  const nextAt = Math.max(now, Math.min(retryAt, (inFlight?.at ?? now) + minTokenMs / REQUESTS_PER_TOKEN));
   const effects = state.lastError
     ? [trace("info", "quorum.witness-reachable", {}, "the witness is reachable again")]
     : [];
   const claim = inFlight && response.claimAcknowledged ? { claimSentAt: inFlight.at } : {};
-  const next: WitnessClientState = { ...rest, ...claim, nextAt, lastError: "" };
+  const limit = response.longestLeaseMs === undefined ? {} : { longestLeaseMs: response.longestLeaseMs };
+  const next: WitnessClientState = { ...rest, ...claim, ...limit, nextAt, lastError: "" };
   if (!inFlight?.view || !sameSubject(inFlight, state.voteRequest) || response.verdict === "noted") {
     return { state: next, effects };
   }
@@ -282,11 +292,11 @@ function traceVerdict(state: WitnessClientState, { verdict, reason }: WitnessRes
 function handleFailure(
   state: WitnessClientState,
   reason: string,
-  { tokenMs }: WitnessClientEnvironment,
+  { tokenMs, minTokenMs = tokenMs }: WitnessClientEnvironment,
   now: Millis,
 ): WitnessClientStep {
   const { inFlight, ...rest } = state;
-  const nextAt = Math.max(now + MIN_RETRY_MS, (inFlight?.at ?? now) + tokenMs / REQUESTS_PER_TOKEN);
+  const nextAt = Math.max(now + MIN_RETRY_MS, (inFlight?.at ?? now) + minTokenMs / REQUESTS_PER_TOKEN);
   const failure =
     inFlight?.view && sameSubject(inFlight, state.voteRequest)
       ? ({ lastVerdict: { verdict: "failed", reason } } as const)
@@ -314,7 +324,7 @@ function sendRequest(
     number,
     incarnation,
     tokenMs,
-    leaseMs: Math.max(MIN_LEASE_MS, LEASE_TOKENS * tokenMs),
+    leaseMs: witnessLeaseMs(tokenMs),
     algorithm: witness.algorithm,
     tieBreaker: witness.tieBreaker,
     nodeIds,

@@ -50,6 +50,8 @@ export interface WitnessResponse {
    */
   readonly verdict: "granted" | "wait" | "refused" | "noted";
   readonly leaseMs: Millis;
+  /** The witness's `longest_lease`. Absent from older witnesses. */
+  readonly longestLeaseMs?: Millis;
   /** The suggested delay before the next request; 0 for the regular interval. */
   readonly retryMs: Millis;
   /** Why the votes were not granted, for logs and status. */
@@ -59,6 +61,8 @@ export interface WitnessResponse {
   /** With `granted`: the running claims of nodes outside the view, which the DC must wait for. */
   readonly otherClaims?: readonly RemainingClaim[];
 }
+
+export const DEFAULT_LONGEST_LEASE_MS: Millis = 10_000;
 
 /** The assumed maximum error in the rate of any clock. */
 const MAX_CLOCK_DRIFT = 0.01;

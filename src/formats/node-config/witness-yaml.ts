@@ -6,9 +6,11 @@
  *     clusters:
  *       - { name: web, key: /etc/quorate/witness/web.key }
  */
+
 import * as z from "zod/mini";
 import type { Millis } from "../../core/model/duration.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
+import { DEFAULT_LONGEST_LEASE_MS } from "../../core/witness/messages.js";
 import { defined } from "../common/defined.js";
 import {
   ABSOLUTE_PATH,
@@ -49,7 +51,7 @@ const CLUSTER_NAME = textMatching('a name made of letters, digits, ".", "_" and 
 const SETTINGS = mapping({
   listen: z.optional(textMatching("an IPv4 or IPv6 address", (text) => parseIpAddress(text) !== undefined)),
   port: z._default(PORT, 5403),
-  longest_lease: z._default(duration(1000, MAX_LEASE_MS), 10_000),
+  longest_lease: z._default(duration(1000, MAX_LEASE_MS), DEFAULT_LONGEST_LEASE_MS),
   state: z._default(ABSOLUTE_PATH, "/var/lib/quorate-witness"),
   log: LOG_LEVEL,
   clusters: nonEmptyList(mapping({ name: CLUSTER_NAME, key: ABSOLUTE_PATH })),

@@ -50,6 +50,7 @@ export const witnessFrame = union<WitnessFrame>({
     verdict: enumeration(enums.WitnessVerdict, ["granted", "wait", "refused", "noted"]),
     leaseMs: number,
     retryMs: number,
+    longestLeaseMs: optional(number),
     reason: text,
     claimAcknowledged: optional(flag),
     otherClaims: optionalItems(list(record<RemainingClaim>({ node: name, leftMs: number }))),

@@ -1,11 +1,13 @@
 /** `crm cluster timing`: shows or changes the token, the failure detection timeout. */
+
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { watchdogTimeout } from "../../../core/fencing/watchdog.js";
-import { leaseExpiredAt } from "../../../core/lease/lease.js";
+import { claimExpiredAt, leaseExpiredAt } from "../../../core/lease/lease.js";
 import { HEARTBEATS_PER_TOKEN } from "../../../core/membership/state.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { TIMING_PROFILES } from "../../../core/model/timing.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { GATE_MARGIN_MS } from "../../../core/protocol/host-io.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { currentTiming, describeTimingChange, setTiming } from "../../operations/timing.js";
 import type { Command } from "../command.js";
@@ -37,7 +39,7 @@ function timingLines(state: ClusterState): readonly string[] {
     `Timing:     ${name}${origin}${change ? `; ${change}` : ""}`,
     `Token:      a node is lost after ${ms(tokenMs)} without a heartbeat`,
     `Heartbeats: every ${ms(minMs / HEARTBEATS_PER_TOKEN)}`,
-    `Leases:     the address of a lost node is free after at most ${ms(leaseExpiredAt(0, maxMs))}`,
+    `Leases:     a lost node's address is free after ${ms(claimExpiredAt(0, tokenMs + GATE_MARGIN_MS))}, or ${ms(leaseExpiredAt(0, tokenMs))} without nftables`,
     ...(watchdogMs > 0 ? [`Watchdog:   a lost node counts as fenced after another ${ms(watchdogMs)}`] : []),
   ];
 }

@@ -14,9 +14,11 @@ import { leaseExpiredAt } from "../../lease/lease.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
-import type { Millis } from "../../model/duration.js";
+import { formatDuration, type Millis } from "../../model/duration.js";
 import { formatTiming, nextTiming, steadyTiming, type Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
+import { witnessLeaseMs } from "../../witness/client.js";
+import { DEFAULT_LONGEST_LEASE_MS } from "../../witness/messages.js";
 import { newestRevision } from "../context/queries.js";
 import type { DcState, NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -61,6 +63,20 @@ export function targetToken({ fileTokenMs }: NodeState, configuration: Configura
 }
 
 // --- On the DC ---
+
+/** Returns an error if the witness would refuse its votes after the token is raised to `targetMs`. */
+export function witnessTimingError(
+  { membershipConfig, witness, timing }: NodeState,
+  targetMs: Millis,
+): string | undefined {
+  const { longestLeaseMs = DEFAULT_LONGEST_LEASE_MS } = witness;
+  const leaseMs = witnessLeaseMs(targetMs);
+  if (!membershipConfig.quorum.witness || targetMs <= timing.maxMs || leaseMs <= longestLeaseMs) return undefined;
+  return (
+    `a token of ${formatDuration(targetMs)} needs a witness lease of ${formatDuration(leaseMs)}: ` +
+    "raise longest_lease in witness.yaml to that, and restart the witness first"
+  );
+}
 
 /** Writes the next step of a change when it is due. Runs on the DC after each step once the view is ready. */
 export function maintainTiming(context: StepContext): void {

@@ -146,7 +146,15 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
   const witness = witnessToQuery(state);
   const mustStoreRevision = strict || (witness !== undefined && dependsOnWitness(state));
   const query = { revision: version, ...(mustStoreRevision ? { change: version } : {}), strict, view: dc?.view };
-  return { witness, incarnation, tokenMs, nodeIds, ...query, claimMs: (now) => currentClaimMs(state, now) };
+  return {
+    witness,
+    incarnation,
+    tokenMs,
+    minTokenMs: state.timing.minMs,
+    nodeIds,
+    ...query,
+    claimMs: (now) => currentClaimMs(state, now),
+  };
 }
 
 /** Includes a witness that is being removed, because the joint configuration still needs its votes. */

@@ -9,7 +9,7 @@ import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
-import { targetToken } from "../config/timing.js";
+import { targetToken, witnessTimingError } from "../config/timing.js";
 import type { StepContext } from "../context/step-context.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
@@ -81,7 +81,8 @@ function writeConfiguration(
     watchdogConfigError(context, configuration, tokenMs) ??
     panicConfigError(context, configuration) ??
     newLeaseError(context, configuration);
-  if (fencingError) return { code: "invalid", message: fencingError };
+  const error = fencingError ?? witnessTimingError(context.state, tokenMs);
+  if (error) return { code: "invalid", message: error };
   const { layout, layoutBefore } = context.dc.revision;
   const client = requestClient(queued);
   const draft = {

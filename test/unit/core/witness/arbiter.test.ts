@@ -82,7 +82,14 @@ test("the view of all nodes gets the votes at once and keeps them while it renew
   const arbiter = new ArbiterHarness(["a", "b"]);
   arbiter.ping("b");
   const answer = arbiter.requestVotes(view(1, "a", "b"));
-  assert.deepEqual(answer, { number: 2, verdict: "granted", leaseMs: LEASE_MS, retryMs: 0, reason: "" });
+  assert.deepEqual(answer, {
+    number: 2,
+    verdict: "granted",
+    longestLeaseMs: 10_000,
+    leaseMs: LEASE_MS,
+    retryMs: 0,
+    reason: "",
+  });
   for (let renewal = 0; renewal < 100; renewal++) {
     arbiter.now += 200;
     assert.equal(arbiter.requestVotes(view(1, "a", "b")).verdict, "granted");
