@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 /** The dependencies of the package and of the test. */
-const PACKAGES = ["adduser", "iproute2", "openssl", "procps"];
+const PACKAGES = ["adduser", "iproute2", "nftables", "openssl", "procps"];
 
 /** Returns the path of the root directory, which is removed when this process exits. */
 export function makeFreshDebian(): string {
