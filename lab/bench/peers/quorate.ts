@@ -37,7 +37,8 @@ export class Quorate implements ClusterManager {
     });
     if (this.witness) await new LabWitness(this.witness).start(this.cluster.node("lb1"));
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
-    await this.loadConfiguration(serviceLines(this.settings, "ocf:quorate:vip"));
+    const properties = profile.topology === "pair" ? await this.preparePair() : [];
+    await this.loadConfiguration(serviceLines(this.settings, "ocf:quorate:vip", properties));
     if (profile.timing === "fast") await this.cluster.crm("cluster", "timing", "fast");
   }
 
@@ -55,6 +56,13 @@ export class Quorate implements ClusterManager {
   async dc(): Promise<Machine> {
     const { state } = await this.startedCluster.waitUntilSettled(TIMEOUT_MS);
     return this.startedCluster.node(state.dc ?? "").machine;
+  }
+
+  /** Starts a gateway, and returns the cluster properties for two nodes alone. */
+  private async preparePair(): Promise<readonly string[]> {
+    const gateway = this.settings.lab.addMachine("gateway", "web");
+    await gateway.powerOn();
+    return ["two-node-mode=availability", `two-node-gateway=${gateway.address}`];
   }
 
   private async loadConfiguration(lines: readonly string[]): Promise<void> {

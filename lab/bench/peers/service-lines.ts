@@ -6,14 +6,18 @@ import { SITE_ADDRESS } from "../../services/site.js";
 import { isTuned, machineNames, type Profile } from "./contenders.js";
 import type { StackSettings } from "./stack.js";
 
-export function serviceLines(settings: StackSettings, addressAgent: string): readonly string[] {
+export function serviceLines(
+  settings: StackSettings,
+  addressAgent: string,
+  moreProperties: readonly string[] = [],
+): readonly string[] {
   const { profile, haproxyFile } = settings;
   const monitor = `op monitor interval=${isTuned(profile) ? "1s" : "10s"} timeout=20s`;
   const address = `ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0${profile.timing === "limit" ? " conflict_wait=0" : ""}`;
   const properties = [
     `stonith-enabled=${profile.isLeased || profile.fenceDevice !== "none"}`,
     ...(isTuned(profile) ? ["dc-deadtime=2s"] : []),
-    ...(profile.topology === "pair" ? ["two-node-mode=availability"] : []),
+    ...moreProperties,
   ];
   return [
     ...(profile.fenceDevice === "none" ? [] : [fenceDevice(settings)]),
