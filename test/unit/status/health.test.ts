@@ -129,3 +129,11 @@ test("warnings: fencing untested for 180 days, and a move constraint without exp
   assert.equal(health(moved({})), "1 CLUSTER WARN: pinned resource: vip on lb1");
   assert.match(health(moved({ until: "2026-12-01" })), /^0/);
 });
+
+test("availability mode warns of what it does not guarantee, but only while two_node is on", () => {
+  const properties = { ...CONFIGURATION.properties, "two-node-mode": "availability" };
+  const state = clusterState({ configuration: { ...CONFIGURATION, properties } });
+  assert.match(health(state), /^0/);
+  const layout = { ...state.layout, quorum: { ...state.layout.quorum, twoNode: true } };
+  assert.match(health({ ...state, layout }), /^1 .*both nodes may hold an address.*crm cluster init qdevice/);
+});
