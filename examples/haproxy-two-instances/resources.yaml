@@ -1,19 +1,17 @@
 # crm configure load replace resources.yaml
 properties:
+  # Fail over without a fence device or a witness. As with VRRP, both nodes may hold an address in a network split.
+  two-node-mode: availability
   failure-retry-max-delay: 20s # keep retrying a resource that has failed on every node
 rsc_defaults:
   resource-stickiness: 100
 resources:
-  # Replace this with your fence device: any agent from the fence-agents package, such as stonith:fence_ipmilan.
-  # fence_lab only works in the lab.
-  power:
-    agent: stonith:fence_lab
-    params: { switch: /run/power, pcmk_host_list: lb1 lb2 }
   proxies:
     clone:
       haproxy:
         agent: ocf:quorate:haproxy
         params: { conf: /etc/haproxy/haproxy.cfg }
+        meta: { requires: quorum }
         op: { monitor: { interval: 1s, timeout: 10s } }
   # Like keepalived's `preempt_delay`: a node gets its address back after it has been up for `rise` intervals. The delay
   # here is 5 s, for demonstration; `rise: 30` and `interval: 10s` give the usual 300 s.
@@ -22,14 +20,17 @@ resources:
       steady:
         agent: ocf:quorate:check
         params: { command: "true", rise: 5, init_fail: true }
+        meta: { requires: quorum }
         op: { monitor: { interval: 1s, timeout: 10s } }
   vip1:
     agent: ocf:quorate:vip
     params: { ip: 198.18.0.100, cidr_netmask: 24, nic: eth0 }
+    meta: { requires: lease }
     op: { monitor: { interval: 1s, timeout: 10s } }
   vip2:
     agent: ocf:quorate:vip
     params: { ip: 198.18.0.101, cidr_netmask: 24, nic: eth0 }
+    meta: { requires: lease }
     op: { monitor: { interval: 1s, timeout: 10s } }
 constraints:
   vip1-with-haproxy: { colocation: vip1, with: proxies, score: INFINITY }

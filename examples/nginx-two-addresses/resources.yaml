@@ -1,5 +1,7 @@
 # crm configure load replace resources.yaml
 properties:
+  # Fail over without a fence device or a witness. As with VRRP, both nodes may hold an address in a network split.
+  two-node-mode: availability
   failure-retry-max-delay: 20s # keep retrying a resource that has failed on every node
 alerts:
   # Mails `lb1 changed to be MASTER`, like a keepalived notify script.
@@ -8,16 +10,12 @@ alerts:
     attributes: { service: vip1, smtp_server: 198.18.0.51:2525 }
     recipients: [root@localhost]
 resources:
-  # Replace this with your fence device: any agent from the fence-agents package, such as stonith:fence_ipmilan.
-  # fence_lab only works in the lab.
-  power:
-    agent: stonith:fence_lab
-    params: { switch: /run/power, pcmk_host_list: lb1 lb2 }
   proxies:
     clone:
       nginx:
         agent: ocf:quorate:nginx
         params: { conf: /etc/nginx/nginx.conf }
+        meta: { requires: quorum }
         op: { monitor: { interval: 1s, timeout: 10s } }
   # Maintenance flag: `touch /etc/quorate/down` on a node moves its address to the other node.
   maintenance:
@@ -25,14 +23,17 @@ resources:
       up:
         agent: ocf:quorate:check
         params: { command: "test ! -e /etc/quorate/down" }
+        meta: { requires: quorum }
         op: { monitor: { interval: 1s, timeout: 10s } }
   vip1:
     agent: ocf:quorate:vip
     params: { ip: 198.18.0.100, cidr_netmask: 24, nic: eth0 }
+    meta: { requires: lease }
     op: { monitor: { interval: 1s, timeout: 10s } }
   vip2:
     agent: ocf:quorate:vip
     params: { ip: 198.18.0.101, cidr_netmask: 24, nic: eth0 }
+    meta: { requires: lease }
     op: { monitor: { interval: 1s, timeout: 10s } }
 constraints:
   vip1-with-nginx: { colocation: vip1, with: proxies, score: INFINITY }

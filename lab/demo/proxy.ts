@@ -52,6 +52,7 @@ defaults
   timeout connect 500ms
   timeout client 10s
   timeout server 10s
+  timeout check 5s
   option redispatch
   retries 3
 

@@ -59,6 +59,7 @@ async function run(site: Site): Promise<void> {
     await site.machine(second).cutPower();
     await site.waitForMove("vip", first);
   });
+  await site.powerOn(second);
   site.expect("rows after the client reconnected", await session.query("SELECT COUNT(*) FROM orders"), String(queries));
   await site.waitUntilSettled();
   const logLines = (await site.machine(first).runOrFail(["cat", LOG])).trimEnd().split("\n");

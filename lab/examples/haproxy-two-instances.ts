@@ -41,6 +41,7 @@ async function run(site: Site): Promise<void> {
     await site.waitForMove("vip1", "lb2");
   });
   await site.step("lb1 rejoins and gets its address back after the failback delay", "planned", async () => {
+    await site.powerOn("lb1");
     site.expect("holder of vip1 during the delay", await site.holder("vip1"), "lb2");
     await site.waitForMove("vip1", "lb1");
   });

@@ -67,6 +67,7 @@ async function run(site: Site): Promise<void> {
     await site.machine(first).cutPower();
     await site.waitForMove("vip", second);
   });
+  await site.step(`${first} boots`, "planned", () => site.powerOn(first));
   site.expect(`${first} rejoined, and the address stays on`, await site.holder("vip"), second);
 }
 

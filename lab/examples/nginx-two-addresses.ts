@@ -65,7 +65,7 @@ async function run(site: Site): Promise<void> {
     await site.machine("lb1").cutPower();
     await site.waitForMove("vip1", "lb2");
   });
-  await site.waitUntilSettled();
+  await site.powerOn("lb1");
   await site.waitForMove("vip1", "lb1");
   site.expect("lb1 rejoined and holds its address again", await holders(), ["lb1", "lb2"]);
 }

@@ -129,6 +129,13 @@ export class Site {
     return records.toSorted((a, b) => a.time - b.time).at(-1)?.device;
   }
 
+  /** Boots a node that has lost power, and waits until it has rejoined. */
+  async powerOn(node: NodeName): Promise<void> {
+    await this.machine(node).powerOn();
+    await this.cluster.waitFor(`${node} is a member`, (model) => isMember(model, node), TIMEOUT_MS);
+    await this.waitUntilSettled();
+  }
+
   async waitForMove(resource: string, to: NodeName): Promise<void> {
     await this.cluster.waitFor(`${resource} is on ${to}`, (model) => activeNode(model, resource) === to, TIMEOUT_MS);
   }

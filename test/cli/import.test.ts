@@ -29,7 +29,7 @@ test("keepalived.conf is converted to resources and constraints", async () => {
     `
 $ crm configure import lb1=-
 properties:
-  stonith-enabled: false                                        # keepalived has no fencing: in a network partition, both nodes hold the address
+  two-node-mode: availability                                   # as with VRRP, two nodes without a witness may both hold the address in a network partition
   failure-retry-max-delay: 20s                                  # keep retrying a resource that has failed on every node
 rsc_defaults:
   failure-timeout: 10min                                        # retry on a node this long after a failure
@@ -37,7 +37,8 @@ resources:
   VI_1:                                                         # stdin:1 vrrp_instance VI_1
     agent: ocf:quorate:vip                                      # stdin:1
     params: { ip: 198.18.0.100, cidr_netmask: 24, nic: eth0 }   # stdin:4 198.18.0.100/24, stdin:2 interface eth0
-    op:                                                         # stdin:1 vrrp_instance VI_1
+    meta: { requires: lease }                                   # stdin:1 vrrp_instance VI_1
+    op:                                                         # stdin:1
       monitor: { interval: 1s }                                 # stdin:1
 constraints:
   VI_1-on-lb1: { location: VI_1, node: lb1, score: 100 }        # stdin:1 vrrp_instance VI_1

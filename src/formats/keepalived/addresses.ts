@@ -16,21 +16,21 @@ const ROUTE_PARAMS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the group members for an instance's addresses and routes. With `isLeased`, addresses get `requires=lease`.
+ * Returns the group members for an instance's addresses and routes.
  */
-export function instanceMembers(instance: Instance, isLeased: boolean, builder: ImportBuilder): readonly GroupMember[] {
+export function instanceMembers(instance: Instance, builder: ImportBuilder): readonly GroupMember[] {
   const addressGroups = new Map<string, Address[]>();
   for (const address of instance.addresses) {
     const key = `${address.nic ?? ""} ${address.prefix ?? ""}`;
     addressGroups.set(key, [...(addressGroups.get(key) ?? []), address]);
   }
   return [
-    ...[...addressGroups.values()].flatMap((addresses) => addressMember(addresses, instance, isLeased)),
+    ...[...addressGroups.values()].flatMap((addresses) => addressMember(addresses, instance)),
     ...instance.routes.flatMap((route) => routeMember(route, instance, builder)),
   ];
 }
 
-function addressMember(addresses: readonly Address[], instance: Instance, isLeased: boolean): readonly GroupMember[] {
+function addressMember(addresses: readonly Address[], instance: Instance): readonly GroupMember[] {
   const [first] = addresses;
   if (!first) return [];
   const ip = addresses.map((address) => address.ip).join(" ");
@@ -38,7 +38,7 @@ function addressMember(addresses: readonly Address[], instance: Instance, isLeas
     kind: "primitive",
     agent: VIP_AGENT,
     params: defined({ ip, cidr_netmask: first.prefix, nic: first.nic ?? instance.interface?.values[0] }),
-    meta: isLeased ? { requires: "lease" } : {},
+    meta: { requires: "lease" },
     operations: [monitorOperation("1")],
   };
   const sources = first.nic === undefined ? [[["params", "nic"], instance.interface] as const] : [];
@@ -65,7 +65,7 @@ function routeMember(statement: Statement, instance: Instance, builder: ImportBu
     kind: "primitive",
     agent: ROUTE_AGENT,
     params,
-    meta: {},
+    meta: { requires: "quorum" },
     operations: [monitorOperation("10")],
   } as const;
   return [{ name: `${instance.name}-route`, primitive, from: statement }];

@@ -100,15 +100,12 @@ export class ImportBuilder {
     this.notes.push({ kind, at, subject: [keyword, ...values].join(" "), message });
   }
 
-  /** `isLeased` is true if the addresses use leases, which keep them on one node at a time without fencing. */
-  build(isLeased: boolean): Configuration {
+  /** With fewer than three nodes, no majority remains after a failure, so leases need the availability mode. */
+  build(nodeCount: number): Configuration {
     const { resources, constraints, alerts } = this;
-    const consequence = isLeased
-      ? "leases keep each address on one node"
-      : "in a network partition, both nodes hold the address";
-    this.sources.record(["properties", "stonith-enabled"], {
+    this.sources.record(["properties", "two-node-mode"], {
       at: "",
-      text: `keepalived has no fencing: ${consequence}`,
+      text: "as with VRRP, two nodes without a witness may both hold the address in a network partition",
     });
     this.sources.record(["properties", "failure-retry-max-delay"], {
       at: "",
@@ -120,7 +117,7 @@ export class ImportBuilder {
     });
     return {
       ...EMPTY_CONFIGURATION,
-      properties: { "stonith-enabled": "false", ...NEW_CLUSTER_PROPERTIES },
+      properties: { ...(nodeCount < 3 && { "two-node-mode": "availability" }), ...NEW_CLUSTER_PROPERTIES },
       rscDefaults: { "failure-timeout": "10min" },
       resources,
       constraints,

@@ -78,7 +78,7 @@ export class CheckResources {
           id,
           agent: CHECK_AGENT,
           params,
-          meta: {},
+          meta: { requires: "quorum" },
           operations: [monitorOperation(String(UPTIME_CHECK_SECONDS))],
         },
         statement,
@@ -135,7 +135,7 @@ export class CheckResources {
       id,
       agent: CHECK_AGENT,
       params,
-      meta: {},
+      meta: { requires: "quorum" },
       operations: [monitorOperation(interval)],
     };
     this.addClone(child, check.from, checkSources(check));

@@ -59,7 +59,7 @@ export function programPrimitive({ agent, restarts }: Program, { interval }: Che
     kind: "primitive",
     agent: { class: "ocf", provider: "quorate", type: agent },
     params: {},
-    meta: { "migration-threshold": restarts ? "2" : "1" },
+    meta: { "migration-threshold": restarts ? "2" : "1", requires: "quorum" },
     operations: [monitorOperation(interval)],
   };
 }

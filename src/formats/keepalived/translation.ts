@@ -58,7 +58,7 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   });
   const translator = new KeepalivedTranslator(nodes, builder, context);
   for (const unit of findFailoverUnits(nodes)) translator.addUnit(unit);
-  const configuration = builder.build(translator.isLeased);
+  const configuration = builder.build(nodes.length);
   return {
     configuration,
     sources: builder.sources,
@@ -93,8 +93,6 @@ interface PlannedCheck {
 }
 
 class KeepalivedTranslator {
-  /** Whether the addresses use leases. Leases need a majority to survive one failure, and so at least three nodes. */
-  readonly isLeased: boolean;
   private readonly checks: CheckResources;
 
   constructor(
@@ -102,7 +100,6 @@ class KeepalivedTranslator {
     private readonly builder: ImportBuilder,
     private readonly context: ImportContext,
   ) {
-    this.isLeased = nodes.length > 2;
     this.checks = new CheckResources(builder, context.readScript);
   }
 
@@ -231,7 +228,7 @@ class KeepalivedTranslator {
   private listMembers({ definitions }: FailoverUnit, plannedChecks: readonly PlannedCheck[]): readonly GroupMember[] {
     const [first] = definitions;
     const instances = definitions.flatMap(({ settings, instance }) => (settings === first?.settings ? [instance] : []));
-    const addresses = instances.flatMap((instance) => instanceMembers(instance, this.isLeased, this.builder));
+    const addresses = instances.flatMap((instance) => instanceMembers(instance, this.builder));
     const programs = plannedChecks.flatMap(({ isGroupMember, program, tracked: { check } }): readonly GroupMember[] =>
       isGroupMember && program
         ? [
