@@ -5293,6 +5293,7 @@ export namespace quorate {
         requiredLevel?: (number|null);
         tokenMs?: (number|null);
         hasWrongKeyFile?: (boolean|null);
+        gateProblem?: (string|null);
         timing?: (quorate.Timing.$Properties|null);
         static encode(message: quorate.PeerInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerInfo & quorate.PeerInfo.$Shape;
@@ -5306,6 +5307,7 @@ export namespace quorate {
             requiredLevel?: (number|null);
             tokenMs?: (number|null);
             hasWrongKeyFile?: (boolean|null);
+            gateProblem?: (string|null);
             timing?: (quorate.Timing.$Properties|null);
             $unknowns?: Uint8Array[];
         }

@@ -55,6 +55,8 @@ export interface PeerInfo {
   readonly timing?: Timing;
   /** The sender's key file no longer holds the key that it uses. */
   readonly hasWrongKeyFile?: boolean;
+  /** Why the lease gate of the sender does not work. */
+  readonly gateProblem?: string;
 }
 
 /** Heartbeat acknowledgements, which renew the membership leases of peers (node/quorum/membership-lease.ts). */

@@ -8,6 +8,7 @@ import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
+import { gateFaultReports } from "./executor/lease-claim.js";
 import { mismatchReports } from "./peers/mismatches.js";
 import { stallReports } from "./peers/pause-detection.js";
 import { peerReports } from "./peers/peer-info.js";
@@ -20,7 +21,7 @@ export function clusterState(state: NodeState): ClusterState {
   const view = actingView(membership);
   const quorum = currentQuorum(state);
   const witness = witnessStatus(state);
-  const faults = faultReports(state);
+  const faults = [...faultReports(state), ...gateFaultReports(state)];
   const mismatches = mismatchReports(state);
   return {
     cluster: settings.cluster,
@@ -62,6 +63,7 @@ export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
     a.progress.faults !== b.progress.faults ||
     a.progress.silent !== b.progress.silent ||
     a.peerInfo !== b.peerInfo ||
+    a.leases.gate !== b.leases.gate ||
     a.hints !== b.hints ||
     a.hasWrongKeyFile !== b.hasWrongKeyFile ||
     !sameWitnessStatus(a, b) ||

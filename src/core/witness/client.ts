@@ -92,7 +92,7 @@ type WitnessClientStep = Step<WitnessClientState, WitnessClientEffect>;
 
 const REQUESTS_PER_TOKEN = 5;
 const LEASE_TOKENS = 3;
-/** Address lifetimes are whole seconds and must not outlast the votes, so at least one second must always remain. */
+/** With an older witness, address lifetimes must not outlast the votes, so at least one second must always remain. */
 const MIN_LEASE_MS: Millis = 1500;
 /** How long a view without quorum waits for a verdict before it proceeds without the votes. */
 const VERDICT_TIMEOUT_TOKENS = 1;

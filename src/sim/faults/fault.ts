@@ -39,6 +39,8 @@ export type DiskDamage =
 type DaemonFault =
   | { readonly kind: "daemon-killed"; readonly node: NodeName }
   | { readonly kind: "hang"; readonly node: NodeName; readonly component: HangingComponent }
+  /** The lease gate fails, or its renewals are applied `delayMs` late. */
+  | { readonly kind: "bad-gate"; readonly node: NodeName; readonly broken: boolean; readonly delayMs: Millis }
   | { readonly kind: "frozen"; readonly node: NodeName }
   | { readonly kind: "slow-loop"; readonly node: NodeName; readonly lagMs: Millis }
   | { readonly kind: "clean-stop"; readonly node: NodeName }

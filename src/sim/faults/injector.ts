@@ -40,6 +40,9 @@ export class FaultInjector<State> {
       case "hang":
         world.machine(fault.node).daemon?.gates[fault.component].hang();
         return;
+      case "bad-gate":
+        world.setGate(fault.node, fault.broken ? "broken" : "works", fault.delayMs);
+        return;
       case "frozen":
         if (world.machine(fault.node).daemon) world.freeze(fault.node);
         return;
@@ -143,6 +146,9 @@ export class FaultInjector<State> {
       case "hang":
         world.machine(fault.node).daemon?.gates[fault.component].release();
         return;
+      case "bad-gate":
+        world.setGate(fault.node, "works");
+        return;
       case "frozen":
         if (world.machine(fault.node).daemon) world.thaw(fault.node);
         return;
@@ -222,6 +228,8 @@ export class FaultInjector<State> {
       for (const resource of machine.resources.unmetPreconditions)
         world.setPrecondition(machine.name, resource, "met", false);
       machine.wallOffsetMs = 0;
+      const { problem, delayMs } = machine.resources.gate;
+      if (problem !== undefined || delayMs > 0) world.setGate(machine.name, "works");
       world.changeClockRate(machine.name, 1);
       if (!machine.daemon) continue;
       world.slowDown(machine.name, 0);

@@ -35,6 +35,8 @@ export interface PlanOptions {
   readonly devices: readonly string[];
   /** Whether the cluster has a witness, which adds witness faults. */
   readonly witness: boolean;
+  /** Whether an address is leased, which adds faults of the lease gate. */
+  readonly leased?: boolean;
 }
 
 const DETECTIONS: readonly DeathDetection[] = ["process", "address", "silent"];
@@ -92,8 +94,8 @@ export function describeFault({ number, at, durationMs, fault }: PlannedFault): 
  * Picks about half of the fault kinds (swarm testing: Groce et al., 2012). With all kinds enabled, some faults mask
  * others, and bugs that need two faults of one kind are rarely hit.
  */
-function pickGenerators({ witness }: PlanOptions, random: Random): readonly FaultGenerator[] {
-  const all = witness ? [...GENERATORS, ...WITNESS_GENERATORS] : GENERATORS;
+function pickGenerators({ witness, leased }: PlanOptions, random: Random): readonly FaultGenerator[] {
+  const all = [...GENERATORS, ...(witness ? WITNESS_GENERATORS : []), ...(leased ? GATE_GENERATORS : [])];
   const subset = all.filter(() => random.chance(0.5));
   return subset.length > 0 ? subset : all;
 }
@@ -177,6 +179,20 @@ const GENERATORS: readonly FaultGenerator[] = [
   [2, ({ resource }) => ({ durationMs: 0, fault: { kind: "restart", resource } })],
   [2, () => ({ durationMs: 0, fault: { kind: "cleanup" } })],
   [4, ({ node, number }) => ({ durationMs: 0, fault: { kind: "write", via: node, mark: String(number) } })],
+];
+
+const GATE_GENERATORS: readonly FaultGenerator[] = [
+  [6, ({ random, node }) => withRandomDuration(random, 60_000, { kind: "bad-gate", node, broken: true, delayMs: 0 })],
+  [
+    3,
+    ({ random, node, tokenMs }) =>
+      withRandomDuration(random, 20_000, {
+        kind: "bad-gate",
+        node,
+        broken: false,
+        delayMs: random.between(0, 2 * tokenMs),
+      }),
+  ],
 ];
 
 const WITNESS_GENERATORS: readonly FaultGenerator[] = [

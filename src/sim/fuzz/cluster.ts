@@ -40,6 +40,7 @@ export interface FuzzCluster {
   readonly schedulerMs: Millis;
   readonly quorum: QuorumOptions;
   readonly configuration: Configuration;
+  readonly leased: boolean;
   /** The watchdog timeout of every machine, if watchdogs are the only fencing. */
   readonly watchdogMs?: Millis;
 }
@@ -86,6 +87,7 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides 
   return {
     nodes: names,
     tokenMs: token,
+    leased,
     links: links ?? drawn.links,
     schedulerMs: new Random(seed, "thinking").pick(SCHEDULER_MS),
     quorum: quorumOptions(options, names),

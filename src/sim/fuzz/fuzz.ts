@@ -44,8 +44,9 @@ const RECOVERY_SEEDS = 4;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
   if (options.availability) return [];
-  const { nodes, tokenMs, links, quorum } = fuzzCluster(options);
+  const { nodes, tokenMs, links, quorum, leased } = fuzzCluster(options);
   return planFaults({
+    leased,
     seed: options.seed,
     nodes,
     tokenMs,

@@ -20,7 +20,7 @@ export interface Mutant {
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
   /** The fuzzer options that the bug needs in order to show. */
-  readonly options?: Pick<FuzzOptions, "watchdog">;
+  readonly options?: Pick<FuzzOptions, "watchdog" | "leased">;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
@@ -35,6 +35,18 @@ export const MUTANTS: readonly Mutant[] = [
   {
     ...mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", { before: skipsWatchdogWait }),
     options: { watchdog: true },
+  },
+  {
+    ...mutant("gate-closes-late", "S1", "keeps the lease gate open beyond its claim", { after: gateClosesLate }),
+    options: { leased: true },
+  },
+  {
+    ...mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", { before: ignoresClaims }),
+    options: { leased: true },
+  },
+  {
+    ...mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", { input: trustsGate }),
+    options: { leased: true },
   },
   mutant("skip-probes", "S1", "reports every probe as not running", { after: probesFindNothing }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
@@ -129,6 +141,26 @@ function skipsWatchdogWait(state: NodeState, { mono }: Now): NodeState {
   const { dc, watchdog } = state;
   if (dc?.quorateSince === undefined) return state;
   return { ...state, dc: { ...dc, quorateSince: mono - watchdog.timeoutMs } };
+}
+
+function gateClosesLate({ state, effects }: Step, { mono }: Now): Step {
+  const delayed = effects.map((effect) =>
+    effect.kind === "lease" && effect.gateUntil !== undefined && effect.gateUntil > mono
+      ? { ...effect, gateUntil: effect.gateUntil + state.timing.tokenMs }
+      : effect,
+  );
+  return { state, effects: delayed };
+}
+
+function ignoresClaims(state: NodeState): NodeState {
+  const { dc } = state;
+  if (!dc) return state;
+  const claimEndsAt = Object.fromEntries(Object.keys(dc.claimEndsAt).map((node) => [node, dc.installedAt]));
+  return { ...state, dc: { ...dc, claimEndsAt } };
+}
+
+function trustsGate(input: NodeInput): NodeInput {
+  return input.kind === "lease-gate" ? { kind: "lease-gate" } : input;
 }
 
 function probesFindNothing({ state, effects }: Step, now: Now): Step {

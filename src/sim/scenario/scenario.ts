@@ -82,9 +82,9 @@ export class Scenario<State> {
       world.runFor(1);
       if (!world.machines.some(({ resources }) => resources.serves(resource))) outageMs++;
     }
-    const warnings = world.trace
-      .slice(this.#printedLines)
-      .filter(({ name, level }) => level === "warn" && name.startsWith("operation."));
+    const lines = world.trace.slice(this.#printedLines);
+    for (const line of lines) this.formatter.learn(line);
+    const warnings = lines.filter(({ name, level }) => level === "warn" && name.startsWith("operation."));
     this.#printedLines = world.trace.length;
     const summary = `${resource}: outage=${outageMs}ms holders=${world.holders(resource).join(",") || "none"}`;
     return [...warnings.map(({ node, name }) => `${node} ${name}`), summary];

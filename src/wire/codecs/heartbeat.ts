@@ -52,6 +52,7 @@ export const heartbeat = record<Heartbeat>({
       tokenMs: optional(number),
       timing: optional(timing),
       hasWrongKeyFile: optional(flag),
+      gateProblem: optional(text),
     }),
   ),
 });

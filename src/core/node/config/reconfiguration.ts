@@ -67,6 +67,7 @@ import { markFenced } from "../fencer/dispatch.js";
 import { journalRefusal } from "../journal/dc-events.js";
 import { reconfigureLinks } from "../peers/links.js";
 import { markAllSeen } from "../peers/membership.js";
+import { restartMemberClaims } from "../quorum/membership-lease.js";
 import { evaluateViewQuorum, hasQuorum } from "../quorum/quorum-status.js";
 import { replacesWitness } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -526,6 +527,7 @@ function isRemoved(context: StepContext, config: MembershipConfig): boolean {
 export function applyMembershipConfig(context: StepContext): boolean {
   const revision = newestRevision(context.state);
   if (revision === context.state.examinedRevision) return false;
+  if (context.state.examinedRevision?.layoutBefore) restartMemberClaims(context);
   setConfigState(context, { examinedRevision: revision });
   const oldConfig = context.state.membershipConfig;
   const config = effectiveMembershipConfig(context.state);

@@ -2,14 +2,21 @@
 
 import type { OperationRecord } from "../../cib/status.js";
 import { EXTENDED_LEASE_MS, leaseMs, lifetimeClaimMs } from "../../lease/lease.js";
+import type { FaultReport } from "../../membership/faults.js";
+import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
-import type { ResourceId } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { cause, traceCause } from "../../model/trace.js";
 import { GATE_MARGIN_MS } from "../../protocol/host-io.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
+import { recordLocalEvent } from "../journal/replication.js";
 import type { LeaseState } from "./state.js";
 import { setExecutorState } from "./writer.js";
+
+/** The text travels in every heartbeat. */
+const MAX_PROBLEM_LENGTH = 200;
 
 export function setLeaseState(context: StepContext, changes: Partial<LeaseState>): void {
   setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
@@ -62,10 +69,10 @@ export function provesInactive({ outcome, operation, rc }: OperationRecord): boo
 }
 
 /** Handles the host's report on the gate. Without it, the addresses answer until their lifetimes end. */
-export function handleGateReport(context: StepContext, problem: string | undefined): void {
+export function handleGateReport(context: StepContext, report: string | undefined): void {
+  const problem = report?.slice(0, MAX_PROBLEM_LENGTH);
   const { gate, held, silentAt } = context.state.leases;
   if (!gate || gate.problem === problem) return;
-  const ms = leaseMs(context.state.timing.tokenMs);
   if (problem === undefined) {
     setLeaseState(context, { gate: {} });
     if (gate.problem) context.trace("info", "operation.lease-gate-restored", {}, "the lease gate works again");
@@ -73,6 +80,19 @@ export function handleGateReport(context: StepContext, problem: string | undefin
   }
   const lifetimeEnds = Object.values(held).map(({ lifetimeEndsAt = silentAt }) => lifetimeClaimMs(lifetimeEndsAt));
   setLeaseState(context, { gate: { problem }, silentAt: Math.max(silentAt, ...lifetimeEnds) });
-  const text = `the lease gate does not work, so a failover from this node waits ${ms} ms for its leases: ${problem}`;
-  context.trace("warn", "operation.lease-gate-failed", { error: problem }, text);
+  const message = traceCause(context, cause("lease-gate", [context.self], describeGateProblem(context.self, problem)));
+  context.trace("warn", "operation.lease-gate-failed", { error: problem }, message);
+  if (!gate.problem) recordLocalEvent(context, { kind: "fault", peer: context.self, message });
+}
+
+/** The members whose gate does not work, for the status. */
+export function gateFaultReports({ settings, leases, peerInfo, membership }: NodeState): readonly FaultReport[] {
+  return memberNames(membership.view).flatMap((node) => {
+    const problem = node === settings.self ? leases.gate?.problem : peerInfo[node]?.gateProblem;
+    return problem ? { node, message: describeGateProblem(node, problem) } : [];
+  });
+}
+
+function describeGateProblem(node: NodeName, problem: string): string {
+  return `the lease gate on ${node} does not work, so its addresses fail over at least a second later: ${problem}`;
 }

@@ -28,6 +28,7 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     tokenMs: state.fileTokenMs,
     ...(timing && { timing }),
     ...(state.hasWrongKeyFile && { hasWrongKeyFile: true }),
+    ...(state.leases.gate?.problem ? { gateProblem: state.leases.gate.problem } : {}),
   };
 }
 
@@ -38,13 +39,19 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   const aheadMs = received.clock - context.now.wall;
   const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
   const hasSkewChanged = previous?.skew ? Math.abs(previous.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
-  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, hasWrongKeyFile } = received;
+  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, hasWrongKeyFile, gateProblem } = received;
   const sameBuild = previous?.version === version && previous.featureLevel === featureLevel;
   const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.hasWrongKeyFile === hasWrongKeyFile;
-  if (sameSettings && isSkewed === (previous.skew !== undefined) && !hasSkewChanged) return;
+  if (
+    sameSettings &&
+    previous.gateProblem === gateProblem &&
+    isSkewed === (previous.skew !== undefined) &&
+    !hasSkewChanged
+  )
+    return;
   const skew = isSkewed ? { skew: { aheadMs, since: previous?.skew?.since ?? context.now.mono } } : {};
   setPeersState(context, {
-    peerInfo: { ...peerInfo, [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, ...skew } },
+    peerInfo: { ...peerInfo, [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, gateProblem, ...skew } },
   });
 }
 

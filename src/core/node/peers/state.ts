@@ -107,6 +107,7 @@ interface PeerRecord {
   readonly featureLevel: number;
   readonly tokenMs: Millis | undefined;
   readonly hasWrongKeyFile: boolean | undefined;
+  readonly gateProblem: string | undefined;
   readonly skew?: {
     readonly aheadMs: Millis;
     /** Monotonic time at which the skew was first seen. */

@@ -20,7 +20,7 @@ import {
 } from "../../lease/lease.js";
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
-import type { View } from "../../membership/view.js";
+import { memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
 import { isQuorate } from "../context/queries.js";
@@ -96,6 +96,21 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
 /** Monotonic time at which the peer's claim ends. An earlier daemon on this node may have acknowledged a long one. */
 export function peerClaimEnd({ heartbeatAcks, startedAt, timing }: NodeState, peer: NodeName): number {
   return heartbeatAcks.peers[peer]?.claimEndsAt ?? forgottenClaimsExpiredAt(startedAt, timing.maxMs);
+}
+
+/**
+ * Counts the members' claims from now. Called when a joint configuration ends: a member may have renewed its lease with
+ * a quorum of the old configuration, which need not share a node with a quorum of the new one.
+ */
+export function restartMemberClaims(context: StepContext): void {
+  const { heartbeatAcks, membership } = context.state;
+  const peers = { ...heartbeatAcks.peers };
+  for (const node of memberNames(membership.view)) {
+    const peer = peers[node];
+    if (!peer) continue;
+    peers[node] = { ...peer, claimEndsAt: Math.max(peer.claimEndsAt, claimExpiredAt(context.now.mono, peer.claimMs)) };
+  }
+  updateAcks(context, { peers });
 }
 
 /** The claim of a peer that is too old to state one. */

@@ -325,3 +325,32 @@ test("the revision of a refused request is not persisted", () => {
   );
   assert.deepEqual(arbiter.state.oldest, {});
 });
+
+test("the witness acknowledges a claim until it votes for a view without the node, and tells that view", () => {
+  const witness = new ArbiterHarness(["a", "b"]);
+  witness.requestVotes(view(1, "a", "b"), { claimMs: 1000 });
+  assert.equal(witness.send("b", { claimMs: 1000 }).claimAcknowledged, true);
+  witness.now += 700;
+  const response = witness.requestVotes(view(2, "a"), { claimMs: 1000 });
+  assert.deepEqual(response.otherClaims, [{ node: "b", leftMs: 310 }]);
+  assert.equal(witness.send("b", { claimMs: 1000 }).claimAcknowledged, undefined);
+  assert.deepEqual(witness.requestVotes(view(2, "a"), { claimMs: 1000 }).otherClaims, [{ node: "b", leftMs: 310 }]);
+});
+
+test("a restarted witness acknowledges nothing until it knows the view, and assumes an extended claim", () => {
+  const witness = new ArbiterHarness(["a", "b"], "ffsplit", { kind: "lowest" }, 0);
+  assert.equal(witness.send("a", { claimMs: 1000 }).claimAcknowledged, undefined);
+  const response = witness.requestVotes(view(2, "a"), { claimMs: 1000, holdsLease: true });
+  assert.equal(response.claimAcknowledged, true);
+  assert.ok((response.otherClaims?.[0]?.leftMs ?? 0) > 20_000);
+});
+
+test("a DC that does not know claims gets the votes only when the other nodes' claims have ended", () => {
+  const witness = new ArbiterHarness(["a", "b"]);
+  assert.equal(witness.send("b", { claimMs: 1000 }).claimAcknowledged, true);
+  witness.now += 700;
+  assert.equal(witness.requestVotes(view(2, "a")).verdict, "wait");
+  assert.equal(witness.send("b", { claimMs: 1000 }).claimAcknowledged, undefined);
+  witness.now += 311;
+  assert.equal(witness.requestVotes(view(2, "a")).verdict, "granted");
+});
