@@ -21,13 +21,12 @@ await inLab(import.meta.url, () => {
     await cluster.load(stringify({ resources: { vip: VIP } }));
     const before = await cluster.waitUntilSettled();
     const holder = cluster.node(activeNode(before, "vip") ?? "");
-    const crm = (...args: string[]) => holder.machine.runOrFail(["crm", ...args]);
+    const crm = (...args: string[]) => cluster.crm(...args);
 
     assert.match(await crm("cluster", "timing"), /Timing: +2s \(from quorate.yaml\)/);
     assert.match(await crm("cluster", "timing", "default"), /lost after 1s /);
     await crm("corosync", "set", "totem.token", "1500");
-    for (const { machine } of cluster.nodes)
-      assert.equal((await machine.runOrFail(["crm", "corosync", "get", "totem.token"])).trim(), "1500");
+    assert.equal((await crm("corosync", "get", "totem.token")).trim(), "1500");
 
     const after = await cluster.waitUntilSettled();
     assert.deepEqual(after.state.view, before.state.view);
