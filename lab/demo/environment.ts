@@ -55,7 +55,7 @@ export class DemoEnvironment {
   /** Adds the power switch as a fence device, and lets a takeover wait for it instead of the lease. */
   async useFenceDevice(): Promise<void> {
     const hosts = this.cluster.nodes.map((node) => node.name).join(" ");
-    const params = [`switch=${this.lab.powerDirectory}`, `pcmk_host_list="${hosts}"`];
+    const params = [`switch=${this.lab.powerDirectory}`, `pcmk_host_list=${hosts}`];
     await this.cluster.crm("--wait", "configure", "primitive", "power", "stonith:fence_lab", "params", ...params);
     await this.cluster.crm("--wait", "resource", "meta", "vip", "set", "requires", "fencing");
     this.hasFenceDevice = true;
