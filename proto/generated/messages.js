@@ -22642,6 +22642,7 @@ export const quorate = $root.quorate = (() => {
         PeerInfo.prototype.requiredLevel = null;
         PeerInfo.prototype.tokenMs = null;
         PeerInfo.prototype.hasWrongKeyFile = null;
+        PeerInfo.prototype.gateProblem = null;
         PeerInfo.prototype.timing = null;
 
         let $oneOfFields;
@@ -22667,6 +22668,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(PeerInfo.prototype, "_hasWrongKeyFile", {
             get: $util.oneOfGetter($oneOfFields = ["hasWrongKeyFile"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(PeerInfo.prototype, "_gateProblem", {
+            get: $util.oneOfGetter($oneOfFields = ["gateProblem"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -22697,6 +22704,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(88).bool(message.hasWrongKeyFile);
             if (message.timing != null && $Object.hasOwnProperty.call(message, "timing"))
                 $root.quorate.Timing.encode(message.timing, writer.uint32(162).fork(), _depth + 1).ldelim();
+            if (message.gateProblem != null && $Object.hasOwnProperty.call(message, "gateProblem"))
+                writer.uint32(202).string(message.gateProblem);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -22774,6 +22783,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.hasWrongKeyFile = reader.bool();
                         message._hasWrongKeyFile = "hasWrongKeyFile";
+                        continue;
+                    }
+                case 25: {
+                        if (wireType !== 2)
+                            break;
+                        message.gateProblem = reader.stringVerify();
+                        message._gateProblem = "gateProblem";
                         continue;
                     }
                 case 20: {
