@@ -1,7 +1,7 @@
-/** A progress line for long searches, shown only if standard error is a terminal. */
+/** Reports the progress of long searches on standard error: in place on a terminal, otherwise as occasional lines. */
 import type { SeedOutcome } from "./seed-outcome.js";
 
-const UPDATE_INTERVAL_MS = 2000;
+const UPDATE_INTERVAL_MS = process.stderr.isTTY ? 2000 : 30_000;
 
 export class Progress {
   readonly #startedAt = performance.now();
@@ -16,10 +16,11 @@ export class Progress {
     this.#seeds++;
     this.#simulatedMs += simulatedMs;
     const now = performance.now();
-    if (!process.stderr.isTTY || now - this.#shownAt < UPDATE_INTERVAL_MS) return;
+    if (now - this.#shownAt < UPDATE_INTERVAL_MS) return;
     this.#shownAt = now;
     const speed = Math.round(this.#simulatedMs / (now - this.#startedAt));
-    process.stderr.write(`\r${this.#seeds} ${this.suffix}, ${speed} simulated seconds per second\x1b[K`);
+    const text = `${this.#seeds} ${this.suffix}, ${speed} simulated seconds per second`;
+    process.stderr.write(process.stderr.isTTY ? `\r${text}\x1b[K` : `${text}\n`);
   }
 
   end(): void {

@@ -29,6 +29,8 @@ export async function search(range: SeedRange, cluster: ClusterOptions, workers:
   progress.end();
   const last = outcomes.at(-1);
   if (last?.violatedRule !== undefined) {
+    // Shrinking takes minutes, and a run that is interrupted meanwhile must not lose the seed.
+    console.log(`seed ${last.seed} violates "${last.violatedRule}"; shrinking it (up to ${SHRINK_TRIES} runs)`);
     report({ ...cluster, seed: last.seed });
     return 1;
   }
