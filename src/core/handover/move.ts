@@ -27,6 +27,8 @@ export interface Move {
   readonly drainTimeoutMs: Millis;
   /** What this node's servers listen on. */
   readonly listeners: readonly Listener[];
+  /** The listeners that clients are using, as opposed to unrelated servers on the wildcard address. */
+  readonly busyListeners?: readonly Listener[];
 }
 
 const DISABLED = "drain_timeout is 0";
@@ -95,7 +97,8 @@ export function offer(state: HandoverState, move: Move, connections: readonly Co
       drains.push({ ...drain, connections: drain.connections.slice(0, room) });
     room -= drain.connections.length;
   }
-  const effects: Effect[] = [{ kind: "write-offer", text: formatOffer({ listeners: move.listeners, drains }) }];
+  const text = formatOffer({ listeners: move.listeners, drains }, move.busyListeners);
+  const effects: Effect[] = [{ kind: "write-offer", text }];
   if (room < 0)
     effects.push({ kind: "fall-back", reason: `${-room} connections exceed the limit of ${MAX_OFFERED_CONNECTIONS}` });
   return { state, effects };

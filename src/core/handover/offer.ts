@@ -2,13 +2,13 @@
  * The offer: the handover data in which the old holder lists the connections to forward.
  *
  *     offer
- *     listen ADDRESS PORT
+ *     listen ADDRESS PORT [busy]
  *     drain ID NODE ADDRESS NEXT-HOP REMAINING-MS
  *     ADDRESS PORT CLIENT PORT                        the connections of the preceding drain
  *     end
  *
  * The connection lines are also the input of lib/tickle-clients, so a node that does not accept the offer, or does not
- * understand it, resets the connections.
+ * understand it, resets the connections. The agent delays its announcement until the `busy` ports have a listener.
  */
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
@@ -33,16 +33,17 @@ export const MAX_OFFERED_CONNECTIONS = 50_000;
 
 // The values end up in nftables commands, so nothing else may match.
 const IP = "[0-9a-f.:]+";
-const LISTEN = new RegExp(`^listen (${IP} \\d+)$`);
+const LISTEN = new RegExp(`^listen (${IP} \\d+)(?: busy)?$`);
 const DRAIN = new RegExp(`^drain (\\w+) (\\S+) (${IP}) (${IP}) (\\d+)$`);
 const CONNECTION = new RegExp(`^${IP} \\d+ ${IP} \\d+$`);
 
-export function formatOffer({ listeners, drains }: Offer): string {
+export function formatOffer({ listeners, drains }: Offer, busy: readonly Listener[] = []): string {
+  const listenLines = listeners.map((listener) => `listen ${listener}${busy.includes(listener) ? " busy" : ""}`);
   const drainLines = drains.flatMap(({ id, node, address, nextHop, remainingMs, connections }) => [
     `drain ${id} ${node} ${address} ${nextHop} ${Math.round(remainingMs)}`,
     ...connections,
   ]);
-  return ["offer", ...listeners.map((listener) => `listen ${listener}`), ...drainLines, "end\n"].join("\n");
+  return ["offer", ...listenLines, ...drainLines, "end\n"].join("\n");
 }
 
 /** Returns undefined unless the text is a complete, valid offer. */

@@ -18,7 +18,7 @@ import { DrainAttributes } from "./attributes.js";
 import { HandoverHost, now } from "./host.js";
 import { findNextHop, isResolved, isRouted, listAddresses } from "./routes.js";
 import { readCounters } from "./rules.js";
-import { canonicalAddress, listListeners, listSockets, listTranslated } from "./sockets.js";
+import { canonicalAddress, listBusyListeners, listListeners, listSockets, listTranslated } from "./sockets.js";
 
 /** The drain process exits after this many polls in a row that fail. The agent's next action starts another. */
 const MAX_FAILED_POLLS = 600;
@@ -58,7 +58,7 @@ function runRelease(host: HandoverHost, described: Move): number {
   const all = listAddresses();
   const addresses = described.placements.map(({ address }) => address);
   const placements = described.placements.map((each) => ({ ...each, nextHop: findNextHop(each, addresses, all) }));
-  const move = { ...described, placements };
+  const move = { ...described, placements, busyListeners: listBusyListeners(addresses) };
   const refusals = host.execute(release(host.state, move, now()));
   if (refusals.length > 0) return report(refusals);
   const connections = [...listSockets(addresses).connections, ...listTranslated(addresses)];

@@ -44,6 +44,12 @@ export function listListeners(addresses: readonly Address[]): readonly Listener[
   return [...new Set(listeners)];
 }
 
+/** The ports that are bound to one of the addresses, or have open or recently closed connections on it. */
+export function listBusyListeners(addresses: readonly Address[]): readonly Listener[] {
+  const sockets = socketLines(run(["ss", "-Htan", ...sourceFilter(addresses)]));
+  return [...new Set(sockets.map(({ local }) => local.join(" ")))];
+}
+
 /** Connections that destination NAT passes to a container or another port. No socket shows their original address. */
 export function listTranslated(addresses: readonly Address[]): readonly Connection[] {
   if (addresses.length === 0) return [];
@@ -67,8 +73,12 @@ export function parseTranslated(table: string, addresses: readonly Address[]): r
 }
 
 function socketFilter(addresses: readonly Address[]): readonly string[] {
+  return ["state", "connected", "exclude", "time-wait", ...sourceFilter(addresses)];
+}
+
+function sourceFilter(addresses: readonly Address[]): readonly string[] {
   const sources = addresses.map((address) => `src ${isIPv6(address) ? `[${address}]` : address}`);
-  return `state connected exclude time-wait ${sources.join(" or ")}`.split(" ");
+  return sources.join(" or ").split(" ");
 }
 
 function socketLines(output: string) {
