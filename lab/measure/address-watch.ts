@@ -3,7 +3,8 @@
  *
  * A sample is not atomic: the address could move between reading one machine and the next. A conflict therefore counts
  * only if both holders still have the address on a second read. An address kept on the loopback interface for
- * established connections (docs/internals/handover.md) does not count, because neighbours cannot reach it.
+ * established connections (docs/internals/handover.md) does not count, because neighbours cannot reach it. Nor does one
+ * behind a closed lease gate.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -72,17 +73,23 @@ export function holdsAddress(machine: Machine, address: string): boolean {
   return localEntry.test(localTable(machine.initPid));
 }
 
-/** True if the address is on an interface other than loopback. */
+/** True if the address is on an interface other than loopback, and its lease gate is not closed. */
 function isReachable(machine: Machine, address: string): boolean {
   if (!machine.powered) return false;
-  const args = ["-t", String(machine.initPid), "-n", "ip", "-o", "-4", "address", "show", "to", address];
+  const addresses = tryRun(machine, ["ip", "-o", "-4", "address", "show", "to", address]) ?? "";
+  const gateHas = (set: string) =>
+    tryRun(machine, ["nft", "get", "element", "inet", "quorate-lease", set, `{ ${address} }`]) !== undefined;
+  return (
+    /^\d+: (?!lo )/m.test(addresses) && (gateHas("open4") || (!gateHas("guarded4") && holdsAddress(machine, address)))
+  );
+}
+
+/** Runs a command in the machine's network. Returns undefined if it fails, as it does while the machine powers off. */
+function tryRun({ initPid }: Machine, command: readonly string[]): string | undefined {
   try {
-    return execFileSync("nsenter", args, { encoding: "utf8", stdio: "pipe" })
-      .split("\n")
-      .some((line) => /^\d+: (?!lo )/.test(line));
+    return execFileSync("nsenter", ["-t", String(initPid), "-n", ...command], { encoding: "utf8", stdio: "pipe" });
   } catch {
-    // The machine is powering off.
-    return false;
+    return undefined;
   }
 }
 
