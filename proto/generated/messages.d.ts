@@ -7562,7 +7562,7 @@ export namespace quorate {
         retryMs: number;
         reason: string;
         claimAcknowledged?: (boolean|null);
-        otherClaims: quorate.WitnessClaim.$Properties[];
+        otherClaims?: (quorate.WitnessClaims.$Properties|null);
         longestLeaseMs?: (number|null);
         static encode(message: quorate.WitnessResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessResponse & quorate.WitnessResponse.$Shape;
@@ -7576,11 +7576,30 @@ export namespace quorate {
             retryMs?: (number|null);
             reason?: (string|null);
             claimAcknowledged?: (boolean|null);
-            otherClaims?: (quorate.WitnessClaim.$Properties[]|null);
+            otherClaims?: (quorate.WitnessClaims.$Properties|null);
             longestLeaseMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.WitnessResponse.$Properties;
+    }
+
+    interface IWitnessClaims extends quorate.WitnessClaims.$Properties {
+    }
+
+    class WitnessClaims {
+        constructor(properties?: quorate.WitnessClaims.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.WitnessClaim.$Properties[];
+        static encode(message: quorate.WitnessClaims.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessClaims & quorate.WitnessClaims.$Shape;
+    }
+
+    namespace WitnessClaims {
+        interface $Properties {
+            items?: (quorate.WitnessClaim.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.WitnessClaims.$Properties;
     }
 
     interface IWitnessClaim extends quorate.WitnessClaim.$Properties {

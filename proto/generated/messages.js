@@ -31990,7 +31990,6 @@ export const quorate = $root.quorate = (() => {
     quorate.WitnessResponse = (function() {
 
         const WitnessResponse = function (properties) {
-            this.otherClaims = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -32003,7 +32002,7 @@ export const quorate = $root.quorate = (() => {
         WitnessResponse.prototype.retryMs = 0;
         WitnessResponse.prototype.reason = "";
         WitnessResponse.prototype.claimAcknowledged = null;
-        WitnessResponse.prototype.otherClaims = $util.emptyArray;
+        WitnessResponse.prototype.otherClaims = null;
         WitnessResponse.prototype.longestLeaseMs = null;
 
         let $oneOfFields;
@@ -32039,9 +32038,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(42).string(message.reason);
             if (message.claimAcknowledged != null && $Object.hasOwnProperty.call(message, "claimAcknowledged"))
                 writer.uint32(48).bool(message.claimAcknowledged);
-            if (message.otherClaims != null && message.otherClaims.length)
-                for (let i = 0; i < message.otherClaims.length; ++i)
-                    $root.quorate.WitnessClaim.encode(message.otherClaims[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+            if (message.otherClaims != null && $Object.hasOwnProperty.call(message, "otherClaims"))
+                $root.quorate.WitnessClaims.encode(message.otherClaims, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.longestLeaseMs != null && $Object.hasOwnProperty.call(message, "longestLeaseMs"))
                 writer.uint32(81).double(message.longestLeaseMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -32132,9 +32130,7 @@ export const quorate = $root.quorate = (() => {
                 case 7: {
                         if (wireType !== 2)
                             break;
-                        if (!(message.otherClaims && message.otherClaims.length))
-                            message.otherClaims = [];
-                        message.otherClaims.push($root.quorate.WitnessClaim.decode(reader, reader.size(), $undefined, _depth + 1));
+                        message.otherClaims = $root.quorate.WitnessClaims.decode(reader, reader.size(), $undefined, _depth + 1, message.otherClaims);
                         continue;
                     }
                 case 10: {
@@ -32162,6 +32158,89 @@ export const quorate = $root.quorate = (() => {
         };
 
         return WitnessResponse;
+    })();
+
+    quorate.WitnessClaims = (function() {
+
+        const WitnessClaims = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        WitnessClaims.prototype.items = $util.emptyArray;
+
+        WitnessClaims.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.WitnessClaim.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        WitnessClaims.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.WitnessClaims();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.WitnessClaim.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return WitnessClaims;
     })();
 
     quorate.WitnessClaim = (function() {

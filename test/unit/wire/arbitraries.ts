@@ -747,15 +747,22 @@ export const witnessFrame = oneOf<WitnessFrame>({
       reconfiguring: fc.boolean(),
       holdsLease: fc.boolean(),
     },
-    { view: fc.record({ id: viewId, members }) },
+    { view: fc.record({ id: viewId, members }), claimMs: number },
   ),
-  response: fc.record({
-    number: count,
-    verdict: fc.constantFrom("granted" as const, "wait" as const, "refused" as const, "noted" as const),
-    leaseMs: number,
-    retryMs: number,
-    reason: text,
-  }),
+  response: withOptional(
+    {
+      number: count,
+      verdict: fc.constantFrom("granted" as const, "wait" as const, "refused" as const, "noted" as const),
+      leaseMs: number,
+      retryMs: number,
+      reason: text,
+    },
+    {
+      claimAcknowledged: fc.boolean(),
+      otherClaims: fc.array(fc.record({ node: name, leftMs: number }), few),
+      longestLeaseMs: number,
+    },
+  ),
   goodbye: fc.record({ reason: text }),
 });
 
