@@ -76,11 +76,11 @@ test("a second run changes nothing, and other options keep the administrator's c
 });
 
 test("the mode is the safest that the cluster allows", () => {
-  const modeOf = (size: number, lines: readonly string[], hasWitness = false) => {
+  const modeOf = (size: number, lines: readonly string[], hasWitness = false, twoNode = size === 2 && !hasWitness) => {
     const { state } = cluster;
     const nodes = Object.fromEntries(Object.entries(state.layout.nodes).slice(0, size));
     const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } as never;
-    const layout = { nodes, quorum: { ...DEFAULT_QUORUM, ...(hasWitness && { witness }) } };
+    const layout = { nodes, quorum: { ...DEFAULT_QUORUM, twoNode, ...(hasWitness && { witness }) } };
     const configuration = readConfiguration(["property cluster-name=web", ...lines], { lb1: 1, lb2: 2, lb3: 3 });
     return chooseMode({ ...state, layout, revision: { ...state.revision, configuration } }).name;
   };
@@ -91,5 +91,6 @@ test("the mode is the safest that the cluster allows", () => {
   assert.equal(modeOf(2, [device("lb1 lb2"), "property stonith-enabled=false"]), "availability");
   assert.equal(modeOf(2, [device("lb1 lb2")]), "fencing");
   assert.equal(modeOf(2, [device("lb1 lb2")], true), "leases");
+  assert.throws(() => modeOf(2, [], false, false), /quorum set two_node=true/);
   assert.equal(modeOf(3, []), "leases");
 });

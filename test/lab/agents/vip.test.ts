@@ -296,6 +296,18 @@ await inLab(import.meta.url, () => {
     await vip("stop", second);
   });
 
+  test("IPv4: a proposed network or broadcast address is refused", async () => {
+    const propose = (ip: string, params: Params = {}) =>
+      vip("ready", { ip, CRM_meta_proposed: "true", CRM_meta_new_addresses: ip, ...params });
+    for (const ip of ["198.18.0.0", "198.18.0.255"]) {
+      const { code, reason } = await propose(ip);
+      assert.equal(code, 1);
+      assert.match(reason, /is the network or broadcast address of the \/24 on eth0/);
+    }
+    assert.equal((await propose("198.18.0.254")).code, 0);
+    assert.equal((await propose("198.18.0.255", { cidr_netmask: "23" })).code, 0);
+  });
+
   test("IPv6: ready fails exactly when the interface cannot have the address", async () => {
     const params = { ip: "fd00:19::101", nic: "noipv6" };
     await node.runOrFail(["ip", "link", "add", "noipv6", "up", "type", "veth", "peer", "name", "peer6"]);

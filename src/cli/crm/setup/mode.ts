@@ -3,6 +3,8 @@ import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { fencingPlan } from "../../../core/fencing/summary.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 
 export interface Mode {
   readonly name: "leases" | "fencing" | "availability" | "single node";
@@ -14,6 +16,7 @@ export interface Mode {
 
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
+/** Throws CommandError if the quorum options rule out a failover. */
 export function chooseMode({ layout, revision: { configuration } }: ClusterState): Mode {
   const nodes = sortedKeys(layout.nodes);
   if (nodes.length === 1) {
@@ -33,6 +36,13 @@ export function chooseMode({ layout, revision: { configuration } }: ClusterState
       ],
       advice: [],
     };
+  }
+  if (!layout.quorum.twoNode) {
+    throw new CommandError(
+      ExitCode.invalidConfiguration,
+      "two_node is off, so losing one of the two nodes can stop the other; nothing was changed. " +
+        `Add a witness (${ADD_WITNESS}), or run: crm cluster quorum set two_node=true`,
+    );
   }
   const hasDevice = (node: string) => {
     const { levels, dynamic } = fencingPlan(configuration, node);
