@@ -3,6 +3,7 @@
  * tests of the simulator.
  */
 import type { JournalEntry } from "../core/journal/entry.js";
+import type { Millis } from "../core/model/duration.js";
 import type { Now, Step } from "../core/model/step.js";
 import { clusterState, createNode, type NodeState, nextDeadline, stepNode } from "../core/node/node.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -12,6 +13,8 @@ export interface NodeCore<State> {
   create(settings: NodeSettings, disk: DiskState, now: Now): Step<State, NodeEffect>;
   step(state: State, input: NodeInput, now: Now): Step<State, NodeEffect>;
   nextDeadline(state: State): number;
+  /** The token in force, if the core can change the one that it started with. */
+  tokenMs?(state: State): Millis;
   /** The state with the replicated status, which the scheduler uses. */
   clusterState(state: State): ClusterState;
   /** The state as reported to clients, if it differs. */
@@ -23,6 +26,7 @@ export const productionCore: NodeCore<NodeState> = {
   create: createNode,
   step: stepNode,
   nextDeadline,
+  tokenMs: ({ timing }) => timing.tokenMs,
   clusterState: (state) => ({ ...clusterState(state), status: state.status }),
   report: clusterState,
   journal: ({ journal }) => journal.entries,

@@ -89,7 +89,8 @@ export class DaemonLoop<State> {
     const machine = world.machine(daemon.node);
     const now = machine.clocks();
     const lateMs = now.mono - world.core.nextDeadline(daemon.state);
-    if (lateMs > world.options.tokenMs) world.invariants.stalled(daemon.node);
+    const tokenMs = world.core.tokenMs?.(daemon.state) ?? world.options.tokenMs;
+    if (lateMs > tokenMs) world.invariants.stalled(daemon.node);
     const { state, effects } = this.#step(daemon, input, now);
     daemon.state = state;
     if (effects.length > 0) this.#executeAll(machine, daemon, effects);
