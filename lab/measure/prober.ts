@@ -37,8 +37,7 @@ export class Prober {
   constructor(settings: ProberSettings) {
     this.timeoutMs = settings.timeoutMs ?? 1000;
     const args = [settings.host, settings.port, settings.rate ?? 200, this.timeoutMs].map(String);
-    // A session of its own gives it its own share of a busy host (sched(7), "The autogroup feature").
-    this.child = settings.machine.spawn(["setsid", process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
+    this.child = settings.machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
     if (!this.child.stdout) throw new Error("the prober has no standard output");
     createInterface({ input: this.child.stdout }).on("line", (line) => this.record(JSON.parse(line) as ProbeResult));
   }

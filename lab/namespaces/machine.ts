@@ -154,10 +154,15 @@ export class Machine {
     setTimeout(() => void this.powerOn().catch((error: Error) => onError?.(error)), bootDelayMs).unref();
   }
 
-  /** Starts a program on the machine. A power cut kills it. */
+  /**
+   * Starts a program on the machine. A power cut kills it.
+   *
+   * The program gets its own session, and so its own share of a busy host (sched(7), "The autogroup feature"). With one
+   * share for the whole lab, a `crm` command starves the backend servers, which a client sees as an outage.
+   */
   spawn(argv: readonly string[], stdio: StdioOptions, env: Readonly<Record<string, string>> = {}): ChildProcess {
     const [program = "", ...args] = this.nsenterArgv(argv);
-    return spawn(program, args, { stdio, env: { ...process.env, ...this.env, ...env } });
+    return spawn(program, args, { stdio, detached: true, env: { ...process.env, ...this.env, ...env } });
   }
 
   /** Runs a program on the machine and waits for it. */

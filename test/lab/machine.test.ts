@@ -20,6 +20,14 @@ await inLab(import.meta.url, () => {
     assert.ok(!existsSync("/run/mine"));
   });
 
+  test("a program has its own session, so the lab's commands cannot starve it", async () => {
+    const machine = lab().addMachine("session", "node");
+    await machine.powerOn();
+    const { pid } = machine.spawn(["sleep", "1000"], "ignore");
+    const session = readFileSync(`/proc/${pid}/stat`, "utf8").split(" ")[5];
+    assert.equal(Number(session), pid);
+  });
+
   test("a power cut kills every process of the machine and preserves its disk", async () => {
     const machine = lab().addMachine("mortal", "node");
     await machine.powerOn();
