@@ -9,12 +9,17 @@
 handover_state=$ocf_state_dir/vip-$ocf_instance.handover
 handover_launcher=${self%/*}/../bin/tool.js
 
+# New connections wait during a move, so it must not queue behind a busy server. A nice value only counts within a
+# session (sched(7), "The autogroup feature"), so raise the priority of the session too, if it is the agent's own.
+raise_session_priority() {
+  { read -r _ _ _ _ _ session _ <"/proc/$$/stat" && [ "$session" = "$$" ] && echo -10 >"/proc/$$/autogroup"; } 2>/dev/null
+}
+
 # run_handover release|accept NIC/ADDRESS...: returns 1, with an exit reason, if the move must be a plain one.
 run_handover() {
   parse_centiseconds "$OCF_RESKEY_drain_timeout"
   handover_action=$1
   shift
-  # New connections wait while it runs, so it must not queue behind a busy server.
   handover_output=$(nice -n -10 node "$handover_launcher" vip-handover "$handover_action" "$handover_state" \
     "$((cs * 10))" "$@")
   set -- "$?"
