@@ -43,11 +43,13 @@ await inLab(import.meta.url, () => {
     assert.ok(await holds(first), "a node that hears nobody keeps the address");
 
     await network.heal();
-    await eventually("the node without clients releases the address", async () => !(await holds(first)));
-    assert.equal(activeNode(await cluster.waitUntilSettled(), "vip"), second);
+    // The isolated node may reach the gateway again before it rejoins, and then either node may keep the address.
+    await eventually("one node releases the address", async () => (await holds(first)) !== (await holds(second)));
+    const [holder, standby] = (await holds(first)) ? [first, second] : [second, first];
+    assert.equal(activeNode(await cluster.waitUntilSettled(), "vip"), holder);
 
-    await network.block(second, "gateway");
-    await eventually("the address follows the gateway", async () => (await holds(first)) && !(await holds(second)));
+    await network.block(holder, "gateway");
+    await eventually("the address follows the gateway", async () => (await holds(standby)) && !(await holds(holder)));
 
     await network.heal();
     for (const { machine } of cluster.nodes) await machine.cutPower();
