@@ -20,6 +20,8 @@ import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
 
 const REQUESTS_PER_SECOND = 200;
 const TIMEOUT_MS = 60_000;
+/** New connections wait during a planned move, which can take more than a second on a busy machine. */
+const REQUEST_TIMEOUT_MS = 4000;
 /** Each step is measured for this long after recovery, to catch a second outage. */
 const POST_RECOVERY_MS = 1000;
 /** Prober stalls above this are reported, because they distort the downtime. */
@@ -77,7 +79,8 @@ export class Site {
 
   /** Starts sending requests to the address. */
   startRequests(host: string, port = 80): void {
-    this.prober = this.lab.startProber({ machine: this.client, host, port, rate: REQUESTS_PER_SECOND });
+    const settings = { host, port, rate: REQUESTS_PER_SECOND, timeoutMs: REQUEST_TIMEOUT_MS };
+    this.prober = this.lab.startProber({ machine: this.client, ...settings });
   }
 
   /** Runs an action and reports its downtime. No request may fail during a `planned` step. */
