@@ -1,6 +1,7 @@
 /** The production codec inside the simulator: a receiver gets what it would decode from the sender's bytes. */
 import type { Request, Response } from "../../core/protocol/client-api.js";
-import { clientFrameCodec, type MessageCodec, serverFrameCodec } from "../../wire/message-codecs.js";
+import type { WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
+import { clientFrameCodec, type MessageCodec, serverFrameCodec, witnessFrameCodec } from "../../wire/message-codecs.js";
 import { Violation } from "../checks/violation.js";
 
 /** Encodes and decodes a value. Throws a Violation if the receiver would reject it. */
@@ -18,4 +19,12 @@ export function transmitRequest(request: Request): Request {
 export function transmitResponse(response: Response): Response {
   const frame = { kind: "response", id: 1, response } as const;
   return (transmit(serverFrameCodec, frame) as typeof frame).response;
+}
+
+export function transmitWitnessRequest(request: WitnessRequest): WitnessRequest {
+  return transmit(witnessFrameCodec, { kind: "request", ...request }) as WitnessRequest;
+}
+
+export function transmitWitnessResponse(response: WitnessResponse): WitnessResponse {
+  return transmit(witnessFrameCodec, { kind: "response", ...response }) as WitnessResponse;
 }

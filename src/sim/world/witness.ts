@@ -24,6 +24,7 @@ import {
 import type { WitnessRequest, WitnessResponse } from "../../core/witness/messages.js";
 import type { EventQueue } from "../event-queue.js";
 import type { Endpoint } from "./network.js";
+import { transmitWitnessRequest, transmitWitnessResponse } from "./wire.js";
 
 /** The production default. */
 const LONGEST_LEASE_MS: Millis = 10_000;
@@ -145,7 +146,9 @@ export class Witness {
     this.queue.after(query.leaseMs / 3, () => {
       if (connection.pendingQueries.has(query.number)) this.#timeOut(connection, query);
     });
-    this.#transmit(connection.node, () => this.#arrive(connection, `${address}:${port}`, query));
+    this.#transmit(connection.node, () =>
+      this.#arrive(connection, `${address}:${port}`, transmitWitnessRequest(query)),
+    );
   }
 
   /** Drops the connection of a daemon that has exited. The witness notices only if the machine still has power. */
@@ -201,7 +204,7 @@ export class Witness {
     const onOutcome = connection.pendingQueries.get(answer.number);
     if (connection.ended || !onOutcome) return;
     connection.pendingQueries.delete(answer.number);
-    onOutcome({ kind: "answered", response: answer });
+    onOutcome({ kind: "answered", response: transmitWitnessResponse(answer) });
   }
 
   #timeOut(connection: Connection, query: WitnessRequest): void {
