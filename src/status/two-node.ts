@@ -1,18 +1,32 @@
-/** What status and health say about `two-node-mode=availability`. */
+/** Status and health warnings for clusters of two nodes. */
 import { claimAttribute, gatewayAttribute, isAvailabilityMode } from "../core/cib/two-node.js";
+import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
 import type { StatusModel } from "./model.js";
 
-const CAVEAT =
-  "two-node-mode=availability: both nodes may hold an address during a network split; " +
-  "to rule that out, add a witness: crm cluster init qdevice --qnetd-hostname HOST";
+const ADD_WITNESS = "add a witness: crm cluster init qdevice --qnetd-hostname HOST";
+const CAVEAT = `two-node-mode=availability: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
 
 export function usesAvailabilityMode({ state }: StatusModel): boolean {
   return isAvailabilityMode(state.revision.configuration, state.layout);
 }
 
-/** Empty unless the mode is in effect. */
 export function twoNodeWarnings(model: StatusModel): string[] {
-  if (!usesAvailabilityMode(model)) return [];
+  return usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model);
+}
+
+/** Two nodes without a third vote cannot fail over, although nothing looks wrong while both are up. */
+function quorumWarnings({ state: { layout: config }, view }: StatusModel): string[] {
+  const nodes = Object.keys(config.nodes);
+  if (nodes.length !== 2 || view.settings.options["no-quorum-policy"] === "ignore") return [];
+  const witnessVotes = maxWitnessVotes(config);
+  const essential = nodes.filter((lost) => {
+    const members = nodes.filter((node) => node !== lost);
+    return !evaluateQuorum({ members, config, allSeen: true, witnessVotes }).quorate;
+  });
+  return essential.length === 0 ? [] : [`quorum is lost if ${essential.join(" or ")} fails; ${ADD_WITNESS}`];
+}
+
+function availabilityWarnings(model: StatusModel): string[] {
   const members = Object.entries(model.state.status.nodes).filter(([, { state }]) => state === "member");
   const findings = members.flatMap(([node, { attributes }]) =>
     model.view.settings.primitives.flatMap(({ id }) => [

@@ -137,3 +137,13 @@ test("availability mode warns of what it does not guarantee, but only while two_
   const layout = { ...state.layout, quorum: { ...state.layout.quorum, twoNode: true } };
   assert.match(health({ ...state, layout }), /^1 .*both nodes may hold an address.*crm cluster init qdevice/);
 });
+
+test("two nodes warn if the loss of one ends quorum", () => {
+  const state = clusterState();
+  const { lb3: _, ...nodes } = state.layout.nodes;
+  const pair = (quorum: object) =>
+    health({ ...state, layout: { ...state.layout, nodes, quorum: { ...state.layout.quorum, ...quorum } } });
+  assert.match(pair({}), /^1 .*quorum is lost if lb1 or lb2 fails; add a witness/);
+  assert.doesNotMatch(pair({ twoNode: true }), /quorum is lost/);
+  assert.doesNotMatch(pair({ witness: { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } }), /quorum is lost/);
+});
