@@ -2,7 +2,7 @@
 import { formatDuration, type Millis, parseDuration } from "./duration.js";
 
 /** The token of each profile. `relaxed` is short enough for the default `longest_lease` of a witness. */
-export const TIMING_PROFILES = { fast: 150, default: 1000, relaxed: 3000 } as const;
+export const TIMING_PROFILES = { fast: 120, default: 1000, relaxed: 3000 } as const;
 
 export const MIN_TOKEN_MS: Millis = 60;
 export const MAX_TOKEN_MS: Millis = 60_000;
