@@ -95,9 +95,14 @@ await inLab(import.meta.url, () => {
     });
 
     test("two nodes never answer when all of Quorate's processes freeze and resume", async () => {
+      const listAddresses = () => holder.machine.runOrFail(["ip", "addr", "show", "dev", "eth0"]);
+      assert.match(await listAddresses(), /198\.18\.0\.100\/24 .*valid_lft \dsec/s, "the address has a lifetime");
       signalQuorate(holder, "SIGSTOP");
       await untilMoved();
+      await eventually("the lifetime has ended", async () => !(await listAddresses()).includes(SITE_ADDRESS));
       signalQuorate(holder, "SIGCONT");
+      await untilComplete();
+      assert.notEqual(activeNode(await cluster.waitUntilSettled(), "vip"), holder.name, "it does not fail back");
     });
 
     test("the address keeps running when nft is killed, and loses its gate when it is no longer leased", async () => {
