@@ -39,7 +39,7 @@ for address; do
 done
 `;
 
-/** What a machine runs as PID 1, once its interfaces are up. */
+/** The command that a machine runs as PID 1, once its interfaces are up. */
 export interface Init {
   /** A shell script. It prints one line when the machine is ready to be entered, and then never exits. */
   readonly script: string;

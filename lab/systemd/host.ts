@@ -1,5 +1,5 @@
 /**
- * What the systemd lab needs from the host: the base image, the package and a cgroup. They are prepared before the lab
+ * The systemd lab's prerequisites on the host: the base image, the package and a cgroup. They are prepared before the lab
  * is entered, because the lab cannot reach a mirror, and are passed to it in the environment.
  */
 import { execFileSync, spawn } from "node:child_process";

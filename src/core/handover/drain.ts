@@ -5,7 +5,7 @@
  */
 import type { Millis } from "../model/duration.js";
 import { abortHold } from "./move.js";
-import { doneWord, forwardingWord, holdingWord, reportedRound, sentWord } from "./reports.js";
+import { doneFlag, forwardingFlag, holdingFlag, reportedRound, sentFlag } from "./reports.js";
 import {
   type Address,
   addressOf,
@@ -34,7 +34,7 @@ const PROOF_PACKETS = 2;
 const UNREACHABLE_MS: Millis = 2000;
 
 export interface Observation {
-  /** The other nodes' words (reports.ts), or undefined if the cluster cannot be queried. Read before `packets`. */
+  /** The other nodes' flags (reports.ts), or undefined if the cluster cannot be queried. Read before `packets`. */
   readonly reports: readonly string[] | undefined;
   /** Packets forwarded (new holder) or received (old holder). No entry means that the nftables rules are gone. */
   readonly packets: Readonly<Record<DrainId, number>>;
@@ -50,7 +50,7 @@ export interface Observation {
   readonly unresolved: readonly DrainId[];
 }
 
-/** What one poll passes to the next. Losing it only restarts the timeouts. */
+/** The state that is kept between polls. Losing it only restarts the timeouts. */
 export interface PollMemory {
   readonly progress: Readonly<Record<DrainId, Progress>>;
   /** The holds that ended recently. */
@@ -72,7 +72,7 @@ interface Progress {
 
 export interface Poll extends Step {
   readonly memory: PollMemory;
-  /** This node's words. */
+  /** This node's flags. */
   readonly report: readonly string[];
   readonly heldConnections: number;
 }
@@ -81,7 +81,7 @@ export interface Poll extends Step {
 interface Outcome<T> {
   readonly next?: T;
   readonly progress?: Progress;
-  readonly words?: readonly string[];
+  readonly flags?: readonly string[];
   readonly effects: readonly Effect[];
 }
 
@@ -120,7 +120,7 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
     state,
     effects,
     memory: { progress: Object.fromEntries(progress), done },
-    report: [...outcomes.flatMap(({ words }) => words ?? []), ...done.map(({ id }) => doneWord(id))],
+    report: [...outcomes.flatMap(({ flags }) => flags ?? []), ...done.map(({ id }) => doneFlag(id))],
     heldConnections: seen.connections.filter((connection) => held.has(addressOf(connection))).length,
   };
 }
@@ -133,7 +133,7 @@ function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): O
   if (now >= hold.deadline) return { effects: abortHold(hold) };
   if (connections.length === 0 && now >= hold.since + SETTLE_MS) return { effects: abortHold(hold) };
 
-  const reportedAt = lastReport(last, seen.reports?.includes(forwardingWord(id)), now);
+  const reportedAt = lastReport(last, seen.reports?.includes(forwardingFlag(id)), now);
   const abandoned = now >= reportedAt + MISSING_REPORT_MS;
   const needsForwarding = connections.some(isRemote);
   const problem = localProblem(hold, seen) ?? (needsForwarding ? pathProblem(hold, seen, abandoned) : undefined);
@@ -147,7 +147,7 @@ function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): O
   return {
     next,
     progress: { ...last, reportedAt, packets, aliveAt },
-    words: needsForwarding ? [holdingWord(id, next.round)] : [],
+    flags: needsForwarding ? [holdingFlag(id, next.round)] : [],
     effects: flushed ? [{ kind: "load-relay", holds: [next] }] : [],
   };
 }
@@ -165,7 +165,7 @@ function pathProblem(
   abandoned: boolean,
 ): string | undefined {
   if (abandoned) return `no node forwards the connections to ${address}`;
-  if (seen.reports?.includes(sentWord(id, round)) && seen.packets[id] === baseline)
+  if (seen.reports?.includes(sentFlag(id, round)) && seen.packets[id] === baseline)
     return `packets forwarded for ${address} do not arrive on the old holder: check its firewall and the switch's anti-spoofing filters`;
   return undefined;
 }
@@ -181,7 +181,7 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   const reportedAt = lastReport(last, seen.reports && round !== undefined, now);
   const aliveAt = seen.unresolved.includes(id) ? last.aliveAt : now;
   const unreachable = now >= aliveAt + UNREACHABLE_MS;
-  const done = seen.reports?.includes(doneWord(id));
+  const done = seen.reports?.includes(doneFlag(id));
   if (done || unreachable || now >= Math.min(forward.deadline, reportedAt + MISSING_REPORT_MS)) {
     const effects: Effect[] = [removal];
     if (active) effects.push({ kind: "tickle", connections: forward.connections });
@@ -198,7 +198,7 @@ function pollForward(forward: Forward, last: Progress, seen: Observation, now: M
   return {
     next,
     progress,
-    words: [forwardingWord(id), ...(packets >= baseline + PROOF_PACKETS ? [sentWord(id, progress.round)] : [])],
+    flags: [forwardingFlag(id), ...(packets >= baseline + PROOF_PACKETS ? [sentFlag(id, progress.round)] : [])],
     effects: flushed ? [{ kind: "load-forwards", forwards: [next], waits: [] }] : [],
   };
 }

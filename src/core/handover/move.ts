@@ -25,7 +25,7 @@ export interface Move {
   /** `nextHop` is this node's own address on the interface, if it keeps its routes without the virtual address. */
   readonly placements: readonly (Placement & { readonly nextHop?: Address | undefined })[];
   readonly drainTimeoutMs: Millis;
-  /** What this node's servers listen on. */
+  /** The sockets on which this node's servers listen. */
   readonly listeners: readonly Listener[];
   /** The listeners that clients are using, as opposed to unrelated servers on the wildcard address. */
   readonly busyListeners?: readonly Listener[];

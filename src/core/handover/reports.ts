@@ -1,21 +1,21 @@
 /**
- * What the nodes tell each other during a drain, as words in a node attribute. Each change costs a journal entry and a
- * scheduler run, so the words describe states and contain no packet counts.
+ * The flags that nodes exchange during a drain, through a node attribute. Each change costs a journal entry and a
+ * scheduler run, so the flags describe states and contain no packet counts.
  */
 import type { DrainId } from "./state.js";
 
 /** The old holder has connections, and wants round `round` of the path verification. */
-export const holdingWord = (id: DrainId, round: number) => `hold:${id}:${round}`;
+export const holdingFlag = (id: DrainId, round: number) => `hold:${id}:${round}`;
 /** The old holder has ended the drain. */
-export const doneWord = (id: DrainId) => `done:${id}`;
+export const doneFlag = (id: DrainId) => `done:${id}`;
 /** The new holder forwards the connections. */
-export const forwardingWord = (id: DrainId) => `forward:${id}`;
+export const forwardingFlag = (id: DrainId) => `forward:${id}`;
 /** The new holder has forwarded packets since it learned of the round. */
-export const sentWord = (id: DrainId, round: number) => `sent:${id}:${round}`;
+export const sentFlag = (id: DrainId, round: number) => `sent:${id}:${round}`;
 
-export function reportedRound(words: readonly string[], id: DrainId): number | undefined {
-  const word = words.find((each) => each.startsWith(`hold:${id}:`));
-  return word === undefined ? undefined : Number(word.split(":")[2]);
+export function reportedRound(flags: readonly string[], id: DrainId): number | undefined {
+  const flag = flags.find((each) => each.startsWith(`hold:${id}:`));
+  return flag === undefined ? undefined : Number(flag.split(":")[2]);
 }
 
 /** The prefix of the node attribute through which a drain, which is not an operation, writes to the journal. */

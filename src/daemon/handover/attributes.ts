@@ -18,7 +18,7 @@ export class DrainAttributes {
     private readonly self: NodeName,
   ) {}
 
-  /** Returns the other nodes' words, or undefined if the cluster cannot be queried. */
+  /** Returns the other nodes' flags, or undefined if the cluster cannot be queried. */
   query(): readonly string[] | undefined {
     const { status, stdout } = spawnCommand([
       "attrd_updater",
@@ -35,9 +35,9 @@ export class DrainAttributes {
   }
 
   /** Call after `query`. Returns true if the cluster has the values. */
-  publish(words: readonly string[], count: number, now: Millis): boolean {
+  publish(flags: readonly string[], count: number, now: Millis): boolean {
     if (this.ownReport === undefined) return false;
-    const report = words.join(",");
+    const report = flags.join(",");
     const { published } = this;
     // A restarted daemon has lost both attributes.
     const lost = this.ownReport === "" && report !== "";

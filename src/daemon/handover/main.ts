@@ -39,9 +39,9 @@ export async function vipHandover([action, stateFile = "", ...args]: readonly st
   }
 }
 
-function describeMove([timeout, ...words]: readonly string[]): Move {
-  const placements = words.map((word) => {
-    const [nic = "", address = ""] = word.split("/");
+function describeMove([timeout, ...specs]: readonly string[]): Move {
+  const placements = specs.map((spec) => {
+    const [nic = "", address = ""] = spec.split("/");
     return { nic, address: canonicalAddress(address) };
   });
   const listeners = listListeners(placements.map(({ address }) => address));

@@ -128,8 +128,8 @@ export class AccessControl {
   }
 
   /**
-   * What a restricted user may see. Comments and agent output can quote any value, so they are shown only to users who
-   * may read the whole configuration.
+   * The data that a restricted user may see. Comments and agent output can quote any value, so they are shown only to
+   * users who may read the whole configuration.
    */
   private projection(name: string, permissions: readonly Permission[]): Projection {
     const current = this.state().revision;

@@ -27,7 +27,7 @@ export class LeaseGate {
     private readonly onClosed: (resource: ResourceId) => void,
   ) {}
 
-  /** What the host reports to the core. */
+  /** The gate status that the host reports to the core. */
   get problem(): string | undefined {
     return this.#condition === "works" ? undefined : `simulated: ${this.#condition}`;
   }

@@ -90,7 +90,7 @@ async function readPlannedConfiguration(
   return configuration;
 }
 
-/** What the cluster would do in this state, and which services that would interrupt. */
+/** The actions that the cluster would take in this state, and the services that they would interrupt. */
 export function formatImpact(state: ClusterState): readonly string[] {
   const run = runScheduler(buildSchedulerInput(state, Date.now()));
   const summary = transitionSummary(run, { why: true });

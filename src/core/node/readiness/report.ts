@@ -23,7 +23,7 @@ export function reportReadiness(context: StepContext): void {
   const round = takeFinishedRound(context, view);
   const isSent = sent?.attributes === attributes && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
   if (round === undefined) {
-    // While a different report is under way, the status is about to change.
+    // While a different report is in flight, the status is about to change.
     const isSuperseding = sent !== undefined && sent.attributes !== attributes;
     if (!isSuperseding && deepEqual(readinessAttributes(state.status.nodes[self]?.attributes ?? {}), attributes)) {
       if (sent) setReadinessState(context, { readinessSent: undefined });

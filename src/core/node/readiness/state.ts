@@ -73,7 +73,7 @@ export interface ClaimTracker extends ProbeTracker {
   readonly claim: Claim;
 }
 
-/** What this node checks, and the inputs from which that was computed. */
+/** This node's checks, and the inputs from which they were computed. */
 export interface CheckPlan extends TakeoverPlan {
   readonly revision: Revision;
   readonly attributes: Values | undefined;

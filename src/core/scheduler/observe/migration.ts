@@ -18,8 +18,8 @@ import { classifyResult } from "./results.js";
 type InstanceLocation = Pick<ObservedInstance, "active" | "migration" | "danglingSources">;
 
 /**
- * What the target has done since `migrate_to`: finished `migrate_from`, nothing that would rule that step out, or
- * something else. `unknown`: it has no history, so a probe will tell.
+ * The target's progress since `migrate_to`. `arrived`: `migrate_from` has finished. `waiting`: it may still run.
+ * `diverged`: another operation has ruled it out. `unknown`: the target has no history, and must be probed.
  */
 type MigrationProgress = "arrived" | "waiting" | "diverged" | "unknown";
 
