@@ -1,20 +1,15 @@
 /**
- * Parses the JSON files that hold core types in their TypeScript form: saved scheduler inputs, the journal in a report,
- * and the status saved with a shadow CIB. Each function throws an Error that names the first invalid field.
+ * Parses the JSON files that hold core types in their TypeScript form: saved scheduler inputs and the journal in a
+ * report. Each function throws an Error that names the first invalid field.
  */
 import * as z from "zod/mini";
 import type { JournalEntry } from "../core/journal/entry.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
 import type { ClusterSnapshot } from "../core/scheduler/snapshot.js";
 import { type Codec, DecodeError } from "../wire/codec.js";
-import { view } from "../wire/codecs/common.js";
 import { configuration } from "../wire/codecs/configuration.js";
 import { journalEntry } from "../wire/codecs/journal.js";
 import { clusterStatus } from "../wire/codecs/status.js";
 import { upgradeSavedEntry, upgradeSavedStatus } from "../wire/legacy-names.js";
-
-/** The part of the cluster state that `crm cib new NAME withstatus` saves. */
-export type SavedStatus = Pick<ClusterState, "status" | "quorate" | "quorumNote" | "view" | "dc">;
 
 /** Validates a value by passing it through its wire codec, so that large types need no second schema. */
 function codecSchema<T>(codec: Codec<T>, upgrade = (value: object): object => value) {
@@ -45,22 +40,10 @@ const schedulerInputSchema = z.object({
   now: z.number(),
 });
 
-const savedStatusSchema = z.object({
-  status: statusSchema,
-  quorate: z.boolean(),
-  quorumNote: z.string(),
-  view: z.exactOptional(codecSchema(view)),
-  dc: z.exactOptional(z.string()),
-});
-
 const journalSchema = z.array(codecSchema(journalEntry, upgradeSavedEntry));
 
 export function parseSchedulerInput(json: string): ClusterSnapshot {
   return parse(schedulerInputSchema, json);
-}
-
-export function parseSavedStatus(json: string): SavedStatus {
-  return parse(savedStatusSchema, json);
 }
 
 export function parseJournal(json: string): readonly JournalEntry[] {

@@ -18,11 +18,6 @@ function runCommandLine(line: string, environment: Record<string, string>) {
 }
 
 for (const [variable, line] of [
-  ["CIB_file", "cibadmin --erase --force"],
-  ["CIB_file", "crm node standby lb1"],
-  ["CIB_file", "crm_mon -1"],
-  ["CIB_file", "crm_simulate -L"],
-  ["CIB_file", "stonith_admin -F lb2"],
   ["CIB_server", "crm_attribute -n maintenance-mode -v true"],
   ["CIB_user", "crm_resource -C"],
 ] as const) {
@@ -32,8 +27,3 @@ for (const [variable, line] of [
     assert.equal(exitCode, 3);
   });
 }
-
-test("crm_mon ignores CIB_file when an agent uses it to pipe in the live CIB", async () => {
-  const { stdout } = await runCommandLine("crm_mon -1", { CIB_file: "/dev/fd/63", OCF_RESOURCE_INSTANCE: "redis" });
-  assert.match(stdout, /Current DC/);
-});

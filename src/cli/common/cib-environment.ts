@@ -1,5 +1,5 @@
 /**
- * Environment variables with which Pacemaker's tools select another CIB or another user. Quorate does not support them.
+ * Environment variables with which Pacemaker's tools select another cluster or another user. Quorate does not support them.
  * Ignoring one would apply a command to the live local cluster when the caller meant something else.
  */
 import { notSupported } from "./command-error.js";
@@ -9,7 +9,6 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const REMOTE_CLUSTER_ADVICE = "run the command on a node of the other cluster";
 
 const ALTERNATIVES = {
-  CIB_file: "use a shadow configuration (`crm_shadow --create NAME`) or `crm_simulate -x FILE`",
   CIB_server: REMOTE_CLUSTER_ADVICE,
   CIB_port: REMOTE_CLUSTER_ADVICE,
   CIB_user: "run the command as that user",
@@ -21,13 +20,4 @@ export function refuseUnsupportedEnvironment(environment: Environment): void {
     if (environment[name] === undefined) continue;
     throw notSupported(`the environment variable ${name}`, `unset it to work on the live cluster, or ${alternative}`);
   }
-}
-
-/**
- * The environment for `crm_mon`. Debian's redis, galera and rabbitmq-cluster agents pipe the live CIB into it through
- * `CIB_file=<(cibadmin -Q)`, only to skip schema validation. The live status is the correct answer to such a call.
- */
-export function withoutAgentPipe(environment: Environment): Environment {
-  const isAgentPipe = environment.OCF_RESOURCE_INSTANCE !== undefined && environment.CIB_file?.startsWith("/dev/fd/");
-  return isAgentPipe ? { ...environment, CIB_file: undefined } : environment;
 }

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { refuseUnsupportedEnvironment, withoutAgentPipe } from "../common/cib-environment.js";
+import { refuseUnsupportedEnvironment } from "../common/cib-environment.js";
 import { asCommandError, CommandError, errorLines } from "../common/command-error.js";
 import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -19,6 +19,9 @@ export async function crmMon(argv: readonly string[]): Promise<number> {
   let options: MonOptions | undefined;
   try {
     options = readMonOptions(argv, canShowScreen());
+    // A file has no changes to follow. Pacemaker's crm_mon also prints it once.
+    if (process.env.CIB_file !== undefined && (options.action === "live" || options.action === "follow"))
+      options = { ...options, action: "once", daemonize: false };
     if (options.action === "live" || options.daemonize) refuseUnsupportedEnvironment(process.env);
     if (options.daemonize && !process.env[DAEMONIZED_VARIABLE]) return daemonize(argv, options);
     return await run(options, terminal);
@@ -73,11 +76,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   const colour =
     outputTo === undefined && process.stdout.isTTY === true && !process.env.NO_COLOR && process.env.TERM !== "dumb";
   const agent = options.agent && new (await import("./external-agent.js")).ExternalAgent(options.agent);
-  const session = new Session(
-    terminal,
-    { force: false, yes: false, no: false, wait: false, colour },
-    withoutAgentPipe(process.env),
-  );
+  const session = new Session(terminal, { force: false, yes: false, no: false, wait: false, colour });
   const print = (state: Awaited<ReturnType<Session["state"]>>) => {
     const { lines, exitCode } = renderStatus(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);

@@ -1,5 +1,5 @@
 /**
- * `crm cib`: manages shadow CIBs (cli/operations/shadow-cib.ts), private copies of the configuration for testing
+ * `crm cib`: manages shadow CIBs (cli/operations/backends/shadow.ts), private copies of the configuration for testing
  * changes.
  */
 import { isDeepStrictEqual } from "node:util";
@@ -8,9 +8,9 @@ import { formatVersion } from "../../core/cib/revision.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { ShadowCib, shadowNames } from "../operations/backends/shadow.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
-import { ShadowCib, shadowNames } from "../operations/shadow-cib.js";
 import type { Commands, Invocation } from "./command.js";
 import { formatChanges } from "./configure/change-lines.js";
 import { readConfiguration } from "./configure/reader.js";
@@ -52,7 +52,7 @@ async function createShadow({ args, session }: Invocation): Promise<number> {
   await checkNameIsFree(name, session, flags.includes("force"));
   const live = await session.liveState();
   const { configuration } = live.revision;
-  await new ShadowCib(name).create(
+  await new ShadowCib(name, session).create(
     flags.includes("empty") ? EMPTY_CONFIGURATION : configuration,
     live,
     flags.includes("withstatus"),
@@ -70,7 +70,7 @@ async function checkNameIsFree(name: string, { options }: Session, force: boolea
 async function useShadow({ args, session }: Invocation): Promise<number> {
   const [name] = args;
   // Reading the shadow throws if it does not exist.
-  if (name !== undefined && name !== "live") await new ShadowCib(name).overlay(await session.liveState());
+  if (name !== undefined && name !== "live") await new ShadowCib(name, session).state();
   switchToShadow(name === "live" ? undefined : name, session);
   return ExitCode.ok;
 }
@@ -85,7 +85,7 @@ function switchToShadow(name: string | undefined, session: Session): void {
 function selectedShadow({ args, session }: Invocation): ShadowCib {
   const name = args[0] ?? session.shadow;
   if (name === undefined) throw usageError("specify a shadow CIB; see `crm cib list`");
-  return new ShadowCib(name);
+  return new ShadowCib(name, session);
 }
 
 async function diff(call: Invocation): Promise<number> {
@@ -123,8 +123,8 @@ async function reset(call: Invocation): Promise<number> {
   const shadow = selectedShadow(call);
   const live = await call.session.liveState();
   // Reading the shadow throws if it does not exist.
-  await shadow.overlay(live);
-  await shadow.write(live.revision.configuration, live.revision.version, live);
+  await shadow.text();
+  await shadow.create(live.revision.configuration, live);
   call.session.info(`copied live CIB to '${shadow.name}'`);
   return ExitCode.ok;
 }
@@ -145,7 +145,7 @@ async function importFile({ args, session }: Invocation): Promise<number> {
   const readOptions = { file, method: "replace", checkAgents: false, dropInvalid: session.options.force } as const;
   const { configuration, warnings } = await readConfiguration(await readText(file), live, readOptions);
   for (const warning of warnings) session.warn(warning);
-  await new ShadowCib(name).create(configuration, live);
+  await new ShadowCib(name, session).create(configuration, live);
   session.info(`${name} shadow CIB created`);
   return ExitCode.ok;
 }

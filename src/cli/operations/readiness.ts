@@ -30,7 +30,7 @@ export async function stateWithFreshReadiness(session: Session): Promise<Cluster
 
 /** Throws CommandError if the work would start a running resource on a node that is not ready, unless it is forced. */
 export async function requireReadyTargets(session: Session, work: PlannedWork): Promise<void> {
-  if (session.options.force || session.shadow !== undefined) return;
+  if (session.options.force || !session.isLive) return;
   const state = await stateWithFreshReadiness(session);
   if (!Object.values(state.status.nodes).some(({ attributes }) => hasProblem(attributes))) return;
   const obstacles = await findObstacles(state, work);

@@ -1,5 +1,5 @@
 /**
- * The context of a command: the connection to the local daemon, the terminal and the common options.
+ * The context of a command: the CIB that it works on (backends/), the terminal and the common options.
  *
  * A session converts the daemon's errors to CommandError and confirms destructive actions. `--yes` and `--force`
  * confirm, `--no` declines, and without a terminal the command fails instead of guessing.
@@ -12,12 +12,15 @@ import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../../core/protocol/client-api.js";
+import { problemText } from "../../formats/common/problem.js";
+import type { XmlElement } from "../../formats/xml/element.js";
 import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-environment.js";
 import { asCommandError, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
 import type { Terminal } from "../common/terminal.js";
+import { type CibBackend, type CibXml, needsLiveCluster } from "./backends/backend.js";
+import { LiveCib } from "./backends/live.js";
 import { PendingChanges } from "./pending-changes.js";
-import type { ShadowCib } from "./shadow-cib.js";
 
 export interface CommonOptions {
   readonly force: boolean;
@@ -51,6 +54,9 @@ export class Session {
   private lastVersion: RevisionVersion | undefined;
   /** The name of the active shadow CIB; undefined for the live configuration. */
   shadow: string | undefined;
+  /** The CIB file that replaces the live cluster. While it is set, the session never connects to the daemon. */
+  readonly file: string | undefined;
+  private fileBackend: CibBackend | undefined;
   /** The report whose journal is read; undefined for the daemon's journal. */
   report: string | undefined;
   /** The filter that `crm history` applies. */
@@ -71,6 +77,7 @@ export class Session {
     readonly environment: Environment = process.env,
   ) {
     this.shadow = commandOptions.cib ?? (environment.CIB_shadow || undefined);
+    this.file = environment.CIB_file;
     this.report = commandOptions.history;
   }
 
@@ -98,16 +105,32 @@ export class Session {
     this.terminal.printError(`WARNING: ${text}`);
   }
 
-  /** The cluster state, with the configuration of the active shadow CIB if there is one. */
-  async state(): Promise<ClusterState> {
-    const live = await this.liveState();
-    return this.shadow === undefined ? live : (await openShadow(this.shadow)).overlay(live);
+  /** Whether commands act on the running cluster, rather than on a shadow CIB or a file. */
+  get isLive(): boolean {
+    return this.shadow === undefined && this.file === undefined;
   }
 
+  /** The state of the selected CIB. */
+  async state(): Promise<ClusterState> {
+    return (await this.backend()).state();
+  }
+
+  /** Like `state`, but ignores an active shadow CIB. */
   async liveState(): Promise<ClusterState> {
-    const response = await this.exchange({ kind: "get-state" });
-    if (response.kind === "state") return response.state;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the cluster state");
+    return (await this.liveBackend()).state();
+  }
+
+  /** The selected CIB as XML, with its status. For a file, this is the file's own XML. */
+  async readCibXml(): Promise<CibXml> {
+    return (await this.backend()).readXml();
+  }
+
+  /**
+   * Validates and writes a changed copy of `base`, the result of `readCibXml`. Throws CommandError: exit code 78 if it
+   * is invalid, 103 if the CIB has changed since `base`. The live cluster takes only the `<configuration>`.
+   */
+  async writeCibXml(element: XmlElement, base: CibXml, comment = "replace the CIB"): Promise<void> {
+    await (await this.backend()).writeXml(element, base, comment);
   }
 
   /** The configuration revisions stored on this node, oldest first. */
@@ -135,18 +158,14 @@ export class Session {
     this.changed = true;
   }
 
-  /** Sends a request and returns the daemon's message. With an active shadow CIB, applies it to the shadow instead. */
+  /** Applies a request to the selected CIB and returns its message. */
   async request(request: Request): Promise<string> {
-    if (this.shadow === undefined) return this.requestLive(request);
-    await (await openShadow(this.shadow)).apply(request, await this.liveState());
-    return "";
+    return (await this.backend()).request(request);
   }
 
-  /** Sends a request to the cluster, even with an active shadow CIB, and returns the daemon's message. */
+  /** Like `request`, but ignores an active shadow CIB. */
   async requestLive(request: Request): Promise<string> {
-    const response = await this.exchange(request);
-    this.changed ||= REQUEST_CLASSES[request.kind] !== "read";
-    return response.kind === "done" ? response.message : "";
+    return (await this.liveBackend()).request(request);
   }
 
   /**
@@ -223,7 +242,40 @@ export class Session {
     this.client = undefined;
   }
 
+  /** As in Pacemaker, a shadow CIB takes precedence over CIB_file. */
+  private async backend(): Promise<CibBackend> {
+    if (this.shadow === undefined) return this.liveBackend();
+    return new (await import("./backends/shadow.js")).ShadowCib(this.shadow, this);
+  }
+
+  /** The running cluster, or the file that stands in for it. */
+  private async liveBackend(): Promise<CibBackend> {
+    if (this.file !== undefined) {
+      this.fileBackend ??= new (await import("./backends/file.js")).CibFile(this.file);
+      return this.fileBackend;
+    }
+    return new LiveCib({
+      state: () => this.daemonState(),
+      request: async (request) => {
+        const response = await this.exchange(request);
+        this.changed ||= REQUEST_CLASSES[request.kind] !== "read";
+        return response.kind === "done" ? response.message : "";
+      },
+      validate: async (before, after) => {
+        const { requireValid } = await import("./staging.js");
+        for (const issue of await requireValid(before, after, !this.options.force)) this.warn(problemText(issue));
+      },
+    });
+  }
+
+  private async daemonState(): Promise<ClusterState> {
+    const response = await this.exchange({ kind: "get-state" });
+    if (response.kind === "state") return response.state;
+    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected the cluster state");
+  }
+
   private async exchange(request: Request): Promise<Response> {
+    if (this.file !== undefined) throw needsLiveCluster();
     const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
     if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
@@ -249,6 +301,7 @@ export class Session {
   }
 
   private async connect(): Promise<ClusterClient> {
+    if (this.file !== undefined) throw needsLiveCluster();
     refuseUnsupportedEnvironment(this.environment);
     const { ClusterClient } = await import("../../client/cluster-client.js");
     // An interactive shell can outlive the daemon, so reconnect if necessary.
@@ -256,10 +309,6 @@ export class Session {
     this.client ??= await ClusterClient.open();
     return this.client;
   }
-}
-
-async function openShadow(name: string): Promise<ShadowCib> {
-  return new (await import("./shadow-cib.js")).ShadowCib(name);
 }
 
 function connectionError(error: unknown): CommandError {

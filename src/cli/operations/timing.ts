@@ -28,7 +28,7 @@ export async function setTiming({ session, line }: CommandContext, setting: stri
   requireTiming(setting);
   const edit = { kind: "property", set: { timing: setting }, remove: [] } as const;
   await session.request({ kind: "edit", edit, comment: line });
-  if (session.shadow === undefined) await waitForTiming(session);
+  if (session.isLive) await waitForTiming(session);
 }
 
 /** Waits until the change of the token is complete. Throws CommandError (exit code 124) after five minutes. */

@@ -10,8 +10,8 @@ import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runCrmLine } from "../crm/main.js";
+import { ShadowCib } from "../operations/backends/shadow.js";
 import type { Session } from "../operations/session.js";
-import { ShadowCib } from "../operations/shadow-cib.js";
 import { runTool, type Tool } from "../operations/tool.js";
 
 const CRM_SHADOW: Tool = {
@@ -70,15 +70,15 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
       return exitCode === ExitCode.ok ? activateShadow(name, options, session) : exitCode;
     }
     case "switch":
-      await new ShadowCib(name).text();
+      await new ShadowCib(name, session).text();
       return activateShadow(name, options, session);
     default:
       return runCrm(session, "cib", command, name);
   }
 }
 
-function activeShadow({ shadow }: Session): ShadowCib {
-  if (shadow !== undefined) return new ShadowCib(shadow);
+function activeShadow(session: Session): ShadowCib {
+  if (session.shadow !== undefined) return new ShadowCib(session.shadow, session);
   throw new CommandError(ExitCode.noSuchObject, "no shadow CIB is active: set the environment variable CIB_shadow");
 }
 

@@ -6,9 +6,11 @@ import { type ClusterSnapshot, leaseInput } from "../scheduler/snapshot.js";
 
 /** The result does not contain the values of secrets. `now` is in milliseconds since 1970. */
 export function extractSchedulerInput(
-  { revision, status, layout, quorate }: ClusterState,
+  { revision, status, layout, quorate, recorded }: ClusterState,
   now: number,
 ): ClusterSnapshot {
   const { configuration } = revision;
-  return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...leaseInput(status, layout), now };
+  // A file does not say whether leases can be relied on.
+  const details = recorded ? { recorded } : leaseInput(status, layout);
+  return { configuration, status, nodeIds: nodeIdsByName(layout), quorate, ...details, now };
 }

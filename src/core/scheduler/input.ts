@@ -36,6 +36,9 @@ export interface ScheduleInput {
   readonly now: number;
 }
 
+/** The status section of a CIB file. It has details that a `ClusterStatus` cannot hold, so the scheduler prefers it. */
+export type RecordedStatus = Pick<ScheduleInput, "nodes" | "states" | "tickets" | "haveWatchdog" | "hadQuorum">;
+
 /** Pacemaker Explained, "Node State". An absent field was never reported. */
 export interface NodeStateInput {
   readonly name: NodeName;

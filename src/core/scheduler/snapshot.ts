@@ -17,6 +17,7 @@ import {
   type LeaseExpiry,
   type NodeStateInput,
   type OperationHistory,
+  type RecordedStatus,
   type ResourceHistory,
   type ScheduleInput,
 } from "./input.js";
@@ -25,6 +26,8 @@ import {
 export interface ClusterSnapshot {
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
+  /** Takes the place of `status` if the cluster was read from a CIB file. Never stored. */
+  readonly recorded?: RecordedStatus;
   /** All nodes of the cluster with their numeric ids. */
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;
@@ -51,6 +54,7 @@ export function leaseInput(
 export function snapshotToInput({
   configuration,
   status,
+  recorded,
   nodeIds,
   quorate,
   leases,
@@ -74,6 +78,7 @@ export function snapshotToInput({
     globalCallIds: true,
     ...(leases ? { leases } : {}),
     ...(twoNode ? { twoNode } : {}),
+    ...(recorded && { ...recorded, globalCallIds: false }),
     now,
   };
 }

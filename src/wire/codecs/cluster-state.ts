@@ -11,7 +11,7 @@ import { membershipConfig } from "./membership-config.js";
 import { revision } from "./revision.js";
 import { clusterStatus } from "./status.js";
 
-export const clusterState = record<ClusterState>({
+export const clusterState = record<Omit<ClusterState, "recorded">>({
   cluster: text,
   self: text,
   version: text,

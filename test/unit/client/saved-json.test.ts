@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseJournal, parseSavedStatus, parseSchedulerInput } from "../../../src/client/saved-json.js";
+import { parseJournal, parseSchedulerInput } from "../../../src/client/saved-json.js";
 
 const id = { view: { epoch: 1, node: "lb1", incarnation: 1 }, number: 1 };
 const entry = (event: object) => ({ id, time: 0, node: "lb1", event });
@@ -12,7 +12,6 @@ test("a malformed file is rejected with the path of the invalid field", () => {
     () => parseJournal(JSON.stringify([entry({ kind: "link", peer: "lb2", link: -1 })])),
     /0: event\.link\.link: expected a non-negative integer/,
   );
-  assert.throws(() => parseSavedStatus('{"status": 7}'), /^Error: status: /);
   assert.throws(() => parseSchedulerInput('{"configuration": {}}'), /^Error: configuration: /);
 });
 

@@ -7,6 +7,7 @@
 import { asCommandError, errorLines } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Terminal } from "../../common/terminal.js";
+import { needsLiveCluster } from "../../operations/backends/backend.js";
 import type { Session } from "../../operations/session.js";
 import { commandName } from "../command.js";
 import { preference } from "../preferences.js";
@@ -21,6 +22,9 @@ import {
   mergeOptions,
   parseCommandLine,
 } from "./parser.js";
+
+/** These act on the machine or its peers without the daemon's socket, so the session cannot refuse them for a file. */
+const HOST_LEVELS = ["cluster", "corosync", "setup", "report"];
 
 export interface LineContext {
   /** The current level, or undefined at the top. */
@@ -84,6 +88,7 @@ async function runCommand(
     session.print([commandHelp(fullName, command).trimEnd()]);
     return ExitCode.ok;
   }
+  if (session.file !== undefined && HOST_LEVELS.includes(level ?? name)) throw needsLiveCluster();
   session.beginCommand(effectiveOptions(mergeOptions(context.options, parsed.common)));
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";

@@ -101,13 +101,13 @@ async function showOperationsBetween(
 
 /** `transition save [N] [NAME]`: saves the configuration of a transition as a shadow CIB. */
 export async function saveAsShadow(reference: string, { args, session }: Invocation): Promise<number> {
-  const { ShadowCib, shadowNames } = await import("../../operations/shadow-cib.js");
+  const { ShadowCib, shadowNames } = await import("../../operations/backends/shadow.js");
   const { revision } = await resolveSnapshot(reference, session);
   const name = args[0] ?? `revision-${formatVersion(revision.version)}`;
   if ((await shadowNames()).includes(name) && !session.options.force)
     throw usageError(`shadow CIB ${name} already exists; choose another name or add --force`);
   const live = await session.liveState();
-  await new ShadowCib(name).create(revision.configuration, live);
+  await new ShadowCib(name, session).create(revision.configuration, live);
   const ageNote = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
   session.info(`${name} shadow CIB created${ageNote}; to use it, run: crm -c ${name}`);
   return ExitCode.ok;

@@ -23,7 +23,7 @@ export async function setUpLoadBalancer(call: Invocation): Promise<number> {
   const { session } = call;
   const options = parseOptions(call.options);
   const dryRun = call.options.dryRun === true;
-  if (session.shadow !== undefined || session.pendingChanges.hasChanges)
+  if (!session.isLive || session.pendingChanges.hasChanges)
     throw usageError("this command changes the live cluster: leave the shadow CIB or commit your changes first");
   const state = await session.state();
   const mode = chooseMode(state);

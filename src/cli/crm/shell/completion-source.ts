@@ -6,8 +6,8 @@ import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
 import { type Configuration, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { CommandError } from "../../common/command-error.js";
+import { shadowNames } from "../../operations/backends/shadow.js";
 import type { Session } from "../../operations/session.js";
-import { shadowNames } from "../../operations/shadow-cib.js";
 
 /** The source of the names that can be completed. */
 export interface CompletionSource {

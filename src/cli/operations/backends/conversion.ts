@@ -1,0 +1,71 @@
+/** Converts between CIB XML and the cluster state that commands work on. */
+import { isDeepStrictEqual } from "node:util";
+import { buildSchedulerInput } from "../../../client/scheduler-input.js";
+import type { Configuration } from "../../../core/cib/configuration.js";
+import { restoreIds } from "../../../core/cib/editing/restore-ids.js";
+import { nodeIdsByName } from "../../../core/cib/membership-config.js";
+import type { RevisionVersion } from "../../../core/cib/revision.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { schedulerInputElement } from "../../../formats/cib-xml/print-status.js";
+import { printCib } from "../../../formats/cib-xml/printer.js";
+import { type CibDocument, type ReadCibOptions, readCib } from "../../../formats/cib-xml/reader.js";
+import { formatProblem, problemText } from "../../../formats/common/problem.js";
+import type { XmlElement } from "../../../formats/xml/element.js";
+import { printXml } from "../../../formats/xml/printer.js";
+import { formatDate } from "../../../status/text/date.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+
+/** The whole CIB, with its status and passwords but without the values of secrets. */
+export function stateElement(state: ClusterState): XmlElement {
+  const { version, time, author, configuration } = state.revision;
+  return schedulerInputElement(
+    { ...buildSchedulerInput(state, Date.now()), configuration },
+    {
+      admin_epoch: String(version.epoch),
+      epoch: String(version.number),
+      num_updates: "0",
+      "cib-last-written": formatDate(time),
+      "update-user": author,
+    },
+  );
+}
+
+export function versionOf(attributes: XmlElement["attributes"]): RevisionVersion {
+  return { epoch: Number(attributes.admin_epoch) || 0, number: Number(attributes.epoch) || 0 };
+}
+
+/** Throws CommandError (exit code 78) with the position of each problem. */
+export function parseText(text: string, file: string, options?: ReadCibOptions): CibDocument {
+  const document = readCib(text, file, options);
+  if (document.problems.length === 0) return document;
+  throw new CommandError(ExitCode.invalidConfiguration, document.problems.map(formatProblem).join("\n"));
+}
+
+/** Like `parseText`, for XML that the user has not seen as a whole, so that positions would not help. */
+export function parseElement(element: XmlElement, options?: ReadCibOptions): CibDocument {
+  const document = readCib(printXml(element), "", options);
+  if (document.problems.length === 0) return document;
+  throw new CommandError(ExitCode.invalidConfiguration, document.problems.map(problemText).join("\n"));
+}
+
+/**
+ * Adapts a configuration that was read from XML to the cluster: drops the ids and XML notes that only the round trip
+ * through XML has added. Returns the cluster's own configuration object if nothing else differs.
+ */
+export function rebasedConfiguration(parsed: Configuration, { revision, layout }: ClusterState): Configuration {
+  const base = revision.configuration;
+  const print = (configuration: Configuration) => printCib(configuration, { nodeIds: nodeIdsByName(layout) });
+  const exact = withoutEmptyNodes(parsed);
+  const text = print(exact);
+  if (text === print(base)) return base;
+  const { xmlNotes: _notes, ...restored } = restoreIds(exact, base);
+  const minimal = { ...restored, ...(base.xmlNotes ? { xmlNotes: base.xmlNotes } : {}) };
+  return print(minimal) === text ? minimal : exact;
+}
+
+/** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */
+export function withoutEmptyNodes(configuration: Configuration): Configuration {
+  const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: {} }));
+  return { ...configuration, nodes: Object.fromEntries(nodes) };
+}

@@ -1,0 +1,88 @@
+/** Applies changes to the XML of a CIB file, leaving everything else in it as it is. */
+import type { Configuration } from "../../../core/cib/configuration.js";
+import type { Request } from "../../../core/protocol/client-api.js";
+import { makeXmlId } from "../../../formats/cib-xml/ids.js";
+import { CIB_SCHEMA, configurationElement } from "../../../formats/cib-xml/printer.js";
+import type { CibDocument } from "../../../formats/cib-xml/reader.js";
+import { upgradeCib } from "../../../formats/cib-xml/upgrade.js";
+import { applyNotes } from "../../../formats/cib-xml/xml-notes.js";
+import { childOf, element, type XmlElement } from "../../../formats/xml/element.js";
+import { printXml } from "../../../formats/xml/printer.js";
+import { noSuchObject } from "../../common/command-error.js";
+import { versionOf } from "./conversion.js";
+
+/** Replaces the `<configuration>` of `cib`, whose parsed form is `document`. */
+export function withConfiguration(cib: XmlElement, document: CibDocument, configuration: Configuration): XmlElement {
+  // The notes were computed with every node present and without node ids, and apply only to the same form.
+  const emptyNodes = Object.fromEntries(
+    Object.keys(document.configuration.nodes).map((name) => [name, { attributes: {} }]),
+  );
+  const canonical = configurationElement({ ...configuration, nodes: { ...emptyNodes, ...configuration.nodes } }, {});
+  const section = applyNotes(canonical, configuration.xmlNotes ?? document.configuration.xmlNotes ?? []);
+  // The model has only the current syntax, which an old schema would reject.
+  const isUpgraded = /^pacemaker-[012]\./.test(cib.attributes["validate-with"] ?? "") && upgradeCib(cib) !== cib;
+  const attributes = { ...cib.attributes, ...(isUpgraded ? { "validate-with": CIB_SCHEMA } : {}) };
+  return withChild({ ...cib, attributes }, section, () => section);
+}
+
+/** Changes a node's transient attributes. Like Pacemaker, adds the node's `<node_state>` if there is none. */
+export function withTransientAttributes(
+  cib: XmlElement,
+  { nodes }: CibDocument,
+  { node, set, remove }: Extract<Request, { kind: "set-status-attributes" }>,
+): XmlElement {
+  const id = nodes.find(({ name }) => name === node)?.id;
+  if (id === undefined) throw noSuchObject(`the CIB has no node "${node}"`);
+  const changePairs = (pairs: XmlElement) =>
+    Object.entries(set).reduce(
+      (parent, [name, value]) =>
+        withChild(
+          parent,
+          element("nvpair", { id: makeXmlId("status", id, name.replace("#", ".")), name }),
+          (pair) => ({ ...pair, attributes: { ...pair.attributes, value } }),
+          "name",
+        ),
+      {
+        ...pairs,
+        children: pairs.children.filter(({ attributes }) => !remove.includes(attributes.name ?? "")),
+      } as XmlElement,
+    );
+  const changeState = (state: XmlElement) =>
+    withChild(state, element("transient_attributes", { id }), (transient) =>
+      withChild(transient, element("instance_attributes", { id: `status-${id}` }), changePairs),
+    );
+  return withChild(cib, element("status"), (status) =>
+    withChild(status, element("node_state", { id, uname: node }), changeState, "id"),
+  );
+}
+
+/** Changes the first child that has the tag of `initial` and its value of `key`, or else appends `initial`, changed. */
+function withChild(
+  parent: XmlElement,
+  initial: XmlElement,
+  change: (child: XmlElement) => XmlElement,
+  key?: string,
+): XmlElement {
+  const existing = parent.children.find(
+    ({ tag, attributes }) => tag === initial.tag && (key === undefined || attributes[key] === initial.attributes[key]),
+  );
+  const children = existing
+    ? parent.children.map((child) => (child === existing ? change(child) : child))
+    : [...parent.children, change(initial)];
+  return { ...parent, children };
+}
+
+/**
+ * Counts a change (Pacemaker Explained, "CIB Properties"): `epoch` for the configuration, `num_updates` for the status.
+ * A version that the caller has raised is kept.
+ */
+export function withNextVersion(after: XmlElement, before: XmlElement): XmlElement {
+  const [old, given] = [versionOf(before.attributes), versionOf(after.attributes)];
+  if (given.epoch > old.epoch || (given.epoch === old.epoch && given.number > old.number)) return after;
+  const [oldSection, newSection] = [before, after].map((cib) => printXml(childOf(cib, "configuration") ?? cib));
+  const counters =
+    oldSection === newSection
+      ? { epoch: String(old.number), num_updates: String((Number(before.attributes.num_updates) || 0) + 1) }
+      : { epoch: String(old.number + 1), num_updates: "0" };
+  return { ...after, attributes: { ...after.attributes, admin_epoch: String(old.epoch), ...counters } };
+}

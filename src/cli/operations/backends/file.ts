@@ -1,0 +1,137 @@
+/**
+ * A CIB in an XML file, selected by the environment variable CIB_file. Nothing here contacts a daemon.
+ *
+ * Like Pacemaker, a write checks structure and references, but not agents, membership or fencing: a file may be
+ * incomplete, or meant for another cluster. The exit codes are those of Pacemaker's cibadmin.
+ */
+import { readFileSync, statSync } from "node:fs";
+import { applyEdit } from "../../../core/cib/editing/edits.js";
+import { isSameVersion } from "../../../core/cib/revision.js";
+import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import type { CibDocument } from "../../../formats/cib-xml/reader.js";
+import { problemText } from "../../../formats/common/problem.js";
+import type { XmlElement } from "../../../formats/xml/element.js";
+import { printXml } from "../../../formats/xml/printer.js";
+import { readXml } from "../../../formats/xml/reader.js";
+import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
+import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
+import { parseElement, parseText, versionOf } from "./conversion.js";
+import { withConfiguration, withNextVersion, withTransientAttributes } from "./file-edits.js";
+import { documentState } from "./file-state.js";
+import { rewriteFile } from "./rewrite-file.js";
+
+/** XML is passed through, so it may hold bundles, which the model cannot. */
+const STRUCTURE_ONLY = { notes: false, reportBundle: () => undefined };
+
+export class CibFile implements CibBackend {
+  /** The content of a pipe, which can be read only once. */
+  private pipedText: string | undefined;
+
+  constructor(readonly path: string) {}
+
+  async state(): Promise<ClusterState> {
+    return documentState(parseText(await this.text(), this.path));
+  }
+
+  async readXml(): Promise<CibXml> {
+    const text = await this.text();
+    const { attributes } = parseText(text, this.path, STRUCTURE_ONLY);
+    return { element: rootOf(text), version: versionOf(attributes) };
+  }
+
+  async writeXml(element: XmlElement, base: CibXml): Promise<void> {
+    await this.update((cib) => {
+      if (printXml(cib) !== printXml(base.element)) throw this.conflict();
+      return element;
+    });
+  }
+
+  async request(request: Request): Promise<string> {
+    if (request.kind === "confirm-configuration") return "";
+    let message = "";
+    await this.update((cib, parse) => {
+      switch (request.kind) {
+        case "replace-configuration":
+          if (request.base && !isSameVersion(request.base, versionOf(cib.attributes))) throw this.conflict();
+          return withConfiguration(cib, parse(), request.configuration);
+        case "edit": {
+          const document = parse();
+          const nodes = document.nodes.map(({ name }) => name);
+          const edited = applyEdit(document.configuration, request.edit, nodes);
+          if (edited.kind === "refused") throw new CommandError(refusalExitCode(edited.code), edited.message);
+          message = edited.message;
+          return withConfiguration(cib, document, edited.configuration);
+        }
+        case "set-status-attributes":
+          return withTransientAttributes(cib, parse(), request);
+        default:
+          throw this.unsupportedRequest();
+      }
+    });
+    return message;
+  }
+
+  /** The content of the file. Throws CommandError (exit code 105) if it does not exist. */
+  async text(): Promise<string> {
+    try {
+      const text = this.pipedText ?? readFileSync(this.path, "utf8");
+      if (!statSync(this.path).isFile()) this.pipedText = text;
+      return text;
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      if (code === "ENOENT") throw await this.notFound();
+      throw new CommandError(ExitCode.invalidConfiguration, `cannot read ${this.path}: ${message}`);
+    }
+  }
+
+  protected async notFound(): Promise<CommandError> {
+    return noSuchObject(
+      `the file '${this.path}' in CIB_file does not exist; to create it, run: cibadmin --empty > FILE`,
+    );
+  }
+
+  protected unsupportedRequest(): CommandError {
+    return needsLiveCluster();
+  }
+
+  protected versioned(after: XmlElement, before: XmlElement): XmlElement {
+    return withNextVersion(after, before);
+  }
+
+  /** Returns false, and writes nothing, if the file no longer contains `expected`. */
+  protected async store(text: string, expected: string): Promise<boolean> {
+    return rewriteFile(this.path, text, expected);
+  }
+
+  /** Reads, changes, checks and writes the file. Starts again if another process has written it in the meantime. */
+  private async update(change: (cib: XmlElement, parse: () => CibDocument) => XmlElement): Promise<void> {
+    for (;;) {
+      const text = await this.text();
+      const { warnings } = parseText(text, this.path, STRUCTURE_ONLY);
+      const before = rootOf(text);
+      const after = change(before, () => parseText(text, this.path));
+      if (printXml(after) === printXml(before)) return;
+      refuseNewWarnings(parseElement(after, STRUCTURE_ONLY).warnings.map(problemText), warnings.map(problemText));
+      if (await this.store(printXml(this.versioned(after, before)), text)) return;
+    }
+  }
+
+  private conflict(): CommandError {
+    return new CommandError(ExitCode.outdated, `${this.path} was changed concurrently; run the command again`);
+  }
+}
+
+/** The reader ignores dangling references with a warning, but Pacemaker does not let a change introduce one. */
+function refuseNewWarnings(after: readonly string[], before: readonly string[]): void {
+  const added = after.filter((warning) => warning.startsWith("unknown resource") && !before.includes(warning));
+  if (added.length === 0) return;
+  const reasons = added.map((warning) => `a constraint refers to the ${warning.replace(/;.*/, "")}`);
+  throw new CommandError(ExitCode.invalidConfiguration, reasons.join("\n"));
+}
+
+function rootOf(text: string): XmlElement {
+  const result = readXml(text);
+  if (result.kind === "error") throw new CommandError(ExitCode.invalidConfiguration, result.message);
+  return result.root;
+}

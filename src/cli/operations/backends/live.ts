@@ -1,0 +1,50 @@
+/** The CIB of the running cluster. Agents call tools often, so the XML code is loaded on demand. */
+import { formatVersion, isSameVersion } from "../../../core/cib/revision.js";
+import { type ClusterState, confirmationRequest, type Request } from "../../../core/protocol/client-api.js";
+import type { XmlElement } from "../../../formats/xml/element.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { CibBackend, CibXml } from "./backend.js";
+
+interface Connection {
+  state(): Promise<ClusterState>;
+  request(request: Request): Promise<string>;
+  /** Throws CommandError if `after` has new errors. */
+  validate(before: ClusterState, after: ClusterState["revision"]["configuration"]): Promise<void>;
+}
+
+export class LiveCib implements CibBackend {
+  constructor(private readonly connection: Connection) {}
+
+  state(): Promise<ClusterState> {
+    return this.connection.state();
+  }
+
+  request(request: Request): Promise<string> {
+    return this.connection.request(request);
+  }
+
+  async readXml(): Promise<CibXml> {
+    const [state, { stateElement }] = await Promise.all([this.state(), import("./conversion.js")]);
+    return { element: stateElement(state), version: state.revision.version };
+  }
+
+  /** Writes only the `<configuration>`. The cluster maintains the status and the version itself. */
+  async writeXml(element: XmlElement, base: CibXml, comment: string): Promise<void> {
+    const [state, { parseElement, rebasedConfiguration }] = await Promise.all([
+      this.state(),
+      import("./conversion.js"),
+    ]);
+    const { version, configuration: before } = state.revision;
+    if (!isSameVersion(version, base.version)) {
+      const change = `from version ${formatVersion(base.version)} to ${formatVersion(version)}`;
+      throw new CommandError(ExitCode.outdated, `the configuration changed ${change}; run the command again`);
+    }
+    const configuration = rebasedConfiguration(parseElement(element).configuration, state);
+    if (configuration === before) await this.request(confirmationRequest(state));
+    else {
+      await this.connection.validate(state, configuration);
+      await this.request({ kind: "replace-configuration", configuration, base: version, comment });
+    }
+  }
+}

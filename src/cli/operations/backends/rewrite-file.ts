@@ -1,0 +1,50 @@
+/** Replaces the content of a user's file. The calls are synchronous, to keep the check close to the write. */
+import * as fs from "node:fs";
+import { dirname, join } from "node:path";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+
+/**
+ * Writes atomically, follows symbolic links, and keeps the mode and the owner. Returns false, and writes nothing, if
+ * the file no longer contains `expected`. Throws CommandError (exit code 1) if the file is not writable.
+ *
+ * The file is overwritten in place if a new file cannot stand in for it: if it has hard links, if its directory is
+ * read-only, or if it belongs to another user.
+ */
+export function rewriteFile(path: string, text: string, expected: string): boolean {
+  let temporary: string | undefined;
+  try {
+    const stats = fs.statSync(path);
+    if (!stats.isFile()) throw new Error("not a regular file");
+    fs.accessSync(path, fs.constants.W_OK);
+    const target = stats.nlink === 1 ? fs.realpathSync(path) : path;
+    temporary = join(dirname(target), `.cib-${crypto.randomUUID()}`);
+    const isAtomic = stats.nlink === 1 && createLike(temporary, text, stats);
+    if (fs.readFileSync(target, "utf8") !== expected) return false;
+    if (isAtomic) fs.renameSync(temporary, target);
+    else fs.writeFileSync(target, text);
+    return true;
+  } catch (error) {
+    throw new CommandError(ExitCode.error, `cannot write ${path}: ${(error as Error).message}`);
+  } finally {
+    if (temporary !== undefined && fs.existsSync(temporary)) fs.rmSync(temporary);
+  }
+}
+
+/** Returns false if the caller may not create the file or give it this owner. */
+function createLike(path: string, text: string, { uid, gid, mode }: fs.Stats): boolean {
+  let descriptor: number | undefined;
+  try {
+    descriptor = fs.openSync(path, "wx", 0o600);
+    fs.fchownSync(descriptor, uid, gid);
+    fs.fchmodSync(descriptor, mode);
+    fs.writeFileSync(descriptor, text);
+    fs.fsyncSync(descriptor);
+    return true;
+  } catch (error) {
+    if (["EACCES", "EPERM"].includes((error as NodeJS.ErrnoException).code ?? "")) return false;
+    throw error;
+  } finally {
+    if (descriptor !== undefined) fs.closeSync(descriptor);
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Shadow CIBs: named CIB files, which `crm -c NAME` and CIB_shadow select. As in crm_shadow(8), the file is
+ * `shadow.NAME` in $CIB_shadow_dir or ~/.cib. It contains passwords, so only its owner can read it.
+ *
+ * A shadow differs from another CIB file in two ways. It keeps the version from which it was copied, so that a commit
+ * cannot overwrite later changes. And unless it was saved with a status, it shows the status of the live cluster.
+ */
+import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import type { Configuration } from "../../../core/cib/configuration.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
+import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import { element, type XmlElement } from "../../../formats/xml/element.js";
+import { printXml } from "../../../formats/xml/printer.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { rebasedConfiguration, stateElement } from "./conversion.js";
+import { CibFile } from "./file.js";
+
+const SHADOW_PREFIX = "shadow.";
+
+export class ShadowCib extends CibFile {
+  /** `origin` is the CIB that the shadow is a copy of. */
+  constructor(
+    readonly name: string,
+    private readonly origin: { liveState(): Promise<ClusterState> },
+  ) {
+    super(join(shadowDirectory(), `${SHADOW_PREFIX}${name}`));
+    if (!/^[\w.-]+$/.test(name))
+      throw usageError(`invalid shadow CIB name '${name}': use letters, digits, '.', '-' and '_'`);
+  }
+
+  override async state(): Promise<ClusterState> {
+    const own = await super.state();
+    if (hasStatus(own)) return own;
+    try {
+      return await this.overlay(await this.origin.liveState());
+    } catch (error) {
+      if (error instanceof CommandError && error.exitCode === ExitCode.disconnected) return own;
+      throw error;
+    }
+  }
+
+  override async request(request: Request): Promise<string> {
+    if (request.kind === "set-status-attributes" && !hasStatus(await super.state())) throw this.unsupportedRequest();
+    return super.request(request);
+  }
+
+  /** Returns `live` with this shadow's configuration and version. */
+  async overlay(live: ClusterState): Promise<ClusterState> {
+    const { version, configuration: parsed } = (await super.state()).revision;
+    return { ...live, revision: { ...live.revision, version, configuration: rebasedConfiguration(parsed, live) } };
+  }
+
+  /** Creates or overwrites the shadow CIB. With `withStatus`, also saves the current status. */
+  async create(configuration: Configuration, live: ClusterState, withStatus = false): Promise<void> {
+    const cib = stateElement({ ...live, revision: { ...live.revision, configuration } });
+    const children = cib.children.map((child) => (child.tag === "status" && !withStatus ? element("status") : child));
+    await this.store(printXml({ ...cib, children }));
+  }
+
+  async delete(): Promise<void> {
+    await this.text();
+    await rm(this.path);
+  }
+
+  protected override async notFound(): Promise<CommandError> {
+    const nearest = nearestName(this.name, await shadowNames());
+    const hint =
+      nearest === undefined ? `; to create it, run: crm cib new ${this.name}` : ` (did you mean "${nearest}"?)`;
+    return noSuchObject(`shadow CIB ${this.name} does not exist${hint}`);
+  }
+
+  protected override unsupportedRequest(): CommandError {
+    return usageError(
+      `this command needs the live cluster, but the shadow CIB ${this.name} is active: omit --cib, or unset CIB_shadow`,
+    );
+  }
+
+  protected override versioned(after: XmlElement, { attributes }: XmlElement): XmlElement {
+    const { admin_epoch = "0", epoch = "0" } = attributes;
+    return { ...after, attributes: { ...after.attributes, admin_epoch, epoch } };
+  }
+
+  /** CIB_shadow_dir may be shared, so this never writes into an existing file or through a link. */
+  protected override async store(text: string, expected?: string): Promise<boolean> {
+    const temporary = join(shadowDirectory(), `.${crypto.randomUUID()}`);
+    try {
+      await mkdir(shadowDirectory(), { recursive: true, mode: 0o700 });
+      await writeFile(temporary, text, { mode: 0o600, flag: "wx" });
+      if (expected !== undefined && (await this.text()) !== expected) return false;
+      await rename(temporary, this.path);
+      return true;
+    } catch (error) {
+      throw new CommandError(ExitCode.cannotCreate, `cannot write ${this.path}: ${(error as Error).message}`);
+    } finally {
+      await rm(temporary, { force: true }).catch(() => undefined);
+    }
+  }
+}
+
+function hasStatus({ recorded }: ClusterState): boolean {
+  return recorded !== undefined && recorded.states.length > 0;
+}
+
+function shadowDirectory(): string {
+  return process.env.CIB_shadow_dir || join(homedir(), ".cib");
+}
+
+export async function shadowNames(): Promise<readonly string[]> {
+  const files = await readdir(shadowDirectory()).catch(() => []);
+  return files.flatMap((file) => (file.startsWith(SHADOW_PREFIX) ? [file.slice(SHADOW_PREFIX.length)] : [])).sort();
+}
