@@ -10,7 +10,7 @@ version=$(node -p 'require("./package.json").version')
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate
-mkdir -p "$home" "$doc" "$root"/{DEBIAN,etc/quorate,usr/sbin,usr/lib/systemd/system,var/lib/quorate}
+mkdir -p "$home" "$doc" "$root"/{DEBIAN,etc/quorate,etc/corosync/uidgid.d,usr/sbin,usr/lib/pacemaker,usr/lib/systemd/system,var/lib/quorate}
 
 copy_programs() {
   cp -a --parents package.json bin dist/{src,bundles} proto/generated resource-agents alert-agents node_modules/.package-lock.json "$home"
@@ -38,6 +38,7 @@ production_packages() {
 link_commands() {
   node -p 'Object.entries(require("./package.json").bin).flat().join("\n")' |
     while read -r command && read -r file; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$command"; done
+  for file in bin/pacemaker/*; do ln -s "../quorate/$file" "$root/usr/lib/pacemaker"; done
 }
 
 copy_programs

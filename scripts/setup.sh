@@ -31,6 +31,7 @@ test_packages=(
   "apache2 apache2"
   "libxml2-utils xmllint"
   "pacemaker-common /usr/share/pacemaker/api/api-result.rng"
+  "pcs pcs"
   "procps ps"
   "kmod modprobe"
   "curl curl"

@@ -9,8 +9,8 @@ import { globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
-/** `crm` has its own page, and the other two are not supported. */
-const OMITTED_PROGRAMS = ["crm", "crm_ticket", "crm_rule"];
+/** `crm` has its own page, and tickets are not supported. */
+const OMITTED_PROGRAMS = ["crm", "crm_ticket"];
 
 export async function crmPage(): Promise<string[]> {
   const levels = Object.entries(SUPPORTED_LEVELS);

@@ -11,8 +11,9 @@ import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import type { Request } from "../core/protocol/client-api.js";
 import type { NodeSettings } from "../core/protocol/host-io.js";
-import type { QuorateConfig } from "../formats/node-config/quorate-config.js";
+import { DEFAULT_PATHS, type QuorateConfig } from "../formats/node-config/quorate-config.js";
 import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
+import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-file.js";
 import { MembershipFileSync } from "./config/membership-file-sync.js";
 import { waitForOwnAddress } from "./config/own-address.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
@@ -164,6 +165,15 @@ export class Daemon {
     notifier.report(loop.state());
   }
 
+  /** Only the machine's own daemon maintains the file, not one that is run with another configuration. */
+  private openCorosyncConf(loop: Loop): CorosyncConfFile | undefined {
+    if (this.settings.configFile !== DEFAULT_PATHS.configFile) return undefined;
+    const file = new CorosyncConfFile(COROSYNC_DIRECTORY, this.settings.config.cluster, this.logger);
+    file.update(loop.state().layout);
+    this.closers.unshift(() => file.close());
+    return file;
+  }
+
   private openLeases(loop: Loop): Pick<Components, "lifetimes" | "gate"> {
     const lifetimes = new AddressLifetimes();
     const gate = new LeaseGate({
@@ -277,6 +287,7 @@ export class Daemon {
     const keyFile = new KeyFile(config.keyFile, clusterKey, this.logger);
     keyFile.watch((key) => loop.input({ kind: "key-file", ...(key ? { key } : {}) }));
     this.closers.unshift(() => keyFile.close());
+    const corosyncConf = this.openCorosyncConf(loop);
     return {
       sendHeartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
@@ -300,6 +311,7 @@ export class Daemon {
       setMembership: (membership) => {
         const { nodes } = membership;
         file.update(membership);
+        corosyncConf?.update(membership);
         this.logger.info({ nodes }, "applied the membership configuration");
         heartbeats.setNodes(nodes);
         messages.setNodes(nodes);

@@ -265,11 +265,9 @@ test("unsupported tools name their alternative", async () => {
 $ crm_ticket -t a -g
 ! crm_ticket: crm_ticket is not supported: Quorate has no multi-site clusters or tickets
 exit 3
-$ crm_rule -c -r x
-! crm_rule: crm_rule is not supported: use \`crm explain RSC NODE\` to see which rules apply
-exit 3
-$ crm_rule --version
-crm_rule 0.1.0
+$ crm_ticket --details
+$ crm_ticket --version
+crm_ticket 0.1.0
 `,
   );
 });

@@ -61,6 +61,7 @@ import type { RefusalCode } from "../../core/model/refusal.js";
 export const ExitCode = {
   ok: 0,
   error: 1,
+  invalidParameter: 2,
   unimplemented: 3,
   notPermitted: 4,
   usage: 64,
@@ -79,6 +80,8 @@ export const ExitCode = {
   unsafe: 107,
   /** The object already exists, or is already in the requested state (CRM_EX_EXISTS). */
   alreadyExists: 108,
+  expired: 110,
+  notYetInEffect: 111,
   /** The change may or may not take effect, in whole or in part. No other failure uses this code. */
   outcomeUnknown: 112,
   timeout: 124,

@@ -2,7 +2,7 @@
  * Presents the membership configuration as corosync.conf(5) keys, such as `quorum.two_node` and
  * `nodelist.node.0.quorum_votes`, and translates changes to those keys.
  *
- * No such file exists. Corosync's other settings, such as logging, are not included.
+ * Corosync's other settings, such as logging, are not included.
  */
 import { type MembershipConfig, nodesById } from "../../core/cib/membership-config.js";
 import { QUORUM_OPTIONS, quorumValues } from "../../core/cib/options/quorum-options.js";

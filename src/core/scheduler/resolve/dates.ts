@@ -39,7 +39,7 @@ export function nextDateChange(condition: DateCondition, now: number): number {
 }
 
 /** The half-open interval in which a condition holds. An invalid bound is NaN, which fails every comparison. */
-const periodOf = memoize(({ operation, start, end, duration }: DateCondition) => {
+export const periodOf = memoize(({ operation, start, end, duration }: DateCondition) => {
   const first = parseTime(start ?? "") ?? Number.NaN;
   const last = parseTime(end ?? "") ?? Number.NaN;
   if (operation === "gt") return { from: first + SECOND, until: FOREVER };
