@@ -27,6 +27,7 @@ test_packages=(
   "openipmi ipmi_sim"
   "ipmitool ipmitool"
   "sbd sbd"
+  "cluster-glue /usr/sbin/stonith"
   "nginx-light nginx"
   "apache2 apache2"
   "libxml2-utils xmllint"

@@ -2,12 +2,14 @@
  * Locates installed agents. The provider `quorate` is in this package; other OCF agents are under `$OCF_ROOT` (OCF
  * Resource Agent API 1.1, "Installation").
  */
+
 import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AgentClass, AgentName } from "../core/cib/configuration.js";
 import { assertNever } from "../core/model/invariant.js";
 import { sortedNames } from "../core/model/names.js";
+import { GLUE_DIRECTORIES, GLUE_PROGRAM, isGluePlugin } from "./glue-plugins.js";
 
 export const SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -66,6 +68,7 @@ export function ocfAgentPath({ provider = "heartbeat", type }: AgentName): strin
 
 /** Searches this package first, then the system path. Undefined for an invalid name. */
 export function fenceAgentPath(type: string): string | undefined {
+  if (isGluePlugin(type)) return GLUE_PROGRAM;
   if (!SAFE_NAME.test(type)) return undefined;
   return (
     fenceDirectories()
@@ -137,7 +140,18 @@ function systemdServices(): string[] {
 function fenceAgents(): string[] {
   const executables = fenceDirectories().flatMap((directory) => listExecutables(directory));
   // fence_ack_manual is an administration tool, not an agent.
-  return sortedNames(new Set(executables.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual")));
+  const agents = executables.filter((type) => type.startsWith("fence_") && type !== "fence_ack_manual");
+  return sortedNames(new Set([...agents, ...GLUE_DIRECTORIES.flatMap(gluePlugins)]));
+}
+
+function gluePlugins(directory: string): string[] {
+  return [
+    ...listExecutables(join(directory, "external")).map((name) => `external/${name}`),
+    // `external` and `rhcs` only load other plugins.
+    ...listDirectory(join(directory, "stonith2")).flatMap(
+      ({ name }) => /^(?!external|rhcs)(.+)\.so$/.exec(name)?.[1] ?? [],
+    ),
+  ];
 }
 
 export function ocfProviders(): string[] {

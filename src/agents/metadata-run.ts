@@ -2,10 +2,12 @@
  * Reads an agent's metadata by running `AGENT meta-data`, or `AGENT -o metadata` for a fence agent. Metadata for init
  * scripts and systemd units is synthesised.
  */
+
 import type { AgentName } from "../core/cib/configuration.js";
 import { agentEnvironment } from "./agent-environment.js";
 import { agentPath, isInstalled } from "./agent-files.js";
 import { runAgent } from "./agent-run.js";
+import { isGluePlugin } from "./glue-plugins.js";
 import { type AgentMetadata, type MetadataLookup, parseMetadata } from "./metadata.js";
 import { readUnitMetadata } from "./systemd/unit-metadata.js";
 
@@ -42,7 +44,8 @@ type MetadataOutput =
   | { readonly kind: "failed"; readonly reason: string };
 
 async function runMetadataAction(path: string, agent: AgentName, timeLimitMs: number): Promise<MetadataOutput> {
-  const args = agent.class === "stonith" ? ["-o", "metadata"] : ["meta-data"];
+  const fenceArgs = () => (isGluePlugin(agent.type) ? ["-t", agent.type, "-m"] : ["-o", "metadata"]);
+  const args = agent.class === "stonith" ? fenceArgs() : ["meta-data"];
   const result = await runAgent({ path, args, env: agentEnvironment(agent, "meta-data"), timeLimitMs });
   if (result.kind === "failed") return result;
   if (result.rc !== 0) return { kind: "failed", reason: `meta-data failed with exit status ${result.rc}` };

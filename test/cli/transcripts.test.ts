@@ -290,7 +290,7 @@ exit 78
 const PACEMAKER_CIB = `<cib validate-with="pacemaker-3.9"><configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
   <nvpair id="p1" name="dc-version" value="2.1.5"/>
-  <nvpair id="p2" name="shutdown-lock" value="true"/>
+  <nvpair id="p2" name="shutdown-lock" value="perhaps"/>
 </cluster_property_set></crm_config>
 <nodes><node id="1" uname="lb1"/><node id="9" uname="lb9"/></nodes>
 <resources>
@@ -310,13 +310,13 @@ test("import converts a Pacemaker CIB and reports the unsupported parts", async 
   await expectTranscript(
     `
 $ crm configure import -
-! ERROR: configure.import: stdin:4:3: shutdown-lock is not supported yet
+! ERROR: configure.import: stdin:4:3: shutdown-lock is "perhaps", but must be true or false
 ! ERROR: configure.import: stdin:6:34: unknown node "lb9" (did you mean "lb1"?)
 ! ERROR: configure.import: stdin:8:3: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! ERROR: configure.import: stdin:14:35: unknown resource "web"
 exit 78
 $ crm -F configure import - --apply
-! WARNING: stdin:4:3: skipped: shutdown-lock is not supported yet
+! WARNING: stdin:4:3: skipped: shutdown-lock is "perhaps", but must be true or false
 ! WARNING: stdin:6:34: skipped: unknown node "lb9"
 ! WARNING: stdin:7:1: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead

@@ -10,8 +10,10 @@ export interface Feature {
   readonly level: number;
   /** Shown in error messages. */
   readonly name: string;
-  /** Keys that lead from the root of a revision to the new field. `*` matches every key or array index. */
+  /** Keys that lead from the root of a revision to the new field. `*` matches one key or array index, `**` any number. */
   readonly path: readonly string[];
+  /** Values that earlier levels already accepted and understood. */
+  readonly except?: RegExp;
 }
 
 /** The level from which a node understands announced restarts (core/node/restart.ts). */
@@ -31,6 +33,8 @@ const FEATURES: readonly Feature[] = [
   { level: 5, name: "two-node-gateway", path: ["configuration", "properties", "two-node-gateway"] },
   { level: 6, name: "timing", path: ["configuration", "properties", "timing"] },
   { level: 6, name: "timing", path: ["timing"] },
+  { level: 7, name: "shutdown-lock", path: ["configuration", "**", "shutdown-lock"], except: /^(false|no?|off|0)$/i },
+  { level: 7, name: "start-delay", path: ["configuration", "**", "start-delay"], except: /^0s?$/ },
 ];
 
 /** The level of a build that has these features. */
@@ -40,11 +44,16 @@ export function supportedLevel(features: readonly Feature[] = FEATURES): number 
 
 /** The highest-level feature that a stored or proposed revision uses. Undefined if level 1 suffices. */
 export function newestFeatureUsed(revision: object, features: readonly Feature[] = FEATURES): Feature | undefined {
-  return features.findLast(({ path }) => hasValueAt(revision, path));
+  return features.findLast(({ path, except }) => hasValueAt(revision, path, except));
 }
 
-function hasValueAt(value: unknown, [key, ...rest]: readonly string[]): boolean {
-  if (key === undefined) return value !== undefined;
+function hasValueAt(value: unknown, path: readonly string[], except: RegExp | undefined): boolean {
+  const [key, ...rest] = path;
+  if (key === undefined) return value !== undefined && !(except && (typeof value !== "string" || except.test(value)));
   if (typeof value !== "object" || value === null) return false;
-  return Object.entries(value).some(([name, child]) => (key === "*" || key === name) && hasValueAt(child, rest));
+  if (key === "**")
+    return hasValueAt(value, rest, except) || Object.values(value).some((child) => hasValueAt(child, path, except));
+  return Object.entries(value).some(
+    ([name, child]) => (key === "*" || key === name) && hasValueAt(child, rest, except),
+  );
 }

@@ -6,6 +6,7 @@
  */
 
 import { pendingMigrationsTo, reprobeChanges, unconfirmedAtTarget, unconfirmedFromSource } from "../cib/migrations.js";
+import { lockAttributes } from "../cib/shutdown-locks.js";
 import type { NodeStatus } from "../cib/status.js";
 import { actingView } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
@@ -143,7 +144,12 @@ function grantShutdown(context: StepContext, node: NodeName): void {
   );
   if (granted || !currentStatus || currentStatus.state === "left") return;
   const { restartTimeoutMs: _restart, ...previous } = currentStatus;
-  const status: NodeStatus = { ...previous, state: "left", attributes: {}, operations: {} };
+  const status: NodeStatus = {
+    ...previous,
+    state: "left",
+    attributes: lockAttributes(previous.attributes),
+    operations: {},
+  };
   // Clearing the node's history loses the record of its outgoing migrations, so their targets are probed again.
   const migrations = unconfirmedFromSource(context.state.status.nodes, currentStatus).flatMap(reprobeChanges);
   changeStatus(context, [{ kind: "node", node, status }, ...migrations], { kind: "grant-shutdown", node });

@@ -72,6 +72,7 @@ export function instanceFlags(instance: InstanceView, on: ActiveView | undefined
   const { disabled, targetRole, blocked, maintenance, managed } = instance;
   const flags = {
     UNCLEAN: on?.unclean,
+    [`LOCKED to ${instance.lockedTo}`]: instance.lockedTo !== undefined,
     disabled,
     "target-role:Unpromoted": targetRole === "Unpromoted",
     blocked,
@@ -186,6 +187,7 @@ function instanceView(
     managed: managed && !maintenance && !blocked,
     maintenance,
     blocked,
+    ...(instance.lockedTo === undefined ? {} : { lockedTo: at(nodes, instance.lockedTo).name }),
     disabled: resource.targetRole === "Stopped",
     ...(targetRole ? { targetRole } : {}),
     orphan: kind === "orphan",

@@ -1,7 +1,9 @@
 /** Converts a snapshot of a live cluster, with its status (cib/status.ts), to the scheduler's input. */
-import { type Configuration, isSameAgent } from "../cib/configuration.js";
+
+import { type Configuration, isSameAgent, primitivesOf } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
+import { lockedResources } from "../cib/shutdown-locks.js";
 import {
   type ClusterStatus,
   type NodeState,
@@ -68,7 +70,9 @@ export function snapshotToInput({
     nodes: names.map((name) => ({ name, id: String(nodeIds[name] ?? name) })),
     states: names.flatMap((name) => {
       const node = status.nodes[name];
-      return node && node.state !== "unseen" ? [toNodeState(name, String(nodeIds[name] ?? name), node)] : [];
+      if (!node || node.state === "unseen") return [];
+      const state = toNodeState(name, String(nodeIds[name] ?? name), node);
+      return [{ ...state, histories: withShutdownLocks(state.histories, node, configuration) }];
     }),
     tickets: {},
     oneShotRequests: status.oneShotRequests,
@@ -111,6 +115,23 @@ function toNodeState(name: NodeName, id: string, nodeStatus: NodeStatus): NodeSt
     attributes: state === "lost" ? withoutShutdown : attributes,
     histories: isDown ? [] : toHistories(name, nodeStatus),
   };
+}
+
+/** A node that was lost before it completed its shutdown holds no locks. */
+function withShutdownLocks(
+  histories: readonly ResourceHistory[],
+  { state, attributes }: NodeStatus,
+  { resources }: Configuration,
+): readonly ResourceHistory[] {
+  const locks = lockedResources(attributes);
+  if (locks.size === 0 || state === "lost") return histories;
+  const byResource = new Map(histories.map((history) => [history.resource, history]));
+  for (const { id, agent } of resources.flatMap(primitivesOf)) {
+    const shutdownLock = locks.get(id);
+    if (shutdownLock !== undefined)
+      byResource.set(id, { resource: id, agent, operations: [], ...byResource.get(id), shutdownLock });
+  }
+  return [...byResource.values()];
 }
 
 function toHistories(node: NodeName, { operations }: NodeStatus): readonly ResourceHistory[] {

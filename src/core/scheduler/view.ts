@@ -54,6 +54,8 @@ export interface InstanceView {
   readonly maintenance: boolean;
   /** The cluster leaves the instance alone until an administrator intervenes. */
   readonly blocked: boolean;
+  /** The node that the instance waits for because of `shutdown-lock`. */
+  readonly lockedTo?: NodeName;
   /** `target-role` is Stopped. */
   readonly disabled: boolean;
   readonly targetRole?: Role;

@@ -1,5 +1,7 @@
 /** Clears a resource's failures, or its whole operation history, from a node's status. */
+
 import { failureAttributeResource, isForOperation } from "../cib/failure-attributes.js";
+import { lockAttribute } from "../cib/shutdown-locks.js";
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
 import type { RecordsToClear } from "../cib/status-changes.js";
 import type { ResourceId } from "../model/names.js";
@@ -13,7 +15,8 @@ export function recordsToClear(
     const record = operations[key];
     return record?.resource === resource && (scope === "history" || key === lastFailureKey(resource));
   });
-  return { attributes: resourceFailureAttributes(attributes, resource), operations: keys };
+  const locks = scope === "history" && lockAttribute(resource) in attributes ? [lockAttribute(resource)] : [];
+  return { attributes: [...resourceFailureAttributes(attributes, resource), ...locks], operations: keys };
 }
 
 /** The attributes that count failures of a resource, or of one instance if the id has a number (`ip:1`). */

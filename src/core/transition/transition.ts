@@ -7,6 +7,7 @@
  * An abort does not cancel actions in flight, because they cannot be undone. The next graph is computed from their
  * results.
  */
+import { startDelayMs } from "../cib/options/first-run.js";
 import { type Action, describeAction, type ResourceAction, type TransitionGraph } from "../scheduler/graph.js";
 import { GraphProgress } from "./progress.js";
 
@@ -104,6 +105,8 @@ export function describeTransition(transition: Transition): string {
   const running = runningActions(transition).map(describeAction).join(", ");
   const aborted = transition.aborted === undefined ? "" : ` (aborted: ${transition.aborted})`;
   const [delayed] = running ? [] : readyActions(transition);
-  const idle = delayed ? `waiting to retry ${describeAction(delayed)}` : "no actions in flight";
+  const reason =
+    delayed?.kind === "resource" && startDelayMs(delayed.params) > 0 ? "for the start-delay of" : "to retry";
+  const idle = delayed ? `waiting ${reason} ${describeAction(delayed)}` : "no actions in flight";
   return `transition ${transition.id}: ${running || idle}${aborted}`;
 }

@@ -4,6 +4,7 @@
  */
 
 import { fenceAgentPath, SEARCH_PATH } from "../../agents/agent-files.js";
+import { GLUE_PROGRAM, glueCall, isGluePlugin } from "../../agents/glue-plugins.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import { type AgentResult, runAgent } from "./agent-process.js";
@@ -38,9 +39,33 @@ async function runTimed(
 
 /** Like `runFenceAgent`, but returns the raw result of the process. */
 export async function invokeFenceAgent(spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
+  if (isGluePlugin(spec.agent)) return invokeGluePlugin(spec);
+  if (/^external\/\w[\w.+-]*$/.test(spec.agent))
+    return { kind: "not-run", code: "ENOENT", reason: `${spec.agent} is not installed: install cluster-glue` };
   const path = fenceAgentPath(spec.agent);
   if (path === undefined) return notRun(`${JSON.stringify(spec.agent)} is not a valid fence agent name`);
   return invokeProgram(path, spec);
+}
+
+async function invokeGluePlugin({
+  agent,
+  action,
+  params,
+  timeoutMs,
+}: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {
+  const call = glueCall(agent, action, params);
+  if (!call) return notRun(`${agent} cannot perform the action ${action}`);
+  const environment = { ...call.environment, ...ENVIRONMENT };
+  const result = await runAgent({
+    path: GLUE_PROGRAM,
+    args: call.args,
+    environment,
+    input: "",
+    timeoutMs,
+    keptBytes: MAX_OUTPUT_BYTES,
+  });
+  // stonith(8) has its own error codes. From a fence agent, 2 would mean that the node is off.
+  return result.kind === "exited" && result.rc !== 0 ? { ...result, rc: 1 } : result;
 }
 
 async function invokeProgram(path: string, spec: Omit<FenceAgentSpec, "device">): Promise<AgentResult> {

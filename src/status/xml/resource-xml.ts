@@ -52,6 +52,7 @@ function instanceXml(instance: InstanceView, { state }: StatusModel, promotable:
       managed: instance.managed,
       ...failureAttributes(instance),
       nodes_running_on: on.length,
+      locked_to: instance.lockedTo,
       pending: on[0]?.pending === "Monitoring" ? "Monitoring" : undefined,
     },
     locations,

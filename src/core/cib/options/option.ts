@@ -4,6 +4,7 @@ import { parseBoolean } from "../../model/boolean.js";
 import { formatDuration, parseDuration } from "../../model/duration.js";
 import { assertNever, invariant } from "../../model/invariant.js";
 import { isHostAddress, parseIpAddress } from "../../model/ip-address.js";
+import { parseTime } from "../../model/iso8601.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
@@ -18,6 +19,8 @@ export type ValueKind =
   | { readonly kind: "enum"; readonly values: readonly string[] }
   /** A timing profile or a duration, read as a token in milliseconds. */
   | { readonly kind: "timing" }
+  /** An ISO 8601 date and time, read as milliseconds since 1970. */
+  | { readonly kind: "time" }
   | { readonly kind: "role" }
   | { readonly kind: "addresses" }
   | { readonly kind: "text" };
@@ -31,6 +34,7 @@ type ParsedValue<K extends ValueKind> = K extends { readonly values: readonly (i
       score: number;
       duration: number;
       timing: number;
+      time: number;
       enum: string;
       role: Role;
       addresses: string;
@@ -132,6 +136,8 @@ function parseValue(valueKind: ValueKind, text: string): ParsedValue<ValueKind> 
       return valueKind.values.find((word) => word === text);
     case "timing":
       return parseTiming(text);
+    case "time":
+      return parseTime(text);
     case "role":
       return parseRole(text);
     case "addresses":
@@ -173,6 +179,8 @@ export function describeExpected(valueKind: ValueKind): string {
       return `one of ${valueKind.values.join(", ")}`;
     case "timing":
       return TIMING_SYNTAX;
+    case "time":
+      return "a date and time, such as 2025-01-31T02:00:00Z";
     case "role":
       return `one of ${ROLES.join(", ")}`;
     case "addresses":

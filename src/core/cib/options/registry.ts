@@ -449,11 +449,19 @@ export const OPERATION_OPTIONS = [
   ),
   option("enabled", BOOLEAN, "true", "Whether the recurring operation runs. Set it to false to pause a monitor."),
   option("role", ROLE, "", "Restricts a recurring monitor to nodes on which the resource has this role."),
-  option("start-delay", DURATION, "0", "Delay before the operation first runs."),
+  option(
+    "start-delay",
+    DURATION,
+    "0",
+    "Delay before the operation runs; for a recurring operation, before its first run.",
+  ),
   option("record-pending", BOOLEAN, "true", "Whether the operation appears as pending in the status while it runs."),
-  option("interval-origin", TEXT, "", "In Pacemaker, the time to which a recurring operation's schedule is aligned.", {
-    noEffect: "intervals are counted from the first run",
-  }),
+  option(
+    "interval-origin",
+    { kind: "time" },
+    "",
+    "A recurring operation runs at this time plus a multiple of its interval. Ignored if start-delay is set.",
+  ),
   option("description", TEXT, "", "Free text for administrators. The cluster ignores it."),
   option("fails", POSITIVE, "1", "Number of consecutive errors of a recurring monitor that count as one failure."),
   option("timeouts", POSITIVE, "1", "Number of consecutive timeouts of a recurring monitor that count as one failure."),

@@ -135,7 +135,9 @@ const UNTRACEABLE_CLASSES: Partial<Record<AgentName["class"], string>> = {
 };
 
 function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
-  for (const part of [agent.type, ...(agent.provider === undefined ? [] : [agent.provider])]) {
+  // cluster-glue's script plugins are named external/NAME.
+  const type = agent.class === "stonith" ? agent.type.replace(/^external\//, "") : agent.type;
+  for (const part of [type, ...(agent.provider === undefined ? [] : [agent.provider])]) {
     // The name becomes part of a file path below the agent directory.
     if (!/^[A-Za-z0-9_][A-Za-z0-9_.+@-]{0,254}$/.test(part))
       issues.error(path, `${quoteInput(part)} is not a valid agent or provider name`);

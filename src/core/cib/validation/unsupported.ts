@@ -8,15 +8,11 @@ type OptionScope = "property" | "resource-meta" | "operation" | "fence-device";
 
 /** Each unsupported option, with the values that are still accepted because they equal the default behaviour. */
 const UNSUPPORTED_OPTIONS: Readonly<Record<OptionScope, Readonly<Record<string, readonly string[]>>>> = {
-  property: {
-    "shutdown-lock": ["false"],
-    "shutdown-lock-limit": ["0", "0s"],
-  },
+  property: {},
   "resource-meta": {
     "remote-node": [],
   },
   operation: {
-    "start-delay": ["0", "0s"],
     "record-pending": ["true"],
   },
   "fence-device": {},

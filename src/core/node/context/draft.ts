@@ -128,6 +128,7 @@ function copyDcState(state: DcState): Mutable<DcState> {
     transition: state.transition,
     nextTransitionId: state.nextTransitionId,
     backoff: state.backoff,
+    startDelays: state.startDelays,
     schedulerFailures: state.schedulerFailures,
     warnings: state.warnings,
     rescheduleReason: state.rescheduleReason,

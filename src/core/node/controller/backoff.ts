@@ -79,7 +79,7 @@ export function abortIfOnlyDelayed(context: StepContext, { graph, progress, abor
   if (context.dc.lastInFlightResult === undefined && (!progressed || graphSignature === context.dc.backoff.lastAborted))
     return false;
   setControllerState(context, { backoff: { ...context.dc.backoff, lastAborted: graphSignature } });
-  abortTransition(context, cause("only-retries-left", [], "only retries of failed operations remain"));
+  abortTransition(context, cause("only-retries-left", [], "only delayed operations remain"));
   return true;
 }
 

@@ -8,7 +8,7 @@ import { isRecordedInStatus, migrationEndpoints } from "../../cib/operation-resu
 import { lastFailureKey, type OperationRecord, operationKey } from "../../cib/status.js";
 import { clearingChanges, type StatusChange } from "../../cib/status-changes.js";
 import { invariant } from "../../model/invariant.js";
-import { type ClearAction, describeAction, type ResourceAction } from "../../scheduler/graph.js";
+import { type Action, type ClearAction, describeAction, type ResourceAction } from "../../scheduler/graph.js";
 import { recordsToClear } from "../../transition/clear-history.js";
 import { actionStarted, readyActions, type Transition } from "../../transition/transition.js";
 import { isQuorate } from "../context/queries.js";
@@ -21,6 +21,8 @@ import { isDelayed } from "./backoff.js";
 import { adoptInFlightAction, dropInFlightActions } from "./in-flight-actions.js";
 import { beginRetry } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
+import { lockChanges } from "./shutdown-locks.js";
+import { awaitStartDelay, endStartDelays } from "./start-delay.js";
 import { setControllerState } from "./writer.js";
 
 /** Bounds the duration of a step. A large transition has thousands of actions that are ready at once. */
@@ -33,15 +35,14 @@ export function isDispatchLimitReached(context: StepContext): boolean {
 
 /** Dispatches the actions whose dependencies are met. Returns false if there were none. */
 export function dispatchReadyActions(context: StepContext, transition: Transition): boolean {
-  const ready = readyActions(transition, (action) => isDelayed(context, action)).slice(
-    0,
-    ACTIONS_PER_STEP - context.dispatched,
-  );
+  const mustWait = (action: Action) => isDelayed(context, action) || awaitStartDelay(context, action);
+  const ready = readyActions(transition, mustWait).slice(0, ACTIONS_PER_STEP - context.dispatched);
   if (ready.length === 0) return false;
   context.dispatched += ready.length;
   setControllerState(context, {
     transition: ready.reduce((next, action) => actionStarted(next, action.id), transition),
   });
+  endStartDelays(context, ready);
   journalDispatchedActions(context, ready);
   dispatchResourceActions(
     context,
@@ -73,6 +74,7 @@ function dispatchResourceActions(context: StepContext, ready: readonly ResourceA
     context,
     mutating.flatMap(({ action, callId }) => [
       ...clearCancelledMonitors(context, action),
+      ...lockChanges(context.state.status, action),
       buildPendingRecord(action, callId, context.now.wall),
     ]),
     { kind: "execute", calls: mutating.map(({ action, callId }) => ({ action: action.id, callId })) },

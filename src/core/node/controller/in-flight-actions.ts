@@ -72,6 +72,10 @@ export function adoptInFlightAction(context: StepContext, action: ResourceAction
   return true;
 }
 
+export function isInFlight({ dc }: StepContext, action: ResourceAction): boolean {
+  return Object.values(dc.inFlightActions).some((inFlight) => isSameAction(inFlight, action));
+}
+
 /** Stops tracking the resource's in-flight operations on the node: a cancelled operation may never report a result. */
 export function dropInFlightActions(context: StepContext, { node, resource }: ResourceAction): void {
   const entries = Object.entries(context.dc.inFlightActions);

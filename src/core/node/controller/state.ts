@@ -14,6 +14,8 @@ export interface ControllerDcSlice {
   readonly transition: Transition | undefined;
   readonly nextTransitionId: number;
   readonly backoff: Backoff;
+  /** Monotonic time at which the `start-delay` of an action ends, by `describeAction`. */
+  readonly startDelays: Readonly<Record<string, number>>;
   /** Consecutive scheduler runs that have failed. */
   readonly schedulerFailures: number;
   /** The warnings of the last scheduler run, so that each is logged once. */
@@ -50,6 +52,7 @@ export function initialControllerDcState(now: Now): ControllerDcSlice {
     transition: undefined,
     nextTransitionId: 1,
     backoff: NO_BACKOFF,
+    startDelays: {},
     schedulerFailures: 0,
     warnings: [],
     rescheduleReason: undefined,

@@ -46,6 +46,7 @@ import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./p
 import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
+import { pruneStartDelays, startDelayDeadline } from "./start-delay.js";
 import { setControllerState } from "./writer.js";
 
 /** A larger change of the offset between wall clock and monotonic clock means that the clock was set. */
@@ -172,6 +173,7 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
   setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
   logNewWarnings(context, plan);
   publishRetries(context, plan.retries);
+  pruneStartDelays(context, plan.graph.actions);
   if (plan.graph.actions.length === 0) return !clearOneShotRequests(context, plan);
   const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
   setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
@@ -276,6 +278,7 @@ export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: 
     nextRetryTime(fencer, steppedAt),
     abortDeadline,
     backoffDeadline(dc, steppedAt),
+    startDelayDeadline(dc, steppedAt),
   );
 }
 

@@ -7,6 +7,7 @@
 
 import { isDegraded, isRecordedInStatus, migrationEndpoints } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
+import { firstRunDelayMs } from "../../cib/options/first-run.js";
 import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
@@ -50,15 +51,26 @@ export function executeOperation(context: StepContext, message: Extract<PeerMess
   const spec = withStopDelay(context.state, withActiveParams(context, message.operation));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
+  const delayMs = spec.interval > 0 ? firstRunDelayMs(spec, context.now.wall) : 0;
   if (spec.interval > 0)
     setRecurring(context, specKey(spec), {
-      call,
-      due: context.now.mono,
-      running: true,
+      call: { ...call, isRepeat: delayMs > 0 },
+      due: context.now.mono + delayMs,
+      running: delayMs === 0,
       rerun: false,
       failures: NO_MONITOR_FAILURES,
     });
-  startCall(context, call);
+  if (delayMs > 0) confirmDelayedMonitor(context, call);
+  else startCall(context, call);
+}
+
+/**
+ * Records a monitor that has yet to run with its expected result, so that the transition does not wait for it, possibly
+ * for hours. The first run reports if it disagrees.
+ */
+function confirmDelayedMonitor(context: StepContext, call: Call): void {
+  const result = { kind: "exited", rc: call.expectedRc, exitReason: "", execMs: 0, queueMs: 0 } as const;
+  reportResult(context, specKey(call.spec), buildRecord(context, call, result, undefined), true);
 }
 
 /**

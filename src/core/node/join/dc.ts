@@ -21,6 +21,7 @@ import {
   unconfirmedFromSource,
 } from "../../cib/migrations.js";
 import { compareVersions, type Revision } from "../../cib/revision.js";
+import { lockAttributes } from "../../cib/shutdown-locks.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { memberNames, type View } from "../../membership/view.js";
@@ -187,7 +188,8 @@ function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatu
     names.map((node) => {
       const reported = context.dc.reports[node]?.nodeStatus;
       const lastKnown = lastKnownStatus(replicas, node);
-      return [node, reported ? statusOfMember(reported, lastKnown) : statusOfNonMember(lastKnown)];
+      if (!reported) return [node, statusOfNonMember(lastKnown)];
+      return [node, withShutdownLocks(statusOfMember(reported, lastKnown), replicas[0]?.nodes[node])];
     }),
   );
 }
@@ -197,6 +199,15 @@ function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined)
   if (!lastKnown?.restartTimeoutMs || lastKnown.incarnation === reported.incarnation) return reported;
   const { shutdown: _shutdown, ...kept } = lastKnown.attributes;
   return { ...reported, attributes: { ...kept, ...reported.attributes } };
+}
+
+/**
+ * A node that returns from a shutdown does not know its locks. They come from the newest quorate replica, because the
+ * node may have been in a later view on its own.
+ */
+function withShutdownLocks(status: NodeStatus, before: NodeStatus | undefined): NodeStatus {
+  if (before?.state !== "left") return status;
+  return { ...status, attributes: { ...status.attributes, ...lockAttributes(before.attributes) } };
 }
 
 function mergeReplicas(

@@ -19,6 +19,7 @@ import { abortTransition } from "../controller/abort.js";
 import { handleOperationResult } from "../controller/action-results.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import { releaseLocks } from "../controller/shutdown-locks.js";
 import { recheckUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
@@ -110,6 +111,9 @@ export function clearResourceHistory(
   const changes = nodes.flatMap((name) =>
     historyClearingChanges(context, name, { ids, draining }, request.kind === "refresh", operation),
   );
+  // As in Pacemaker, only a refresh that names both the resource and the node releases a shutdown lock.
+  if (request.kind === "refresh" && ids && node !== undefined)
+    changes.push(...releaseLocks(context.state.status, node, ids));
   const scope = `${resource ?? "all resources"} on ${node ?? "all nodes"}`;
   changeStatus(context, changes, { kind: "reply", to: client, message: `Cleaned up ${scope}` });
   clearOperationBackoff(context);

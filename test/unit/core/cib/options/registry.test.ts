@@ -81,6 +81,8 @@ function boundaryValues(kind: ValueKind): Record<string, unknown> {
       };
     case "enum":
       return { ...refused("0", "constructor"), ...Object.fromEntries(kind.values.map((word) => [word, word])) };
+    case "time":
+      return { ...refused("noon", "2025-02-30"), "1970-01-01T00:00:01Z": 1000 };
     case "timing":
       return { ...refused("59ms", "61s", "quick", "constructor", "-1"), default: 1000, "60ms": 60, 60: 60_000 };
     case "role":

@@ -20,13 +20,13 @@ function primitive(id: string, overrides: Partial<Primitive> = {}): Primitive {
 test("invalid options, operations and resources are removed, along with their constraints", () => {
   const unit = primitive("unit", { agent: { class: "systemd", type: "ng/inx" } });
   const operations: OperationConfig[] = [
-    { name: "monitor", interval: 1000, options: { timeout: "5s", "start-delay": "1min" } },
+    { name: "monitor", interval: 1000, options: { timeout: "5s", "start-delay": "soon" } },
     { name: "monitor", interval: 2000, options: { role: "Boss" } },
     { name: "promot", interval: 0, options: {} },
   ];
   const original: Configuration = {
     ...EMPTY_CONFIGURATION,
-    properties: { "no-quorum-policy": "stop", "shutdown-lock": "true" },
+    properties: { "no-quorum-policy": "stop", "shutdown-lock": "perhaps" },
     nodes: { lb1: { attributes: { standby: "off", rack: "r1" } }, elsewhere: { attributes: {} } },
     resources: [
       primitive("a", { operations, meta: { "remote-node": "x", priority: "1" }, params: { p: "1" } }),

@@ -154,14 +154,9 @@ describe("options", () => {
   });
 
   it("an unsupported option is refused unless it has its default value", () => {
-    for (const [name, value] of [
-      ["shutdown-lock", "true"],
-      ["shutdown-lock-limit", "5min"],
-    ] as const)
-      assert.deepEqual(validate({ properties: { [name]: value } }), [
-        `properties.${name}: ${name} is not supported yet`,
-      ]);
-    assert.deepEqual(validate({ properties: { "shutdown-lock": "off", "placement-strategy": "default" } }), []);
+    const withRecordPending = (value: string) => validate({ opDefaults: { "record-pending": value } });
+    assert.match(withRecordPending("false").join(), /record-pending is not supported yet$/);
+    assert.deepEqual(withRecordPending("on"), []);
     assert.deepEqual(validate({ resources: [primitive("a", { meta: { "remote-node": "far" } })] }), [
       "resources.a.meta.remote-node: remote-node is not supported yet",
     ]);
@@ -243,7 +238,7 @@ describe("resources", () => {
       op("monitor", 1000, { timeot: "5" }),
       op("start", 5000, { timeout: "0" }),
       op("stpo", 0),
-      op("monitor", 0, { "start-delay": "5", role: "Promoted" }),
+      op("monitor", 0, { "interval-origin": "noon", role: "Promoted" }),
     ];
     assert.deepEqual(validate({ resources: [primitive("a", { operations })] }), [
       "resources.a.op.monitor.1: operation monitor is defined twice with the same interval",
@@ -251,7 +246,7 @@ describe("resources", () => {
       "resources.a.op.start.interval: only a monitor can have an interval, not start",
       'resources.a.op.start.timeout: timeout is "0", but must be a positive duration, such as 20s or 500ms',
       'resources.a.op.stpo: unknown operation "stpo" [stop]',
-      "resources.a.op.monitor.2.start-delay: start-delay is not supported yet",
+      'resources.a.op.monitor.2.interval-origin: interval-origin is "noon", but must be a date and time, such as 2025-01-31T02:00:00Z',
     ]);
   });
 

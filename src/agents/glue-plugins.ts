@@ -1,0 +1,45 @@
+/** The fence plugins of cluster-glue, such as `external/ipmi` and `suicide`. Its program stonith(8) runs them. */
+import { existsSync } from "node:fs";
+import type { Values } from "../core/cib/configuration.js";
+
+export const GLUE_PROGRAM = "/usr/sbin/stonith";
+
+/** The second directory is that of RPM-based distributions. */
+export const GLUE_DIRECTORIES = ["/usr/lib/stonith/plugins", "/usr/lib64/stonith/plugins"];
+
+const PLUGIN_NAME = /^(external\/)?\w[\w.+-]*$/;
+
+/** Whether `type` is an installed plugin. */
+export function isGluePlugin(type: string): boolean {
+  if (type.startsWith("fence_") || !PLUGIN_NAME.test(type)) return false;
+  const file = type.includes("/") ? type : `stonith2/${type}.so`;
+  return GLUE_DIRECTORIES.some((directory) => existsSync(`${directory}/${file}`));
+}
+
+const POWER_ACTIONS = new Map([
+  ["reboot", "reset"],
+  ["reset", "reset"],
+  ["off", "off"],
+  ["on", "on"],
+]);
+
+/**
+ * Translates a fence agent call to a call of stonith(8). The parameters go into the environment, where other users
+ * cannot see passwords. Plugins cannot report a node's power state, so `status` checks the device, like `monitor`.
+ * Returns undefined if plugins have no such action, or if the target is missing.
+ */
+export function glueCall(
+  type: string,
+  action: string,
+  { plug, nodename, ...params }: Values,
+): { readonly args: readonly string[]; readonly environment: Values } | undefined {
+  const target = plug ?? nodename;
+  const { port, ...withoutPort } = params;
+  // The cluster also names the target as `port`, which a plugin would take for a TCP port.
+  const environment = port === plug ? withoutPort : params;
+  const call = (...args: readonly string[]) => ({ args: ["-t", type, "-E", ...args], environment });
+  if (action === "list") return call("-l");
+  if (action === "monitor" || action === "status") return call("-S");
+  const powerAction = POWER_ACTIONS.get(action);
+  return powerAction === undefined || target === undefined ? undefined : call("-T", powerAction, "--", target);
+}
