@@ -74,7 +74,13 @@ const lazyRe2 = {
  * Large libraries, each in a bundle of its own, by import specifier. Node.js parses a whole file before it runs any of
  * it, so a command that needs them only for some inputs would otherwise always pay for them.
  */
-const LIBRARIES = { "#messages": "messages", yaml: "yaml", "protobufjs/minimal.js": "protobuf" };
+const LIBRARIES = {
+  "#messages": "messages",
+  yaml: "yaml",
+  "protobufjs/minimal.js": "protobuf",
+  xpath: "xpath",
+  "@xmldom/xmldom": "xmldom",
+};
 
 const separateLibraries = {
   name: "libraries in their own bundles",

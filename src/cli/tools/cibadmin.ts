@@ -1,86 +1,63 @@
-/**
- * `cibadmin`: prints the configuration and status as CIB XML, including passwords. See cibadmin(8).
- *
- * Changes through XML are refused with the `crm` command to use instead.
- */
+/** `cibadmin`: queries and changes the CIB as XML. Queries include passwords. See cibadmin(8). */
 
-import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { nearestName } from "../../core/model/nearest-name.js";
-import type { ClusterState } from "../../core/protocol/client-api.js";
-import { schedulerInputElement } from "../../formats/cib-xml/print-status.js";
-import { printCib } from "../../formats/cib-xml/printer.js";
-import { childOf, type XmlElement } from "../../formats/xml/element.js";
+import { CIB_FEATURE_SET, CIB_SCHEMA } from "../../formats/cib-xml/printer.js";
+import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
-import { formatDate } from "../../status/text/date.js";
+import { elementAt, pathOf } from "../../formats/xml/tree.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool } from "../operations/tool.js";
-
-const SECTIONS = [
-  "configuration",
-  "crm_config",
-  "nodes",
-  "resources",
-  "constraints",
-  "tags",
-  "fencing-topology",
-  "rsc_defaults",
-  "op_defaults",
-  "status",
-];
+import { CHANGE_COMMANDS, changeCib } from "./cib-xml/change.js";
+import { requireMatches, SECTIONS, selectTargets } from "./cib-xml/selection.js";
 
 const CIBADMIN: Tool = {
   name: "cibadmin",
-  usage: "{-Q [-o SECTION] [-n] | -E -f | -a}",
-  description: "Print the configuration and status as CIB XML. To change the configuration, use crm configure.",
+  usage: "COMMAND [-o SECTION | -A XPATH] [-X XML | -x FILE | -p]",
+  description: "Query or change the CIB as XML. Changes are validated like those of crm configure.",
+  hasOperands: true,
   options: {
     Commands: [
       ["-Q, --query", "Print the CIB, including passwords.", ["--cib-query"]],
+      ["-C, --create", "Add the input to the section. Fails if it exists.", ["--cib-create"]],
+      ["-M, --modify", "Merge the input into the element with the same tag and id."],
+      ["-R, --replace", "Replace the element with the same tag and id, or the whole CIB.", ["--cib-replace"]],
+      ["-P, --patch", "Apply a patch from crm_diff."],
+      ["-D, --delete", "Delete the first element that matches the input or --xpath.", ["--cib-delete"]],
+      ["-d, --delete-all", "Delete all elements that match --xpath. Requires --force."],
       ["-E, --erase", "Erase the whole configuration. Requires --force.", ["--cib-erase"]],
-      ["-a, --empty", "Print an empty CIB."],
+      ["-B, --bump", "Increase the version of the configuration."],
+      ["-u, --upgrade", "Convert a CIB file to the current schema. Requires --force."],
+      ["-a, --empty", "Print an empty CIB. The name of a schema may follow."],
+    ],
+    Input: [
+      ["-X, --xml-text <xml>", "Take the XML from this argument."],
+      ["-x, --xml-file <file>", "Read the XML from a file."],
+      ["-p, --xml-pipe", "Read the XML from standard input."],
     ],
     Options: [
-      ["-o, --scope <section>", `Print only one section: ${SECTIONS.join(", ")}.`, ["--obj-type"]],
-      ["-n, --no-children", "Print only the top-level element."],
-      ["-f, --force", "Confirm --erase."],
+      ["-o, --scope <section>", `Limit the command to one section: ${SECTIONS.join(", ")}.`, ["--obj-type"]],
+      ["-A, --xpath <expression>", "Limit the command to the elements that an XPath 1.0 expression selects."],
+      ["-e, --node-path", "With --query and --xpath, print the paths of the matches."],
+      ["-n, --no-children", "With --query, print elements without their content."],
+      ["-c, --allow-create", "With --modify, create the element if it does not exist."],
+      ["-f, --force", "Confirm a dangerous command, and skip the check of agents and their parameters."],
     ],
     "Accepted for compatibility and ignored": [
-      ["-l, --local", "Queries are always answered by the local node."],
+      ["-l, --local", "Queries are always answered by the local node, and changes always reach all nodes."],
       ["-N, --node <node>", "Queries are always answered by the local node."],
       ["-s, --sync-call", "Calls are always synchronous."],
       ["-t, --timeout <seconds>", "The timeout is fixed."],
-      ["-e, --node-path", "Applies only to unsupported commands."],
-      ["-c, --allow-create", "Applies only to unsupported commands."],
-      ["-X, --xml-text <xml>", "Applies only to unsupported commands."],
-      ["-x, --xml-file <file>", "Applies only to unsupported commands."],
-      ["-p, --xml-pipe", "Applies only to unsupported commands."],
     ],
   },
   unsupported: [
-    [
-      "-C, --create",
-      "use `crm configure load update FILE`, which accepts YAML, crm syntax and CIB XML",
-      ["--cib-create"],
-    ],
-    ["-M, --modify", "use `crm configure load update FILE`, which accepts YAML, crm syntax and CIB XML"],
-    [
-      "-R, --replace",
-      "use `crm configure load replace FILE`, which accepts YAML, crm syntax and CIB XML",
-      ["--cib-replace"],
-    ],
-    ["-P, --patch", "use `crm configure load update FILE`, which accepts YAML, crm syntax and CIB XML"],
-    ["-D, --delete", "use `crm configure delete ID`", ["--cib-delete"]],
-    ["-d, --delete-all", "use `crm configure delete ID...`"],
-    ["-u, --upgrade", "use `crm configure import FILE`, which upgrades older CIBs"],
-    ["-B, --bump", "every change gets a new version; see `crm configure history`"],
     ["-5, --md5-sum", "identify a configuration by its version; see `crm configure history`"],
     ["-6, --md5-sum-versioned", "identify a configuration by its version; see `crm configure history`"],
-    ["-A, --xpath <expression>", "use `cibadmin -Q | xmllint --xpath EXPRESSION -`"],
     ["-U, --user <user>", "run the command as that user"],
+    ["-S, --show-access [format]", "run `cibadmin --query` as that user"],
   ],
   run,
 };
@@ -90,49 +67,45 @@ export function cibadmin(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
-  switch (selectCommand(options, ["query", "erase", "empty"])) {
+  const command = selectCommand(options, ["query", "empty", "erase", ...CHANGE_COMMANDS]);
+  const unexpected = options.operands[command === "empty" ? 1 : 0];
+  if (unexpected !== undefined) throw usageError(`unexpected argument '${unexpected}'`);
+  switch (command) {
+    case undefined:
+      throw usageError("no command given: add --query, --create, --modify, --replace, --patch or --delete");
     case "query":
-      return query(options, await session.state());
+      return query(options, (await session.readCibXml()).element);
     case "empty":
-      return textOutput(printCib(EMPTY_CONFIGURATION));
+      return output(emptyCib(options.operands[0] ?? CIB_SCHEMA));
     case "erase":
       return erase(options, session);
-    case undefined:
-      throw usageError("no command given: add --query, --erase or --empty");
+    default:
+      await changeCib(command, options, session);
+      return ExitCode.ok;
   }
 }
 
-function query(options: ParsedOptions, state: ClusterState): CommandOutput {
-  const { version, time, author, configuration } = state.revision;
-  // The scheduler input has secrets resolved, so print the stored configuration instead.
-  const cib = schedulerInputElement(
-    { ...buildSchedulerInput(state, Date.now()), configuration },
-    {
-      admin_epoch: String(version.epoch),
-      epoch: String(version.number),
-      num_updates: "0",
-      "cib-last-written": formatDate(time),
-      "update-user": author,
-    },
-  );
-  const section = findSection(cib, options.get("scope"));
-  const printed = options.has("no-children") ? { ...section, children: [] } : section;
-  return { ...textOutput(printXml(printed)), xml: [printed] };
+async function query(options: ParsedOptions, cib: XmlElement): Promise<CommandOutput> {
+  const addresses = requireMatches(await selectTargets(cib, options), options);
+  if (options.has("node-path") && options.has("xpath"))
+    return { lines: addresses.map((address) => pathOf(cib, address)), xml: [] };
+  const matches = addresses
+    .map((address) => elementAt(cib, address))
+    .map((match) => (options.has("no-children") ? { ...match, children: [] } : match));
+  return output(matches.length === 1 ? (matches[0] as XmlElement) : element("xpath-query", {}, matches));
 }
 
-function findSection(cib: XmlElement, name: string | undefined): XmlElement {
-  if (name === undefined || name === "cib") return cib;
-  const configuration = childOf(cib, "configuration");
-  const section = [childOf(cib, name), childOf(configuration, name)].find((each) => each !== undefined);
-  if (section && SECTIONS.includes(name)) return section;
-  const nearest = nearestName(name, SECTIONS);
-  throw usageError(
-    `unknown section '${name}'${nearest === undefined ? `: use one of ${SECTIONS.join(", ")}` : ` (did you mean "${nearest}"?)`}`,
+function emptyCib(schema: string): XmlElement {
+  const sections = ["crm_config", "nodes", "resources", "constraints"].map((tag) => element(tag));
+  return element(
+    "cib",
+    { crm_feature_set: CIB_FEATURE_SET, "validate-with": schema, epoch: 1, num_updates: 0, admin_epoch: 0 },
+    [element("configuration", {}, sections), element("status")],
   );
 }
 
-function textOutput(text: string): CommandOutput {
-  return { lines: text.trimEnd().split("\n"), xml: [] };
+function output(root: XmlElement): CommandOutput {
+  return { lines: [printXml(root).trimEnd()], xml: [root] };
 }
 
 async function erase(options: ParsedOptions, session: Session): Promise<number> {

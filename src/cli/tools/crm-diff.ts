@@ -1,32 +1,31 @@
-/** `crm_diff`: lists the differences between two CIBs as text. Unlike crm_diff(8), it produces no XML patch. */
-import type { Configuration } from "../../core/cib/configuration.js";
-import { diffConfigurations } from "../../core/cib/editing/diff.js";
-import { readCib } from "../../formats/cib-xml/reader.js";
-import { formatProblem } from "../../formats/common/problem.js";
+/** `crm_diff`: writes the difference between two CIBs as an XML patch, or applies one. See crm_diff(8). */
+import type { XmlElement } from "../../formats/xml/element.js";
+import { printXml } from "../../formats/xml/printer.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
-import { readText } from "../operations/configuration-text.js";
 import { runTool, type Tool } from "../operations/tool.js";
+import { parseXmlInput, readXmlInput } from "./cib-xml/input.js";
+import { applyCibPatch, createCibPatch } from "./cib-xml/versions.js";
 
 const CRM_DIFF: Tool = {
   name: "crm_diff",
-  usage: "{-o FILE | -O XML} {-n FILE | -N XML}",
+  usage: "{-o FILE | -O XML} {-n FILE | -N XML | -p FILE} [-u | -c]",
   description:
-    "Compare two CIBs. Lines begin with + (added), - (removed) or ~ (changed). Exits with 1 if the CIBs differ.",
+    "Compare two CIBs and print an XML patch for cibadmin --patch, or apply a patch. Exits with 1 if the CIBs differ.",
   options: {
     Options: [
-      ["-o, --original <file>", "The original CIB."],
+      ["-o, --original <file>", "The original CIB; - is standard input."],
       ["-O, --original-string <xml>", "The original CIB, as a string."],
-      ["-n, --new <file>", "The new CIB."],
+      ["-n, --new <file>", "The new CIB; - is standard input."],
       ["-N, --new-string <xml>", "The new CIB, as a string."],
-      ["-c, --cib", "Ignored: the inputs are always CIBs."],
-      ["-s, --stdin", "Ignored: use - as a file name to read standard input."],
-      ["-u, --no-version", "Ignored: versions are never compared."],
+      ["-p, --patch <file>", "Apply this patch to the original CIB and print the result."],
+      ["-c, --cib", "With --patch, require the original CIB to have the version that the patch was made from."],
+      ["-u, --no-version", "Leave versions out of the patch, so that it also applies after other changes."],
     ],
   },
-  unsupported: [["-p, --patch <file>", "use `crm configure load update FILE`"]],
+  unsupported: [["-s, --stdin", "use - as the name of one file"]],
   run,
 };
 
@@ -35,16 +34,25 @@ export function crmDiff(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions): Promise<CommandOutput> {
-  const before = await readInputCib(options, "original");
-  const lines = diffConfigurations(before, await readInputCib(options, "new"));
-  return { lines, xml: [], exitCode: lines.length === 0 ? ExitCode.ok : ExitCode.error };
+  if (options.has("cib") && options.has("no-version")) throw usageError("--cib and --no-version cannot be combined");
+  const original = await readInput(options, "original");
+  if (options.has("patch"))
+    return output(applyCibPatch(original, await readInput(options, "patch"), options.has("cib")), ExitCode.ok);
+  const changed = await readInput(options, "new");
+  if (original.tag !== changed.tag)
+    throw new CommandError(ExitCode.data, `cannot compare <${original.tag}> with <${changed.tag}>`);
+  const patch = createCibPatch(original, changed, !options.has("no-version"));
+  return patch ? output(patch, ExitCode.error) : { lines: [], xml: [] };
 }
 
-async function readInputCib(options: ParsedOptions, optionName: "original" | "new"): Promise<Configuration> {
-  const file = options.get(optionName);
-  const text = options.get(`${optionName}-string`) ?? (file === undefined ? undefined : await readText(file));
-  if (text === undefined) throw usageError(`two CIBs are required: add --${optionName} FILE`);
-  const { configuration, problems } = readCib(text, file ?? `--${optionName}-string`);
-  if (problems.length === 0) return configuration;
-  throw new CommandError(ExitCode.data, problems.map(formatProblem).join("\n"));
+function output(root: XmlElement, exitCode: number): CommandOutput {
+  return { lines: [printXml(root).trimEnd()], xml: [root], exitCode };
+}
+
+async function readInput(options: ParsedOptions, name: "original" | "new" | "patch"): Promise<XmlElement> {
+  const text = options.get(`${name}-string`);
+  if (text !== undefined) return parseXmlInput(text, `--${name}-string`, ExitCode.data);
+  const file = options.get(name);
+  if (file === undefined) throw new CommandError(ExitCode.data, `two inputs are required: add --${name} FILE`);
+  return readXmlInput(file, ExitCode.data);
 }

@@ -24,8 +24,11 @@ export interface PrintContext {
   readonly version?: RevisionVersion;
 }
 
-/** The schema of all printed CIBs, regardless of the schema that was read. */
-export const CIB_SCHEMA = "pacemaker-3.10";
+/** The schema of all printed CIBs, regardless of the schema that was read. It is the newest that Debian 12 knows. */
+export const CIB_SCHEMA = "pacemaker-3.9";
+
+/** That of Pacemaker 2.1.5 (Debian 12), which refuses to change a CIB with a newer one. */
+export const CIB_FEATURE_SET = "3.16.1";
 
 /** Prints a complete CIB with an empty status section. */
 export function printCib(configuration: Configuration, context: PrintContext = {}): string {
@@ -36,6 +39,7 @@ export function printCib(configuration: Configuration, context: PrintContext = {
     epoch: String(epoch),
     num_updates: String(nodeId),
     "validate-with": CIB_SCHEMA,
+    crm_feature_set: CIB_FEATURE_SET,
   };
   return printXml(element("cib", versionAttributes, [section, element("status")]));
 }

@@ -7,7 +7,7 @@ import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import type { RevisionVersion } from "../../../core/cib/revision.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { schedulerInputElement } from "../../../formats/cib-xml/print-status.js";
-import { printCib } from "../../../formats/cib-xml/printer.js";
+import { CIB_FEATURE_SET, printCib } from "../../../formats/cib-xml/printer.js";
 import { type CibDocument, type ReadCibOptions, readCib } from "../../../formats/cib-xml/reader.js";
 import { formatProblem, problemText } from "../../../formats/common/problem.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
@@ -22,6 +22,7 @@ export function stateElement(state: ClusterState): XmlElement {
   return schedulerInputElement(
     { ...buildSchedulerInput(state, Date.now()), configuration },
     {
+      crm_feature_set: CIB_FEATURE_SET,
       admin_epoch: String(version.epoch),
       epoch: String(version.number),
       num_updates: "0",
