@@ -8,7 +8,7 @@ case $check in
   import) scripts/setup.sh --import ;;
   ocf) scripts/setup.sh --test ;;
   pacemaker) scripts/setup.sh --peer ;;
-  scheduler) scripts/setup.sh --build ;;
+  scheduler | validation) scripts/setup.sh --build ;;
   *)
     cat >&2 <<'USAGE'
 Usage: npm run conformance -- CHECK [--help] [OPTION...]
@@ -18,6 +18,7 @@ Usage: npm run conformance -- CHECK [--help] [OPTION...]
   ocf        third-party OCF agents under Quorate's executor
   pacemaker  the scheduler against the installed Pacemaker, on mutated inputs
   scheduler  the scheduler against Pacemaker's regression corpus
+  validation the share of a directory of CIBs that a live cluster accepts
 USAGE
     exit 64
     ;;
