@@ -6,16 +6,15 @@ import {
   CLONE_META,
   CLUSTER_PROPERTIES,
   FENCE_DEVICE_PARAMS,
+  GROUP_META,
   IGNORED_PROPERTIES,
   NODE_ATTRIBUTES,
   OPERATION_OPTIONS,
   PRIMITIVE_META,
   RESOURCE_META,
 } from "../../src/core/cib/options/registry.js";
-import { unsupportedReason } from "../../src/core/cib/validation/unsupported.js";
+import { type OptionScope, unsupportedReason } from "../../src/core/cib/validation/unsupported.js";
 import { code, prose, table } from "./markdown.js";
-
-type OptionScope = Parameters<typeof unsupportedReason>[0];
 
 export function optionsPage(): string[] {
   return [
@@ -30,6 +29,8 @@ export function optionsPage(): string[] {
     optionTable(RESOURCE_META, "resource-meta"),
     "### Primitives only",
     optionTable(PRIMITIVE_META, "resource-meta"),
+    "### Groups only",
+    optionTable(GROUP_META, "resource-meta"),
     "### Clones only",
     optionTable(CLONE_META, "resource-meta"),
     "## Operation options",
@@ -69,13 +70,13 @@ function optionTable(options: readonly OptionSpec[], scope?: OptionScope): strin
 
 function describeOption(option: OptionSpec, scope: OptionScope | undefined): string {
   const aliases = optionNames(option).filter((name) => name !== option.name);
-  const isUnsupported = scope && unsupportedReason(scope, option.name, "any value but the default");
+  const isUnsupported = scope && unsupportedReason(scope, option.name);
   return [
     prose(option.description),
     aliases.length > 0 && `Alias: ${aliases.map(code).join(", ")}.`,
     option.noEffect && `**No effect:** ${prose(option.noEffect)}.`,
     option.ignoresRules && "Rules do not apply to this option.",
-    isUnsupported && "**Not supported:** any value other than the default is refused.",
+    isUnsupported && "**Not supported:** setting it is refused.",
   ]
     .filter(Boolean)
     .join(" ");

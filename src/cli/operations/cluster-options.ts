@@ -35,7 +35,6 @@ export function applyOptionChanges(
 }
 
 function applyPropertyChanges(configuration: Configuration, { set, remove }: ValueChanges): Configuration {
-  for (const name of [...Object.keys(set), ...remove]) requireProperty(name);
   const edited = applyEdit(configuration, { kind: "property", set, remove }, []);
   return edited.kind === "changed" ? edited.configuration : configuration;
 }

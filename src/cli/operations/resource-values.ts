@@ -1,14 +1,18 @@
 /** Reads and changes the parameters, meta-attributes and utilization of a resource. */
 
 import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
+import type { Edit } from "../../core/cib/editing/edits.js";
+import { currentMetaName } from "../../core/cib/legacy/options.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
-import type { ClusterState, Request } from "../../core/protocol/client-api.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";
+import { defined } from "../../formats/common/defined.js";
 import { element, textElement } from "../../formats/xml/element.js";
 import { buildStatusModel } from "../../status/model.js";
 import { noSuchObject } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
+import { requestEdit } from "./edit-request.js";
 import { requireResource } from "./object-names.js";
 import type { Session } from "./session.js";
 
@@ -25,7 +29,8 @@ const FIELDS_BY_KIND = {
 export function queryValue(state: ClusterState, kind: ValueKind, id: string, name: string): CommandOutput {
   const resource = requireResource(state, id);
   const values = effectiveValues(state, kind, resource);
-  const value = Object.hasOwn(values, name) ? values[name] : undefined;
+  const storedName = kind === "meta" ? currentMetaName(name) : name;
+  const value = Object.hasOwn(values, storedName) ? values[storedName] : undefined;
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${resource}'`);
   const item = textElement("item", value, { name });
   return { lines: [value], xml: [element("list", { name: "attributes", count: "1" }, [item])] };
@@ -51,7 +56,8 @@ export interface ValueChange {
 
 /** Applies the change. Returns the lines that Pacemaker's crm_resource prints: none if there was nothing to delete. */
 export async function changeValue(session: Session, change: ValueChange, comment: string): Promise<readonly string[]> {
-  const { kind, name, value } = change;
+  const { kind, value } = change;
+  const name = kind === "meta" && value === undefined ? currentMetaName(change.name) : change.name;
   const state = await session.state();
   const requestedId = requireResource(state, change.id);
   const id = kind === "meta" ? (findParentCloneId(state, requestedId) ?? requestedId) : requestedId;
@@ -60,7 +66,11 @@ export async function changeValue(session: Session, change: ValueChange, comment
     await session.request(confirmationRequest(state));
     return [];
   }
-  await session.request(valueRequest({ ...change, id }, withoutSecret(comment, change)));
+  await requestEdit(
+    { session, line: withoutSecret(comment, change) },
+    state,
+    valueEdit({ kind, id, name, ...defined({ value }) }),
+  );
   const setId = makeXmlId(id, FIELDS_BY_KIND[kind].set);
   const option = `'${id}' option: id=${makeXmlId(setId, name)}`;
   if (value === undefined) return [`Deleted ${option} name=${name}`];
@@ -85,7 +95,7 @@ function isConfigured({ revision }: ClusterState, { kind, id, name }: ValueChang
   return valueSets.some((each) => Object.hasOwn(each, name));
 }
 
-function valueRequest({ kind, id, name, value }: ValueChange, comment: string): Request {
+function valueEdit({ kind, id, name, value }: ValueChange): Edit {
   const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
-  return { kind: "edit", edit: { kind: FIELDS_BY_KIND[kind].edit, resource: id, ...change }, comment };
+  return { kind: FIELDS_BY_KIND[kind].edit, resource: id, ...change };
 }

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
+import { type Translated, translateChange } from "../../core/cib/legacy/translate.js";
 import type { Issue } from "../../core/cib/validation/issue.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
@@ -23,8 +24,14 @@ export async function validateAndStage(
   after: Configuration,
   replaceAll = false,
 ): Promise<number> {
-  const warnings = await requireValid(before, after, !call.session.options.force);
-  return stageChange(call, before, after, warnings.map(problemText), replaceAll);
+  const { configuration, notes } = translateEdited(before, after);
+  const warnings = await requireValid(before, configuration, !call.session.options.force);
+  return stageChange(call, before, configuration, [...notes, ...warnings].map(problemText), replaceAll);
+}
+
+/** Translates the legacy options that a command has set. They override the existing values of their successors. */
+export function translateEdited(before: ClusterState, after: Configuration): Translated {
+  return translateChange(before.revision.configuration, after, { isInInput: () => false });
 }
 
 /** Returns the new warnings. Throws CommandError with all new errors. */
@@ -40,7 +47,7 @@ export async function requireValid(
 }
 
 /** Omits issues that existed before, so that they do not block an unrelated change. */
-async function findNewIssues(
+export async function findNewIssues(
   before: ClusterState,
   after: Configuration,
   checkAgents: boolean,

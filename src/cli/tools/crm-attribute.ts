@@ -214,7 +214,8 @@ async function changeTarget(
     case "option": {
       const { set: propertySet } = target;
       const edit = { kind: "property", ...valueChanges, ...(propertySet && { propertySet }) } as const;
-      await session.request({ kind: "edit", edit, comment });
+      const { requestEdit } = await import("../operations/edit-request.js");
+      await requestEdit({ session, line: comment }, await session.state(), edit);
       return;
     }
     case "capacity": {

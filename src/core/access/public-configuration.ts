@@ -20,6 +20,7 @@ import { failureAttributeResource } from "../cib/failure-attributes.js";
 import {
   CLONE_META,
   FENCE_DEVICE_PARAMS,
+  GROUP_META,
   OPERATION_OPTIONS,
   propertyNames,
   RESOURCE_META,
@@ -42,7 +43,7 @@ function obscureUnless(isPublic: (name: string) => boolean): ValueFilter {
 }
 
 const properties = keepOnly(propertyNames());
-const meta = keepOnly([...RESOURCE_META, ...CLONE_META].map(({ name }) => name));
+const meta = keepOnly([...RESOURCE_META, ...GROUP_META, ...CLONE_META].map(({ name }) => name));
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
 /** Node attributes that the scheduler or the status display interprets. */

@@ -3,10 +3,10 @@
  *
  * Rules: pacemaker-fenced(7), `pcmk_ACTION_action`, `_timeout`, `_retries`, `pcmk_action_limit`, `pcmk_host_argument`.
  */
-import { allResources, type Configuration, type Values } from "../cib/configuration.js";
+import type { Configuration, Resource, Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import { readOption } from "../cib/options/option.js";
-import { plainOptions } from "../cib/options/plain-values.js";
+import { plainOptions, plainValues } from "../cib/options/plain-values.js";
 import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -22,15 +22,36 @@ export interface FenceDevice {
 
 export type DeviceAction = "reboot" | "off" | "on" | "list" | "status" | "monitor";
 
-/** The devices that are not disabled by `target-role: Stopped`, in configuration order. */
+/**
+ * The devices that are not disabled by `target-role: Stopped`, in configuration order. A device in a group or clone is
+ * one device, and inherits the options of its parents.
+ */
 export function fenceDevices(configuration: Configuration): readonly FenceDevice[] {
-  return allResources(configuration).flatMap((resource) => {
-    if (resource.kind !== "primitive" || resource.agent.class !== "stonith") return [];
-    const { params, meta } = plainOptions(resource, configuration);
-    if (readOption(RESOURCE_META, meta, "target-role") === "Stopped") return [];
-    const unfences = readOption(RESOURCE_META, meta, "provides") === "unfencing";
-    return [{ id: resource.id, agent: resource.agent.type, params, unfences }];
-  });
+  return configuration.resources.flatMap((resource) => devicesIn(resource, configuration, { params: {}, meta: {} }));
+}
+
+function devicesIn(
+  resource: Resource,
+  configuration: Configuration,
+  inherited: { readonly params: Values; readonly meta: Values },
+): readonly FenceDevice[] {
+  if (resource.kind === "primitive" && resource.agent.class !== "stonith") return [];
+  const own =
+    resource.kind === "primitive"
+      ? plainOptions(resource, configuration)
+      : {
+          params: plainValues(resource.params, resource.paramSets),
+          meta: plainValues(resource.meta, resource.metaSets),
+        };
+  const params = { ...inherited.params, ...own.params };
+  const meta = { ...inherited.meta, ...own.meta };
+  if (resource.kind !== "primitive") {
+    const children = resource.kind === "group" ? resource.members : [resource.child];
+    return children.flatMap((child) => devicesIn(child, configuration, { params, meta }));
+  }
+  if (readOption(RESOURCE_META, meta, "target-role") === "Stopped") return [];
+  const unfences = readOption(RESOURCE_META, meta, "provides") === "unfencing";
+  return [{ id: resource.id, agent: resource.agent.type, params, unfences }];
 }
 
 /** Builds the invocation of a device's fence agent. `target` is omitted for `list` and `monitor`. */

@@ -14,3 +14,8 @@ export function sortedNames<T extends string>(names: Iterable<T>): T[] {
 export function sortedKeys<T>(record: Readonly<Record<string, T>>): string[] {
   return Object.keys(record).sort(compareNames);
 }
+
+/** Node names appear in file names, logs and command lines. An all-digit name would be mistaken for a node id. */
+export function isNodeName(text: string): boolean {
+  return /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text) && !/^\d+$/.test(text) && !(text in {});
+}

@@ -4,10 +4,11 @@
  * Never: a configuration passes in which two disjoint partitions could both be quorate (except with two_node).
  * Rules for mutually exclusive options: votequorum(5), corosync-qdevice(8).
  */
+
 import type { MembershipConfig, MembershipNode, QuorumOptions, WitnessOptions } from "../cib/membership-config.js";
 import type { QuorumOption } from "../cib/options/quorum-options.js";
 import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
-import { type NodeName, sortedKeys } from "../model/names.js";
+import { isNodeName, type NodeName, sortedKeys } from "../model/names.js";
 import { expectedVotes } from "./quorum.js";
 
 export interface MembershipProblem {
@@ -154,11 +155,6 @@ function checkNode(
 
 function formatAddressCount(addresses: number): string {
   return addresses === 1 ? "1 address" : `${addresses} addresses`;
-}
-
-/** Node names appear in file names, logs and command lines. An all-digit name would be mistaken for a node id. */
-export function isNodeName(text: string): boolean {
-  return /^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/.test(text) && !/^\d+$/.test(text) && !(text in {});
 }
 
 function checkDuplicates({ nodes }: MembershipConfig): readonly MembershipProblem[] {

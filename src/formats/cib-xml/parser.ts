@@ -3,18 +3,22 @@ import { type ConfigurationContext, type ConfigurationResult, validateParsed } f
 import { createProblemList, type ReportProblem, sortedProblems } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { readCib } from "./reader.js";
+import { predatesPacemaker2 } from "./upgrade.js";
 
 export function parseCibXml(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
   const sourceMap = new SourceMap();
   const { problems, report } = createProblemList(file);
-  const skippedBundles = createProblemList(file);
+  const skippedBundles = createProblemList(file, Number.POSITIVE_INFINITY);
   const reportBundle: ReportProblem = context.dropInvalid
     ? (position, message) => skippedBundles.report(position, `skipped: ${message}`)
     : report;
-  const { configuration, problems: errors, problemKind, warnings } = readCib(text, file, { sourceMap, reportBundle });
+  const document = readCib(text, file, { sourceMap, reportBundle, keepLegacyProperties: true });
+  const { configuration, problems: errors, problemKind, warnings } = document;
   if (errors.length > 0)
     return { kind: "problems", problems: errors, ...(problemKind === "data" ? { wrongFormat: true } : {}) };
-  const result = validateParsed(configuration, context, { file, sourceMap, problems, report });
+  const ignoreObsoleteNames =
+    /^pacemaker-\d/.test(document.attributes["validate-with"] ?? "") && !predatesPacemaker2(document.attributes);
+  const result = validateParsed(configuration, context, { file, sourceMap, problems, report, ignoreObsoleteNames });
   if (result.kind === "problems") return result;
   return { ...result, warnings: [...warnings, ...sortedProblems([...skippedBundles.problems, ...result.warnings])] };
 }

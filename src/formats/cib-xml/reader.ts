@@ -53,18 +53,20 @@ export interface ReadCibOptions {
   readonly notes?: boolean;
   /** If given, bundles are reported here and skipped. Otherwise a CIB that contains one is refused. */
   readonly reportBundle?: ReportProblem;
+  /** Whether to leave the legacy properties of an old schema for the caller to translate. */
+  readonly keepLegacyProperties?: boolean;
 }
 
 export function readCib(
   text: string,
   fileName: string,
-  { sourceMap, notes = true, reportBundle }: ReadCibOptions = {},
+  { sourceMap, notes = true, reportBundle, keepLegacyProperties }: ReadCibOptions = {},
 ): CibDocument {
   const problems = new CibProblems(text, fileName);
   const histories: HistoriesByElement = new Map();
   const root = readRoot(text, histories, problems);
   if (!root) return { ...EMPTY_DOCUMENT, problems: problems.errors, problemKind: "data" };
-  const cib = upgradeCib(root);
+  const cib = upgradeCib(root, keepLegacyProperties);
   const section = childOf(cib, "configuration");
   if (sourceMap && section) recordPositions(section, sourceMap, problems);
   const bundles = childrenOf(childOf(section, "resources"), "bundle");

@@ -7,18 +7,25 @@
  * before 4.0 had `<master>` for promotable clones.
  */
 import type { Values } from "../../core/cib/configuration.js";
+import { type Destination, translateOption } from "../../core/cib/legacy/options.js";
 import { parseScore } from "../../core/model/score.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
-export function upgradeCib(cib: XmlElement): XmlElement {
-  const [majorVersion = 3] =
-    /^pacemaker-(\d+)/
-      .exec(cib.attributes["validate-with"] ?? "")
-      ?.slice(1)
-      .map(Number) ?? [];
+/** With `keepProperties`, legacy cluster properties are left to `translateLegacy`, which reports each of them. */
+export function upgradeCib(cib: XmlElement, keepProperties = false): XmlElement {
+  const isOld = predatesPacemaker2(cib.attributes);
   const upgrade = (xmlElement: XmlElement): XmlElement =>
-    upgradeMaster(majorVersion < 3 ? upgradeToVersion3(xmlElement) : xmlElement);
-  return mapChildren(cib, (child) => (child.tag === "configuration" ? mapTree(child, upgrade) : child));
+    upgradeMaster(isOld ? upgradeToVersion3(xmlElement) : xmlElement);
+  return mapChildren(cib, (child) => {
+    if (child.tag !== "configuration") return child;
+    const upgraded = mapTree(child, upgrade);
+    return isOld && !keepProperties ? upgradeProperties(upgraded) : upgraded;
+  });
+}
+
+/** Whether the attributes of `<cib>` name a schema before pacemaker-3.0, the first one of Pacemaker 2. */
+export function predatesPacemaker2(attributes: Values): boolean {
+  return /^pacemaker-[012](\.|$)/.test(attributes["validate-with"] ?? "");
 }
 
 function mapChildren(parent: XmlElement, transform: (child: XmlElement) => XmlElement): XmlElement {
@@ -57,8 +64,6 @@ function upgradeMaster(xmlElement: XmlElement): XmlElement {
 
 function upgradeToVersion3(xmlElement: XmlElement): XmlElement {
   switch (xmlElement.tag) {
-    case "configuration":
-      return moveDefaults(xmlElement);
     case "rsc_order":
       return upgradeOrderScore(xmlElement);
     case "op":
@@ -71,43 +76,15 @@ function upgradeToVersion3(xmlElement: XmlElement): XmlElement {
   }
 }
 
-/** Cluster properties that became defaults of resources or operations. */
-const PROPERTIES_MOVED_TO_DEFAULTS: Readonly<Record<string, readonly ["rsc_defaults" | "op_defaults", string]>> = {
-  "default-resource-stickiness": ["rsc_defaults", "resource-stickiness"],
-  "default-migration-threshold": ["rsc_defaults", "migration-threshold"],
-  "is-managed-default": ["rsc_defaults", "is-managed"],
-  "default-action-timeout": ["op_defaults", "timeout"],
-};
-
-/** Cluster properties that Pacemaker 2.0 renamed. */
-const RENAMED_PROPERTIES: Readonly<Record<string, string>> = {
-  "crmd-integration-timeout": "join-integration-timeout",
-  "crmd-finalization-timeout": "join-finalization-timeout",
-  "crmd-transition-delay": "transition-delay",
-};
-
-/** Cluster properties that could once be written with `_`. */
-const HYPHENATED_PROPERTIES: ReadonlySet<string> = new Set([
-  ...Object.keys(PROPERTIES_MOVED_TO_DEFAULTS),
-  ...["no-quorum-policy", "symmetric-cluster", "stonith-enabled", "stonith-action", "startup-fencing", "cluster-delay"],
-  ...["stop-orphan-resources", "stop-orphan-actions", "remove-after-stop", "short-resource-names", "batch-limit"],
-  ...["start-failure-is-fatal", "transition-idle-timeout", "default-resource-failure-stickiness"],
-]);
-
-function currentPropertyName(original: string): string {
-  const hyphenated = original.replaceAll("_", "-");
-  const name = HYPHENATED_PROPERTIES.has(hyphenated) ? hyphenated : original;
-  return Object.hasOwn(RENAMED_PROPERTIES, name) ? (RENAMED_PROPERTIES[name] as string) : name;
-}
-
-function moveDefaults(configuration: XmlElement): XmlElement {
-  const moved: Record<"rsc_defaults" | "op_defaults", XmlElement[]> = { rsc_defaults: [], op_defaults: [] };
+function upgradeProperties(configuration: XmlElement): XmlElement {
+  const moved: Record<Destination, XmlElement[]> = { rsc_defaults: [], op_defaults: [], meta: [] };
   const upgradePropertySet = (set: XmlElement): XmlElement =>
     mapPairs(set, (property) => {
-      const name = currentPropertyName(property.attributes.name ?? "");
-      const target = Object.hasOwn(PROPERTIES_MOVED_TO_DEFAULTS, name) ? PROPERTIES_MOVED_TO_DEFAULTS[name] : undefined;
-      if (!target) return [withName(property, name)];
-      moved[target[0]].push(withName(property, target[1]));
+      const { name = "", value = "" } = property.attributes;
+      const translation = translateOption("property", name, value);
+      if (!translation || !("name" in translation)) return [property];
+      if (!translation.destination) return [withName(property, translation.name)];
+      moved[translation.destination].push(withName(property, translation.name));
       return [];
     });
   const upgraded = mapChildren(configuration, (section) =>

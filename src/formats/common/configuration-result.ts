@@ -6,6 +6,7 @@
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { restoreIds } from "../../core/cib/editing/restore-ids.js";
+import { translateChange } from "../../core/cib/legacy/translate.js";
 import { restoreSecrets } from "../../core/cib/passwords.js";
 import type { Issue } from "../../core/cib/validation/issue.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
@@ -42,7 +43,7 @@ export type ConfigurationResult =
       readonly wrongFormat?: boolean;
     };
 
-/** Validates a parsed configuration. `source` holds the source positions and the syntax errors found so far. */
+/** Translates and validates a parsed configuration. `source` holds the source positions and the syntax errors found so far. */
 export function validateParsed(
   parsed: Configuration,
   context: ConfigurationContext,
@@ -51,11 +52,19 @@ export function validateParsed(
     readonly sourceMap: SourceMap;
     readonly problems: readonly Problem[];
     readonly report: ReportProblem;
+    /** See `LegacyContext`. */
+    readonly ignoreObsoleteNames?: boolean;
   },
 ): ConfigurationResult {
   const merged = context.merge ? context.merge(parsed) : parsed;
-  const restored = context.base ? restoreHiddenDetails(merged, context.base) : merged;
-  const warnings = createProblemList(source.file);
+  const { configuration: translated, notes } = translateChange(context.base ?? EMPTY_CONFIGURATION, merged, {
+    isInInput: (path) => source.sourceMap.has(path),
+    ignoreObsoleteNames: source.ignoreObsoleteNames ?? false,
+  });
+  const restored = context.base ? restoreHiddenDetails(translated, context.base) : translated;
+  // Every translation and every skipped object must be reported, however many there are.
+  const warnings = createProblemList(source.file, Number.POSITIVE_INFINITY);
+  for (const { path, message } of notes) warnings.report(source.sourceMap.find(path, "key"), message);
   const nodes = Object.keys(context.nodeIds);
   const { configuration, removed: dropped } = context.dropInvalid
     ? pruneInvalid(restored, { nodes })

@@ -26,10 +26,13 @@ export const START_OF_FILE: Position = { line: 1, column: 1 };
 const MAX_PROBLEMS = 100;
 
 /** Creates an empty list of problems in `file`, and the function that appends to it. */
-export function createProblemList(file: string): { readonly problems: Problem[]; readonly report: ReportProblem } {
+export function createProblemList(
+  file: string,
+  limit = MAX_PROBLEMS,
+): { readonly problems: Problem[]; readonly report: ReportProblem } {
   const problems: Problem[] = [];
   const report: ReportProblem = ({ line, column }, message, hint) => {
-    if (problems.length >= MAX_PROBLEMS) return;
+    if (problems.length >= limit) return;
     problems.push({ file, line, column, message, ...(hint === undefined ? {} : { hint }) });
   };
   return { problems, report };

@@ -27,6 +27,11 @@ export class SourceMap {
     return path.length > 0 ? this.find(path.slice(0, -1), "key") : START_OF_FILE;
   }
 
+  /** Whether the text has `path` itself. */
+  has(path: Path): boolean {
+    return this.byPath.has(pathKey(path));
+  }
+
   /** Every recorded path, with the position of its key. */
   *keys(): Iterable<readonly [Path, Position]> {
     for (const [path, { key }] of this.byPath) yield [path.split("\n"), key];

@@ -289,6 +289,7 @@ class CrmReader {
 
   /** `[ID:] NAME[:normal|member|remote] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
   private readNode(keyword: Word, words: readonly Word[]): void {
+    // Nodes are matched by name. The id in a file from another cluster means nothing here.
     const hasNodeId = words[0] !== undefined && /^\d+:$/.test(words[0].text);
     const [nameWord, ...rest] = hasNodeId ? words.slice(1) : words;
     if (!expectWord(nameWord, keyword, "the name of a node", this.report)) return;
@@ -299,7 +300,6 @@ class CrmReader {
         `node type is ${quoted(type)}, but must be normal, member or remote`,
         nearestName(type, ["normal", "member", "remote"]),
       );
-    this.checkNodeId(name, hasNodeId ? words[0] : undefined);
     const sections = readSections(rest, "attributes", ["attributes", "utilization"]);
     const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);
     const utilization = readUtilization(sections, this.report);
@@ -315,12 +315,6 @@ class CrmReader {
     if (sections.length > 0 || type === "remote" || !isClusterNode)
       this.nodes.set(name, { attributes: attributes.plain, ...optionalFields });
     else this.nodes.delete(name);
-  }
-
-  private checkNodeId(name: string, word: Word | undefined): void {
-    const id = Object.hasOwn(this.context.nodeIds, name) ? this.context.nodeIds[name] : undefined;
-    if (word === undefined || id === undefined || `${id}:` === word.text) return;
-    this.report(word.at, `node ${name} has the id ${id}, not ${word.text.slice(0, -1)}`);
   }
 
   /** `[SET:] [SCORE:] [rule ...] NAME=VALUE...` */

@@ -21,15 +21,10 @@ import {
   UNSUPPORTED_OPTIONS,
 } from "../../core/cib/options/quorum-options.js";
 import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
+import { isNodeName } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
-import {
-  isNodeName,
-  MAX_LINKS,
-  MAX_NODE_ID,
-  MAX_NODE_VOTES,
-  validateMembership,
-} from "../../core/quorum/membership-validation.js";
+import { MAX_LINKS, MAX_NODE_ID, MAX_NODE_VOTES, validateMembership } from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { DEFAULT_PATHS, DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";

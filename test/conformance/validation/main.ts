@@ -29,8 +29,15 @@ const results = files.flatMap((file) => {
 });
 if (results.length === 0) throw new Error(`no CIB to validate in ${directory}`);
 
-printReasons("refused", results.flatMap((result) => (result.kind === "problems" ? result.problems : [])));
-if (options.warnings) printReasons("warned", results.flatMap((result) => (result.kind === "ok" ? result.warnings : [])));
+printReasons(
+  "refused",
+  results.flatMap((result) => (result.kind === "problems" ? result.problems : [])),
+);
+if (options.warnings)
+  printReasons(
+    "warned",
+    results.flatMap((result) => (result.kind === "ok" ? result.warnings : [])),
+  );
 const accepted = results.filter(({ kind }) => kind === "ok").length;
 console.log(`accepted ${accepted} of ${results.length} (${((100 * accepted) / results.length).toFixed(1)} %)`);
 console.log(`${files.length - results.length} more have bundles, tickets, remote nodes or guest nodes`);

@@ -3,8 +3,8 @@ import { hostname, networkInterfaces } from "node:os";
 import { findSourceAddresses } from "../../../client/join-client.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
 import type { NodeName } from "../../../core/model/names.js";
+import { isNodeName } from "../../../core/model/names.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
-import { isNodeName } from "../../../core/quorum/membership-validation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 

@@ -5,7 +5,7 @@
  * it.
  */
 
-import { isNodeName } from "../../../core/quorum/membership-validation.js";
+import { isNodeName } from "../../../core/model/names.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";

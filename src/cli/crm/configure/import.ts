@@ -8,7 +8,7 @@
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
-import { isNodeName } from "../../../core/quorum/membership-validation.js";
+import { isNodeName } from "../../../core/model/names.js";
 import { formatImportNotes, type ImportNote } from "../../../formats/common/import-notes.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
 import type { NodeFile } from "../../../formats/keepalived/translation.js";

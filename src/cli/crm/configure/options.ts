@@ -4,10 +4,17 @@
  */
 
 import type { Configuration, Values } from "../../../core/cib/configuration.js";
+import { translateOption } from "../../../core/cib/legacy/options.js";
 import type { ValueChanges } from "../../../core/cib/options/changes.js";
 import { plainProperties, plainValues } from "../../../core/cib/options/plain-values.js";
-import { CLUSTER_PROPERTIES, canonicalProperty, effectiveProperty } from "../../../core/cib/options/registry.js";
+import {
+  CLUSTER_PROPERTIES,
+  canonicalProperty,
+  effectiveProperty,
+  propertyNames,
+} from "../../../core/cib/options/registry.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
+import { nearestName } from "../../../core/model/nearest-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { applyOptionChanges, requireProperty } from "../../operations/cluster-options.js";
@@ -33,7 +40,17 @@ export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation
   }
   if (settings.some((word) => /^(rule|.*:|\$id=.*)$/.test(word))) return addStatement(keyword, call);
   const changes = parseSettings(settings);
+  if (keyword === "property" && !call.session.options.force) refuseMisspelledProperties(configuration, changes);
   return validateAndStage(call, state, applyOptionChanges(configuration, keyword, changes));
+}
+
+/** As in crmsh, a mistyped command fails unless it is forced. The same name in a file gets only a warning. */
+function refuseMisspelledProperties(configuration: Configuration, { set, remove }: ValueChanges): void {
+  const existing = plainProperties(configuration);
+  for (const name of [...Object.keys(set), ...remove]) {
+    const isKnown = Object.hasOwn(existing, name) || translateOption("property", name, "") !== undefined;
+    if (!isKnown && nearestName(name, propertyNames()) !== undefined) requireProperty(name);
+  }
 }
 
 function formatSettings(values: Values): string[] {

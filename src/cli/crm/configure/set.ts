@@ -12,6 +12,7 @@ import {
 } from "../../../core/cib/configuration.js";
 import { applyEdit, type Edit } from "../../../core/cib/editing/edits.js";
 import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
+import { currentMetaName } from "../../../core/cib/legacy/options.js";
 import { findOption } from "../../../core/cib/options/option.js";
 import { RESOURCE_META } from "../../../core/cib/options/registry.js";
 import { formatDuration } from "../../../core/model/duration.js";
@@ -76,7 +77,7 @@ function isParameter(resource: Resource, name: string): boolean {
   const { params, paramSets = [], meta, metaSets = [] } = resource;
   if ([params, ...paramSets.map(({ values }) => values)].some(definesName)) return true;
   if ([meta, ...metaSets.map(({ values }) => values)].some(definesName)) return false;
-  return findOption(RESOURCE_META, name) === undefined;
+  return findOption(RESOURCE_META, currentMetaName(name)) === undefined;
 }
 
 function withOperationValue(

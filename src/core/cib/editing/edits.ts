@@ -17,12 +17,14 @@ import {
   type LocationConstraint,
   type NodeConfig,
   type Primitive,
+  type Resource,
   type Values,
 } from "../configuration.js";
 import { hasExpired } from "../constraint-expiry.js";
 import { areAgentProperties, isAgentPropertySet, withAgentValues } from "../options/agent-properties.js";
 import { applySetChanges, applyValueChanges, type ValueChanges } from "../options/changes.js";
-import { canonicalProperty } from "../options/registry.js";
+import { findOption, optionNames } from "../options/option.js";
+import { CLONE_META, canonicalProperty } from "../options/registry.js";
 import { mapResources, type ResourceChange } from "./map-resources.js";
 
 export type EditResult =
@@ -39,12 +41,7 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
     case "node-utilization":
       return editNode(configuration, edit, nodes, withUtilization);
     case "resource-meta":
-      return editResource(configuration, edit.resource, (resource) => ({
-        ...resource,
-        ...(resource.metaSets
-          ? { metaSets: applySetChanges(resource.metaSets, edit) }
-          : { meta: applyValueChanges(resource.meta, edit) }),
-      }));
+      return editResource(configuration, edit.resource, (resource) => withMeta(resource, edit));
     case "resource-params":
       return editPrimitive(configuration, edit, "has parameters", withParams);
     case "resource-utilization":
@@ -176,6 +173,15 @@ function editPrimitive(
   return editResource(configuration, edit.resource, (target) =>
     target.kind === "primitive" ? change(target, edit) : target,
   );
+}
+
+/** Setting or removing an option under one name removes its aliases. */
+function withMeta(resource: Resource, { set, remove }: ValueChanges): Resource {
+  const names = [...Object.keys(set), ...remove];
+  const aliases = names.flatMap((name) => findOption(CLONE_META, name) ?? []).flatMap(optionNames);
+  const changes = { set, remove: [...remove, ...aliases] };
+  if (resource.metaSets) return { ...resource, metaSets: applySetChanges(resource.metaSets, changes) };
+  return { ...resource, meta: applyValueChanges(resource.meta, changes) };
 }
 
 function withParams(primitive: Primitive, edit: ValueChanges): Primitive {

@@ -52,7 +52,7 @@ export interface OptionTraits {
   /** Aliases of the option. If several are set, the newest name wins. */
   readonly newName?: string;
   readonly oldName?: string;
-  /** Why the option is accepted but does nothing. Setting it produces a warning. */
+  /** Why the option is accepted but does nothing. Any value but the default produces a warning. */
   readonly noEffect?: string;
   /** The option is read outside the scheduler, which alone evaluates rules. Setting it under a rule is a warning. */
   readonly ignoresRules?: true;
@@ -108,6 +108,11 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
   // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
   const value = text === undefined ? undefined : parseValue(kind, kind.kind === "enum" ? text.toLowerCase() : text);
   return (value ?? (defaultValue === "" ? undefined : parseValue(kind, defaultValue))) as OptionValue<Spec, Name>;
+}
+
+/** Whether `text` means the same as the option's default. */
+export function isDefaultValue({ value: kind, defaultValue }: OptionSpec, text: string): boolean {
+  return defaultValue !== "" && parseValue(kind, text) === parseValue(kind, defaultValue);
 }
 
 /** Returns why `text` is not a valid value of this type, or undefined if it is valid. */

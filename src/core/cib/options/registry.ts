@@ -3,7 +3,8 @@
  *
  * Names, values and defaults are Pacemaker's (Pacemaker Explained, "Cluster Options", "Resource Options", "Operation
  * Properties"; pacemaker-fenced(7)). Validation and `readOption` share one parser. An option here either takes effect,
- * is marked `noEffect`, or is refused by validation/unsupported.ts. Any other name is refused with a suggestion.
+ * is marked `noEffect`, or is refused by validation/unsupported.ts. Legacy names are translated first
+ * (cib/legacy). Any other name is the administrator's own: it is kept, with a warning if it resembles one of these.
  */
 
 import type { Configuration, Values } from "../configuration.js";
@@ -217,6 +218,9 @@ export const CLUSTER_PROPERTIES = [
     "0",
     "Maximum number of resource actions that run at the same time in the cluster; 0 means no limit.",
   ),
+  option("node-action-limit", COUNT, "0", "In Pacemaker, the maximum number of actions that run at once on one node.", {
+    noEffect: "only batch-limit limits concurrent actions",
+  }),
   option(
     "migration-limit",
     CONCURRENCY,
@@ -302,6 +306,7 @@ export const INFORMATIONAL_PROPERTIES = ["dc-version", "cluster-infrastructure",
 export const IGNORED_PROPERTIES: readonly string[] = [
   ...["pe-error-series-max", "pe-warn-series-max", "pe-input-series-max", "election-timeout", "shutdown-escalation"],
   ...["join-integration-timeout", "join-finalization-timeout", "transition-delay", "load-threshold"],
+  "cluster-ipc-limit",
 ];
 
 /** Meta-attributes of primitives, groups and clones, and of `rsc_defaults`. */
@@ -370,6 +375,14 @@ export const RESOURCE_META = [
     "Marks a fence device that must unfence a node (restore its access to storage, for example) before the node runs resources.",
   ),
   option("remote-node", TEXT, "", "Name of the guest node that this resource provides."),
+  option("container", TEXT, "", "The resource, such as a virtual machine, inside which this resource runs."),
+  option(
+    "restart-type",
+    oneOf("ignore", "restart"),
+    "ignore",
+    "In Pacemaker, whether the resource restarts with one that it is optionally ordered after.",
+    { noEffect: "only a mandatory ordering restarts a resource" },
+  ),
 ];
 
 /** Meta-attributes that primitives have in addition to RESOURCE_META. */
@@ -381,6 +394,12 @@ export const PRIMITIVE_META = [
     "Operations for which the agent's execution is traced: all, or a list such as start monitor:10s.",
   ),
   option("trace-directory", TEXT, "", "Directory on each node to which trace files are written."),
+];
+
+/** Meta-attributes that groups have in addition to RESOURCE_META. */
+export const GROUP_META = [
+  option("ordered", BOOLEAN, "true", "Whether the members start in the listed order and stop in reverse order."),
+  option("collocated", BOOLEAN, "true", "Whether the members run on the same node."),
 ];
 
 /** Meta-attributes that clones have in addition to RESOURCE_META. */
@@ -438,7 +457,7 @@ export const OPERATION_NAMES: readonly string[] = [
   "validate-all",
 ];
 
-/** Options of an operation other than its name and interval. All except `role` are also valid in `op_defaults`. */
+/** Options of an operation other than its name and interval. Most can also be set in `op_defaults`. */
 export const OPERATION_OPTIONS = [
   option("timeout", TIMEOUT, "20s", "Time after which the agent is killed and the operation fails."),
   option(
@@ -455,7 +474,15 @@ export const OPERATION_OPTIONS = [
     "0",
     "Delay before the operation runs; for a recurring operation, before its first run.",
   ),
-  option("record-pending", BOOLEAN, "true", "Whether the operation appears as pending in the status while it runs."),
+  option("record-pending", BOOLEAN, "true", "Whether the operation appears as pending in the status while it runs.", {
+    noEffect: "pending operations are always recorded",
+  }),
+  option("can_fail", BOOLEAN, "false", "In Pacemaker, whether a failure of the operation is ignored.", {
+    noEffect: "set on-fail=ignore instead",
+  }),
+  option("role_after_failure", ROLE, "", "In Pacemaker, the role that the resource takes when the operation fails.", {
+    noEffect: "set on-fail=stop or on-fail=demote instead",
+  }),
   option(
     "interval-origin",
     { kind: "time" },

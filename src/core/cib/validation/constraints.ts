@@ -1,6 +1,6 @@
 /** Validates constraints, tags and the fencing topology. Cycles are detected in cycles.ts. */
 import { assertNever } from "../../model/invariant.js";
-import type { NodeName, ResourceId } from "../../model/names.js";
+import { isNodeName, type NodeName, type ResourceId } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
 import { patternError } from "../../model/pattern.js";
 import {
@@ -19,7 +19,7 @@ import {
 } from "../configuration.js";
 import { expiryTime } from "../constraint-expiry.js";
 import type { Path } from "../path.js";
-import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
+import { type Issues, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
 import { checkId, checkText } from "./options.js";
 import { checkRule } from "./rules.js";
 
@@ -76,8 +76,7 @@ export function checkConstraint(issues: Issues, constraint: Constraint, known: K
 
 function checkLocation(issues: Issues, path: Path, constraint: LocationConstraint, known: KnownNames): void {
   checkReference(issues, [...path, "location"], constraint.resource, known);
-  if (!known.nodes.includes(constraint.node))
-    reportUnknownName(issues, [...path, "node"], "value", "node", constraint.node, known.nodes);
+  checkNodeReference(issues, [...path, "node"], constraint.node, known);
   if (constraint.until !== undefined && expiryTime(constraint) === undefined) {
     const message = `until is ${quoteInput(constraint.until)}, but must be a time in UTC, such as 2026-11-21T09:20:30Z`;
     issues.error([...path, "until"], message);
@@ -114,8 +113,7 @@ function checkLocationRule(issues: Issues, path: Path, constraint: LocationRuleC
   if (of.kind === "sets") checkResourceSets(issues, subject, of.sets, known);
   if (of.kind === "pattern" && checkText(issues, subject, "pattern", of.pattern))
     checkPattern(issues, subject, of.pattern.replace(/^!/, ""));
-  if (node !== undefined && !known.nodes.includes(node))
-    reportUnknownName(issues, [...path, "node"], "value", "node", node, known.nodes);
+  if (node !== undefined) checkNodeReference(issues, [...path, "node"], node, known);
   if (rules.length === 0 && (node === undefined || score === undefined))
     issues.error(path, "a location constraint needs either a node and a score, or rules");
   for (const [index, rule] of rules.entries()) checkRule(issues, [...path, "rules", String(index)], rule);
@@ -140,6 +138,11 @@ function checkResourceSets(issues: Issues, path: Path, sets: readonly ResourceSe
     for (const [position, member] of set.members.entries())
       checkReference(issues, [...itemPath, String(position)], member, known);
   }
+}
+
+function checkNodeReference(issues: Issues, path: Path, node: NodeName, known: KnownNames): void {
+  if (known.nodes.includes(node) || isNodeName(node)) warnOfUnknownNode(issues, path, node, known.nodes);
+  else reportUnknownName(issues, path, "value", "node", node, known.nodes);
 }
 
 /** A constraint may refer to a resource, a template or a tag. */
@@ -190,12 +193,11 @@ export function checkTopology(issues: Issues, levels: readonly FencingLevel[], k
   for (const target of new Set(levels.map(formatLevelTarget))) {
     const path = ["fencing_topology", target];
     const targetLevels = levels.filter((level) => formatLevelTarget(level) === target);
-    if (targetLevels[0]?.target && !known.nodes.includes(target))
-      reportUnknownName(issues, path, "key", "node", target, known.nodes);
+    if (targetLevels[0]?.target) checkNodeReference(issues, path, target, known);
     const indices = targetLevels.map((level) => level.index);
-    if ([...indices].sort((a, b) => a - b).some((index, position) => index !== position + 1))
-      issues.keyError(path, `the fencing levels of ${target} must be numbered 1, 2, 3... without a gap`);
     if (indices.length > MAX_LEVELS) issues.keyError(path, `${target} has more than ${MAX_LEVELS} fencing levels`);
+    else if (new Set(indices).size < indices.length || indices.some((index) => index < 1 || index > MAX_LEVELS))
+      issues.keyError(path, `the fencing levels of ${target} must have different numbers from 1 to ${MAX_LEVELS}`);
   }
   for (const level of levels) checkLevel(issues, level, devices, known);
 }

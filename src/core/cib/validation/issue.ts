@@ -28,8 +28,8 @@ export class Issues {
     this.add("error", "key", path, message, hint);
   }
 
-  warning(path: Path, message: string): void {
-    this.add("warning", "key", path, message);
+  warning(path: Path, message: string, hint?: string): void {
+    this.add("warning", "key", path, message, hint);
   }
 
   unsupported(path: Path, message: string, part: Issue["part"] = "key"): void {
@@ -49,6 +49,19 @@ export function quoteInput(text: string): string {
 /** Computing suggestions for thousands of names would stall the daemon, and only the first errors are read. */
 const MAX_HINTS = 100;
 
+/** The known name that `name` is probably a misspelling of. */
+export function likelyName(issues: Issues, name: string, known: Iterable<string>): string | undefined {
+  return issues.list.length < MAX_HINTS ? nearestName(name, known) : undefined;
+}
+
+/** Warns of a node that is not a member. It may join later, so the reference is kept. */
+export function warnOfUnknownNode(issues: Issues, path: Path, node: string, members: readonly string[]): void {
+  if (members.includes(node)) return;
+  const message = `unknown node ${quoteInput(node)}: this has no effect until a node of that name joins`;
+  const hint = likelyName(issues, node, members);
+  issues.list.push({ severity: "warning", path, part: "value", message, ...(hint === undefined ? {} : { hint }) });
+}
+
 /** Reports `unknown KIND "name"`, with the closest known name as a hint. */
 export function reportUnknownName(
   issues: Issues,
@@ -59,7 +72,7 @@ export function reportUnknownName(
   known: Iterable<string>,
 ): void {
   const message = `unknown ${kind} ${quoteInput(name)}`;
-  const hint = issues.list.length < MAX_HINTS ? nearestName(name, known) : undefined;
+  const hint = likelyName(issues, name, known);
   if (part === "key") issues.keyError(path, message, hint);
   else issues.error(path, message, hint);
 }

@@ -6,11 +6,18 @@
  */
 
 import type { Values } from "../configuration.js";
-import { checkValue, findOption, type OptionSpec, optionNames, type ValueKind } from "../options/option.js";
+import {
+  checkValue,
+  findOption,
+  isDefaultValue,
+  type OptionSpec,
+  optionNames,
+  type ValueKind,
+} from "../options/option.js";
 import type { Path } from "../path.js";
-import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
+import { type Issues, likelyName, quoteInput, reportUnknownName } from "./issue.js";
 import { LIMITS, utf8Length } from "./limits.js";
-import { unsupportedReason } from "./unsupported.js";
+import { type OptionScope, unsupportedReason } from "./unsupported.js";
 
 /** Ids are restricted to ASCII XML ids, so that every tool can print them unquoted. */
 export function checkId(issues: Issues, path: Path, label: string, id: string): void {
@@ -21,7 +28,7 @@ export function checkId(issues: Issues, path: Path, label: string, id: string): 
 
 /** Returns true for a valid parameter or attribute name, which may contain `:` and `#`. Otherwise reports an error. */
 export function checkName(issues: Issues, path: Path, name: string): boolean {
-  if (/^[A-Za-z_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
+  if (/^[A-Za-z0-9_#][A-Za-z0-9_.:#-]*$/.test(name) && name.length <= LIMITS.nameLength && !(name in {})) return true;
   issues.keyError(path, `${quoteInput(name)} is not a valid name: use only letters, digits, ".", "_" and "-"`);
   return false;
 }
@@ -50,9 +57,29 @@ export function checkOptionValue(issues: Issues, path: Path, name: string, kind:
   if (problem) issues.error(path, `${name} is ${quoteInput(value)}, but must be ${problem.expected}`, problem.hint);
 }
 
-type OptionScope = Parameters<typeof unsupportedReason>[0];
+const CUSTOM_LABELS = { property: "property", "resource-meta": "meta attribute", operation: "operation option" };
 
-/** Checks that an option is in `table`, is supported, and has a valid value. */
+/**
+ * Checks an option that is not in `table`. Administrators and agents may add their own, except for the `pcmk_`
+ * parameters of a fence device. A name that resembles a known one produces a warning.
+ */
+export function checkCustomOption(
+  issues: Issues,
+  path: Path,
+  scope: OptionScope,
+  table: readonly OptionSpec[],
+  [name, value]: readonly [string, string],
+): void {
+  const known = [...table.flatMap(optionNames), ...(scope === "operation" ? ["interval"] : [])];
+  if (scope === "fence-device") reportUnknownName(issues, path, "key", "fence device parameter", name, known);
+  else if (checkName(issues, path, name) && checkText(issues, path, name, value)) {
+    const hint = likelyName(issues, name, known);
+    const message = `unknown ${CUSTOM_LABELS[scope]} ${quoteInput(name)}: it is kept, but the cluster does not use it`;
+    if (hint !== undefined && hint !== name) issues.warning(path, message, hint);
+  }
+}
+
+/** Checks that an option is supported and has a valid value. */
 export function checkOption(
   issues: Issues,
   path: Path,
@@ -62,26 +89,17 @@ export function checkOption(
   values: Values,
 ): void {
   const spec = findOption(table, name);
+  const value = values[name] ?? "";
   if (!spec) {
-    const label = { property: "property", "resource-meta": "meta attribute", operation: "operation option" } as const;
-    const known = [...table.flatMap(optionNames), ...(scope === "operation" ? ["interval"] : [])];
-    reportUnknownName(
-      issues,
-      path,
-      "key",
-      scope === "fence-device" ? "fence device parameter" : label[scope],
-      name,
-      known,
-    );
+    checkCustomOption(issues, path, scope, table, [name, value]);
     return;
   }
-  const value = values[name] ?? "";
-  const reason = unsupportedReason(scope, spec.name, value);
+  const reason = unsupportedReason(scope, spec.name);
   if (reason) issues.unsupported(path, reason);
-  else if (name !== spec.name && Object.hasOwn(values, spec.name))
+  else if (name !== spec.name && Object.hasOwn(values, spec.name) && values[spec.name] !== value)
     issues.keyError(path, `${name} is an alias of ${spec.name}, which is also set: remove one of them`);
   else checkOptionValue(issues, path, name, spec.value, value);
-  if (spec.noEffect) issues.warning(path, `${name} has no effect: ${spec.noEffect}`);
+  if (spec.noEffect && !isDefaultValue(spec, value)) issues.warning(path, `${name} has no effect: ${spec.noEffect}`);
 }
 
 export function checkOptions(

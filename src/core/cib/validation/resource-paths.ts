@@ -1,5 +1,5 @@
 /** Lists resources with their paths in the cluster YAML document, for use in validation issues. */
-import type { Clone, Configuration, Resource } from "../configuration.js";
+import type { Clone, Configuration, OperationConfig, Resource } from "../configuration.js";
 import type { Path } from "../path.js";
 
 export interface ResourceWithPath {
@@ -26,4 +26,15 @@ function childrenOf(resource: Resource): readonly Clone["child"][] {
 function withPaths(resource: Resource, parentPath: Path): ResourceWithPath[] {
   const path = [...parentPath, resource.id];
   return [{ path, resource }, ...childrenOf(resource).flatMap((child) => withPaths(child, path))];
+}
+
+/** As in the cluster YAML document, the path has an index only if several operations have the same name. */
+export function operationPaths(path: Path, operations: readonly OperationConfig[]): Path[] {
+  const countsByName = new Map<string, number>();
+  return operations.map(({ name }) => {
+    const position = countsByName.get(name) ?? 0;
+    countsByName.set(name, position + 1);
+    const isOnlyOne = operations.filter((other) => other.name === name).length === 1;
+    return [...path, "op", name, ...(isOnlyOne ? [] : [String(position)])];
+  });
 }

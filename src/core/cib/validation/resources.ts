@@ -7,7 +7,6 @@ import { isValidDuration, MAX_DURATION_DAYS, parseDuration } from "../../model/d
 import { assertNever } from "../../model/invariant.js";
 import type {
   AgentName,
-  Clone,
   Group,
   OperationConfig,
   Primitive,
@@ -16,35 +15,23 @@ import type {
   Template,
   Values,
 } from "../configuration.js";
-import type { OptionSpec } from "../options/option.js";
-import {
-  CLONE_META,
-  FENCE_DEVICE_PARAMS,
-  OPERATION_NAMES,
-  OPERATION_OPTIONS,
-  PRIMITIVE_META,
-  RESOURCE_META,
-} from "../options/registry.js";
+import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
 import type { Path } from "../path.js";
 import type { KnownNames } from "./constraints.js";
-import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
+import { type Issues, likelyName, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
+import { checkMeta } from "./meta.js";
 import { checkId, checkName, checkOption, checkOptions, checkText, checkUserDefinedValues } from "./options.js";
+import { operationPaths } from "./resource-paths.js";
 import { checkValuesOrSets } from "./rules.js";
-
-const META_BY_KIND: Partial<Record<Resource["kind"], readonly OptionSpec[]>> = {
-  primitive: PRIMITIVE_META,
-  clone: CLONE_META,
-};
 
 export function checkResource(issues: Issues, path: Path, resource: Resource, known: KnownNames): void {
   checkId(issues, path, "resource", resource.id);
   if (resource.description !== undefined)
     checkText(issues, [...path, "description"], "description", resource.description);
-  const table = [...RESOURCE_META, ...(META_BY_KIND[resource.kind] ?? [])];
   checkValuesOrSets(issues, [...path, "meta"], resource.meta, resource.metaSets, (itemPath, values, set) => {
-    checkOptions(issues, itemPath, "resource-meta", table, values);
+    checkMeta(issues, itemPath, resource.kind, values);
     if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set?.rule);
   });
   switch (resource.kind) {
@@ -56,7 +43,7 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
       break;
     case "clone":
       checkParams(issues, path, resource);
-      checkChild(issues, path, resource.child, resource.id, known);
+      checkResource(issues, [...path, resource.child.id], resource.child, known);
       break;
     default:
       assertNever(resource);
@@ -66,17 +53,7 @@ export function checkResource(issues: Issues, path: Path, resource: Resource, kn
 function checkGroup(issues: Issues, path: Path, group: Group, known: KnownNames): void {
   checkParams(issues, path, group);
   if (group.members.length === 0) issues.keyError(path, `group ${group.id} has no members`);
-  for (const member of group.members) checkChild(issues, path, member, group.id, known);
-}
-
-/** Every node can use a fence device wherever it runs, so there is no reason to group or clone one. */
-function checkChild(issues: Issues, path: Path, child: Clone["child"], parent: string, known: KnownNames): void {
-  if (child.kind === "primitive" && child.agent.class === "stonith")
-    issues.keyError(
-      [...path, child.id],
-      `fence device ${child.id} cannot be in ${parent}: every node can already use it, so define it at the top level`,
-    );
-  checkResource(issues, [...path, child.id], child, known);
+  for (const member of group.members) checkResource(issues, [...path, member.id], member, known);
 }
 
 function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known: KnownNames): void {
@@ -89,7 +66,7 @@ function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known:
 export function checkTemplate(issues: Issues, path: Path, template: Template, nodes: readonly string[]): void {
   checkId(issues, path, "template", template.id);
   checkValuesOrSets(issues, [...path, "meta"], template.meta, template.metaSets, (itemPath, values, set) => {
-    checkOptions(issues, itemPath, "resource-meta", [...RESOURCE_META, ...PRIMITIVE_META], values);
+    checkMeta(issues, itemPath, "primitive", values);
     checkTracing(issues, itemPath, values, template.agent, set?.rule);
   });
   checkDefinition(issues, path, template, nodes);
@@ -203,7 +180,7 @@ function checkHosts(
   nodes: readonly string[],
 ): void {
   if (hosts.length === 0) issues.error(path, `${param} must list at least one node`);
-  for (const host of hosts) if (!nodes.includes(host)) reportUnknownName(issues, path, "value", "node", host, nodes);
+  for (const host of hosts) warnOfUnknownNode(issues, path, host, nodes);
 }
 
 /** Validates a list of `NODE:PORT` entries, separated by `;` or spaces. */
@@ -248,20 +225,9 @@ function checkOperations(issues: Issues, path: Path, operations: readonly Operat
   }
 }
 
-/** As in the cluster YAML document, the path has an index only if several operations have the same name. */
-function operationPaths(path: Path, operations: readonly OperationConfig[]): Path[] {
-  const countsByName = new Map<string, number>();
-  return operations.map(({ name }) => {
-    const position = countsByName.get(name) ?? 0;
-    countsByName.set(name, position + 1);
-    const isOnlyOne = operations.filter((other) => other.name === name).length === 1;
-    return [...path, "op", name, ...(isOnlyOne ? [] : [String(position)])];
-  });
-}
-
 function checkOperation(issues: Issues, path: Path, operation: OperationConfig): void {
   const { name, interval, options } = operation;
-  if (!OPERATION_NAMES.includes(name)) reportUnknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
+  if (!OPERATION_NAMES.includes(name)) checkCustomOperation(issues, path, operation);
   else if (!Number.isInteger(interval) || !isValidDuration(interval))
     issues.error(
       [...path, "interval"],
@@ -276,4 +242,13 @@ function checkOperation(issues: Issues, path: Path, operation: OperationConfig):
   checkValuesOrSets(issues, [...path, "meta"], undefined, operation.metaSets, (itemPath, values) =>
     checkOptions(issues, itemPath, "operation", OPERATION_OPTIONS, values),
   );
+}
+
+/** Tools copy every action that an agent advertises, such as `methods`. Pacemaker runs one only if it recurs. */
+function checkCustomOperation(issues: Issues, path: Path, { name, interval }: OperationConfig): void {
+  if (interval !== 0) reportUnknownName(issues, path, "key", "operation", name, OPERATION_NAMES);
+  else if (checkName(issues, path, name)) {
+    const hint = likelyName(issues, name, OPERATION_NAMES);
+    if (hint) issues.warning(path, `unknown operation ${quoteInput(name)}: it is kept, but never runs`, hint);
+  }
 }

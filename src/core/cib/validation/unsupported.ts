@@ -2,31 +2,18 @@
  * Pacemaker options that Quorate does not implement yet. They are refused, so that an administrator cannot rely on an
  * option that is silently ignored.
  */
-import { parseBoolean } from "../../model/boolean.js";
 
-type OptionScope = "property" | "resource-meta" | "operation" | "fence-device";
+export type OptionScope = "property" | "resource-meta" | "operation" | "fence-device";
 
-/** Each unsupported option, with the values that are still accepted because they equal the default behaviour. */
-const UNSUPPORTED_OPTIONS: Readonly<Record<OptionScope, Readonly<Record<string, readonly string[]>>>> = {
-  property: {},
-  "resource-meta": {
-    "remote-node": [],
-  },
-  operation: {
-    "record-pending": ["true"],
-  },
-  "fence-device": {},
-};
+const UNSUPPORTED_META: ReadonlyMap<string, string> = new Map([
+  ["remote-node", "guest nodes"],
+  ["container", "resources inside another resource"],
+]);
 
-/** The error message for an unsupported option or value. Undefined if it is supported. */
-export function unsupportedReason(scope: OptionScope, name: string, value: string): string | undefined {
-  const table = UNSUPPORTED_OPTIONS[scope];
-  const accepted = Object.hasOwn(table, name) ? table[name] : undefined;
-  return accepted && !isAccepted(value, accepted) ? `${name} is not supported yet` : undefined;
-}
-
-function isAccepted(value: string, accepted: readonly string[]): boolean {
-  return accepted.includes(value) || accepted.includes(String(parseBoolean(value)));
+/** The error message for an unsupported option. Undefined if it is supported. */
+export function unsupportedReason(scope: OptionScope, name: string): string | undefined {
+  const feature = scope === "resource-meta" ? UNSUPPORTED_META.get(name) : undefined;
+  return feature && `${name} is not supported yet: Quorate has no ${feature}`;
 }
 
 /** The configuration model cannot hold a bundle, so the readers refuse it with this message. */

@@ -8,6 +8,7 @@
 
 import type { NodeName } from "../../model/names.js";
 import type { Configuration } from "../configuration.js";
+import { translateOption } from "../legacy/options.js";
 import { isAgentPropertySet } from "../options/agent-properties.js";
 import { findOption } from "../options/option.js";
 import {
@@ -16,7 +17,6 @@ import {
   INFORMATIONAL_PROPERTIES,
   NODE_ATTRIBUTES,
   OPERATION_OPTIONS,
-  RESOURCE_META,
 } from "../options/registry.js";
 import type { Path } from "../path.js";
 import { checkAcls } from "./acls.js";
@@ -26,7 +26,16 @@ import { checkCycles } from "./cycles.js";
 import { warnOfMissingFencing } from "./fencing.js";
 import { type Issue, Issues, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
-import { checkId, checkOption, checkOptions, checkOptionValue, checkText, checkUserDefinedValues } from "./options.js";
+import { checkMeta } from "./meta.js";
+import {
+  checkCustomOption,
+  checkId,
+  checkOption,
+  checkOptions,
+  checkOptionValue,
+  checkText,
+  checkUserDefinedValues,
+} from "./options.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 import { checkResource, checkTemplate, checkUtilization } from "./resources.js";
 import { checkValuesOrSets } from "./rules.js";
@@ -95,8 +104,9 @@ function issueKey({ path, message }: Issue): string {
 function checkProperties(issues: Issues, { properties, propertySets }: Configuration): void {
   checkValuesOrSets(issues, ["properties"], properties, propertySets, (path, values, set) => {
     if (set && isAgentPropertySet(set)) {
-      checkId(issues, path, "property set", set.id);
-      checkUserDefinedValues(issues, path, values);
+      if (set.id !== "") checkId(issues, path, "property set", set.id);
+      for (const entry of Object.entries(values))
+        checkCustomOption(issues, [...path, entry[0]], "property", CLUSTER_PROPERTIES, entry);
       return;
     }
     for (const [name, value] of Object.entries(values)) {
@@ -104,6 +114,8 @@ function checkProperties(issues: Issues, { properties, propertySets }: Configura
       const isIgnored = IGNORED_PROPERTIES.includes(name);
       if (isIgnored || INFORMATIONAL_PROPERTIES.includes(name)) checkText(issues, itemPath, name, value);
       else checkOption(issues, itemPath, "property", CLUSTER_PROPERTIES, name, values);
+      if (set?.rule && "destination" in (translateOption("property", name, value) ?? {}))
+        issues.keyError(itemPath, `${name} is obsolete: move it and its rule to rsc_defaults or op_defaults`);
       if (isIgnored) issues.warning(itemPath, `${name} has no effect: it configures Pacemaker's own daemons`);
       if (set?.rule && findOption(CLUSTER_PROPERTIES, name)?.ignoresRules)
         issues.warning(itemPath, `${name} does not take full effect under a rule: set it without one`);
@@ -113,13 +125,12 @@ function checkProperties(issues: Issues, { properties, propertySets }: Configura
 
 function checkDefaults(issues: Issues, configuration: Configuration): void {
   const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const allowedOptions = OPERATION_OPTIONS.filter(({ name }) => name !== "role");
   checkValuesOrSets(issues, ["rsc_defaults"], rscDefaults, rscDefaultSets, (path, values) =>
-    checkOptions(issues, path, "resource-meta", RESOURCE_META, values),
+    checkMeta(issues, path, "rsc_defaults", values),
   );
   checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) => {
-    checkOptions(issues, path, "operation", allowedOptions, values);
-    for (const name of ["enabled", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
+    checkOptions(issues, path, "operation", OPERATION_OPTIONS, values);
+    for (const name of ["enabled", "role", "interval", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
       issues.warning([...path, name], `${name} has no effect in op_defaults: set it on the operation`);
   });
 }

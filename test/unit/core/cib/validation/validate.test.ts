@@ -23,7 +23,6 @@ import {
   OPERATION_OPTIONS,
   RESOURCE_META,
 } from "../../../../../src/core/cib/options/registry.js";
-import { unsupportedReason } from "../../../../../src/core/cib/validation/unsupported.js";
 import { validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
 const NODES = ["lb1", "lb2"];
@@ -175,9 +174,6 @@ describe("options", () => {
       assert.ok(spec.description.length > 5, spec.name);
       if (spec.defaultValue !== "") assert.equal(checkValue(spec.value, spec.defaultValue), undefined, spec.name);
     }
-    for (const spec of CLUSTER_PROPERTIES)
-      if (!["concurrent-fencing", "cluster-name"].includes(spec.name))
-        assert.equal(unsupportedReason("property", spec.name, spec.defaultValue), undefined, spec.name);
   });
 });
 

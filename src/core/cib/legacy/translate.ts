@@ -1,0 +1,210 @@
+/**
+ * Replaces the legacy options of a configuration (options.ts), whichever format or command it came from. It runs before
+ * validation, so the cluster stores and interprets only current options. Each replacement produces a warning.
+ */
+import type {
+  AttributeSet,
+  Configuration,
+  Constraint,
+  OperationConfig,
+  Primitive,
+  Resource,
+  Template,
+  Values,
+} from "../configuration.js";
+import { applySetChanges, applyValueChanges } from "../options/changes.js";
+import type { Path } from "../path.js";
+import { type Issue, Issues } from "../validation/issue.js";
+import { operationPaths } from "../validation/resource-paths.js";
+import type { OptionScope } from "../validation/unsupported.js";
+import { type Destination, type Replacement, translateOption } from "./options.js";
+
+export interface LegacyContext {
+  /**
+   * Whether the input itself sets the option at `path`. If so, it wins over a legacy name for the same option. If not,
+   * the option comes from the existing configuration, and the legacy name changes it.
+   */
+  readonly isInInput: (path: Path) => boolean;
+  /** The input is a CIB of Pacemaker 2 or later. Obsolete names had no effect there, and must not gain one here. */
+  readonly ignoreObsoleteNames?: boolean;
+}
+
+export interface Translated {
+  readonly configuration: Configuration;
+  /** One warning for each replacement, with its path in the original configuration. */
+  readonly notes: readonly Issue[];
+}
+
+/** Returns the same configuration object if there is nothing to translate. */
+export function translateLegacy(configuration: Configuration, context: LegacyContext): Translated {
+  const translator = new Translator(context);
+  const translated = translator.configuration(configuration);
+  const notes = translator.issues.list;
+  return { configuration: notes.length > 0 ? translated : configuration, notes };
+}
+
+/** Like `translateLegacy`, but does nothing unless the change from `before` adds a legacy option. */
+export function translateChange(before: Configuration, after: Configuration, context: LegacyContext): Translated {
+  const translated = translateLegacy(after, context);
+  if (translated.notes.length === 0) return translated;
+  const key = ({ path, message }: Issue) => JSON.stringify([path, message]);
+  const existing = new Set(translateLegacy(before, context).notes.map(key));
+  return translated.notes.every((note) => existing.has(key(note))) ? { configuration: after, notes: [] } : translated;
+}
+
+/** Plain values, or sets, with their path. */
+interface Options {
+  readonly path: Path;
+  readonly plain: Values;
+  readonly sets: readonly AttributeSet[] | undefined;
+}
+
+/** An option on its way to another section. `from` is the path of `original`. */
+interface Move extends Replacement {
+  readonly from: Path;
+  readonly original: string;
+}
+
+class Translator {
+  readonly issues = new Issues();
+  private moves: Move[] = [];
+
+  constructor(private readonly context: LegacyContext) {}
+
+  configuration(input: Configuration): Configuration {
+    const properties = this.options("property", ["properties"], input.properties, input.propertySets);
+    const ownOpDefaults = this.options("operation", ["op_defaults"], input.opDefaults, input.opDefaultSets);
+    const opDefaults = this.receive(ownOpDefaults, "op_defaults");
+    const ownRscDefaults = this.options("resource-meta", ["rsc_defaults"], input.rscDefaults, input.rscDefaultSets);
+    // The defaults of operations pass their `requires` to the defaults of resources.
+    const rscDefaults = this.receive(this.receive(ownRscDefaults, "rsc_defaults"), "meta");
+    return {
+      ...input,
+      properties: properties.plain,
+      rscDefaults: rscDefaults.plain,
+      opDefaults: opDefaults.plain,
+      ...(properties.sets && { propertySets: properties.sets }),
+      ...(rscDefaults.sets && { rscDefaultSets: rscDefaults.sets }),
+      ...(opDefaults.sets && { opDefaultSets: opDefaults.sets }),
+      ...(input.templates && {
+        templates: input.templates.map((each) => this.definition(["templates", each.id], each)),
+      }),
+      resources: input.resources.map((resource) => this.resource(["resources"], resource)),
+      constraints: input.constraints.map((constraint) => this.constraint(constraint)),
+    };
+  }
+
+  private resource<R extends Resource>(parentPath: Path, resource: R): R {
+    const path = [...parentPath, resource.id];
+    if (resource.kind === "primitive") return this.definition(path, resource as R & Primitive);
+    const contents =
+      resource.kind === "group"
+        ? { members: resource.members.map((member) => this.resource(path, member)) }
+        : { child: this.resource(path, resource.child) };
+    return { ...resource, ...contents, ...this.meta(path, resource) };
+  }
+
+  private definition<D extends Primitive | Template>(path: Path, definition: D): D {
+    const paths = operationPaths(path, definition.operations);
+    const operations = definition.operations.map((each, index) => this.operation(paths[index] ?? path, each));
+    const params =
+      definition.agent.class === "stonith" &&
+      this.options("fence-device", [...path, "params"], definition.params, definition.paramSets);
+    return {
+      ...definition,
+      operations,
+      ...(params && { params: params.plain, ...(params.sets && { paramSets: params.sets }) }),
+      ...this.meta(path, definition),
+    };
+  }
+
+  private meta(path: Path, { meta, metaSets }: Resource | Template) {
+    const { plain, sets } = this.receive(this.options("resource-meta", [...path, "meta"], meta, metaSets), "meta");
+    return { meta: plain, ...(sets && { metaSets: sets }) };
+  }
+
+  private operation(path: Path, operation: OperationConfig): OperationConfig {
+    const { sets } = this.options("operation", [...path, "meta"], {}, operation.metaSets);
+    const options = this.values("operation", path, operation.options);
+    // Pacemaker 1 took a resource's requirement from its start operation.
+    if (operation.name !== "start") {
+      for (const { from, original } of this.moves.filter((move) => path.every((key, at) => move.from[at] === key))) {
+        this.issues.warning(from, `${original} was removed: it has no effect on a ${operation.name} operation`);
+        this.moves = this.moves.filter((move) => move.from !== from);
+      }
+    }
+    return { ...operation, options, ...(sets && { metaSets: sets }) };
+  }
+
+  private constraint(constraint: Constraint): Constraint {
+    if (!("orderKind" in constraint) || constraint.orderKind !== "Serialize" || !constraint.symmetrical)
+      return constraint;
+    const message = "symmetrical=true was removed: it has no effect on an ordering of kind Serialize";
+    this.issues.warning(["constraints", constraint.id, "symmetrical"], message);
+    return { ...constraint, symmetrical: false };
+  }
+
+  private options(scope: OptionScope, path: Path, plain: Values, sets: Options["sets"]): Options {
+    return {
+      path,
+      plain: this.values(scope, path, plain),
+      sets: sets?.map((set, index) => ({
+        ...set,
+        values: this.values(scope, [...path, String(index)], set.values, set.rule !== undefined),
+      })),
+    };
+  }
+
+  /** An option under a rule stays in its section, because it would lose the rule. Validation then warns of it. */
+  private values(scope: OptionScope, path: Path, values: Values, hasRule = false): Values {
+    let result = values;
+    for (const [name, value] of Object.entries(values)) {
+      const translation = translateOption(scope, name, value);
+      if (!translation || (hasRule && "destination" in translation)) continue;
+      const from = [...path, name];
+      const original = `${name}=${value}`;
+      const set: Record<string, string> = {};
+      if ("removedBecause" in translation)
+        this.issues.warning(from, `${original} was removed: ${translation.removedBecause}`);
+      else if (translation.obsolete && this.context.ignoreObsoleteNames) {
+        const advice = `to apply it, set ${describe(translation)}`;
+        this.issues.warning(from, `${original} was removed: Pacemaker ignores it in a CIB of this version; ${advice}`);
+      } else if (translation.destination) this.moves.push({ ...translation, from, original });
+      else if (this.accept({ ...translation, from, original }, translation.name === name ? [] : [[path, values]]))
+        set[translation.name] = translation.value;
+      result = applyValueChanges(result, { set, remove: [name] });
+    }
+    return result;
+  }
+
+  /** Adds the options that were moved to `destination`. */
+  private receive(options: Options, destination: Destination): Options {
+    const { path, plain, sets } = options;
+    const arrivals = this.moves.filter((move) => move.destination === destination);
+    if (arrivals.length === 0) return options;
+    this.moves = this.moves.filter((move) => move.destination !== destination);
+    const unconditional = (sets ?? []).flatMap(({ rule, values }, index) =>
+      rule ? [] : [[[...path, String(index)], values] as const],
+    );
+    const accepted = arrivals.filter((move) => this.accept(move, [[path, plain], ...unconditional]));
+    const changes = { set: Object.fromEntries(accepted.map(({ name, value }) => [name, value])), remove: [] };
+    if (accepted.length === 0) return options;
+    if (sets) return { path, plain, sets: applySetChanges(sets, changes) };
+    return { path, plain: applyValueChanges(plain, changes), sets };
+  }
+
+  /** Notes a replacement. Returns false if the input also sets the current name in one of `rivals`. */
+  private accept(move: Move, rivals: readonly (readonly [Path, Values])[]): boolean {
+    const { name, from, original } = move;
+    const isOverridden = rivals.some(
+      ([path, values]) => Object.hasOwn(values, name) && this.context.isInInput([...path, name]),
+    );
+    if (isOverridden) this.issues.warning(from, `${original} was removed: its successor ${name} is also set`);
+    else this.issues.warning(from, `${original} was translated to ${describe(move)}`);
+    return !isOverridden;
+  }
+}
+
+function describe({ name, value, destination }: Replacement): string {
+  return `${destination === undefined ? "" : `${destination} `}${name}=${value}`;
+}
