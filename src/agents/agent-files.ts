@@ -13,7 +13,7 @@ import { GLUE_DIRECTORIES, GLUE_PROGRAM, isGluePlugin } from "./glue-plugins.js"
 
 export const SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-const OWN_PROVIDER = "quorate";
+export const OWN_PROVIDER = "quorate";
 /** Names that cannot escape their directory. */
 const SAFE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._+-]*$/;
 

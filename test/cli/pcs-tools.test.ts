@@ -1,7 +1,10 @@
-/** The tools that exist mainly for pcs: `crm_rule`, `iso8601` and the option metadata. They need no daemon. */
+/** Calls that pcs makes and that need no daemon. */
 import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { CLUSTER_PROPERTIES } from "../../src/core/cib/options/registry.js";
+import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { runTool } from "./support/run-tool.js";
 
 const run = (tool: string, argv: readonly string[], input = "") => runTool(tool, argv, "/nonexistent", input);
@@ -34,4 +37,26 @@ test("crm_rule tells expired, current and future rules apart", async () => {
 test("iso8601 accepts the dates that rules accept", async () => {
   assert.equal((await run("iso8601", ["-d", "2026-045T03:00+02:00"])).stdout, "Date: 2026-02-14 01:00:00Z\n");
   assert.equal((await run("iso8601", ["-d", "2026-13-01"])).exitCode, 2);
+});
+
+test("our agents do not make the bare type of another provider ambiguous", async (context) => {
+  const OCF_ROOT = temporaryDirectory(context);
+  mkdirSync(join(OCF_ROOT, "resource.d/heartbeat"), { recursive: true });
+  writeFileSync(join(OCF_ROOT, "resource.d/heartbeat/nginx"), "", { mode: 0o755 });
+  const { stdout } = await runTool("crm_resource", ["--list-agents", "ocf:quorate"], "", "", OCF_ROOT, { OCF_ROOT });
+  assert.match(stdout, /^vip$/m);
+  assert.doesNotMatch(stdout, /nginx/);
+});
+
+test("validation reports its errors as XML", async () => {
+  const validate = ["--validate", "--output-as", "xml", "--agent"];
+  const resource = await run("crm_resource", [...validate, "vip", "--provider", "quorate", "--option", "ip=nonsense"]);
+  assert.notEqual(resource.exitCode, 0);
+  assert.match(
+    resource.stdout,
+    /<resource-agent-action .*<command code="\d+">\s*<output source="stderr">[^<]*nonsense/s,
+  );
+  const device = await run("stonith_admin", [...validate, "fence_lab"]);
+  assert.equal(device.exitCode, 1);
+  assert.match(device.stdout, /<validate agent="fence_lab" valid="false">.*<output source="stderr">[^<]*switch/s);
 });

@@ -1,14 +1,14 @@
 /** Lists the agents installed on the local node, and prints their metadata. */
-import { installedAgents, ocfProviders } from "../../agents/agent-files.js";
+import { installedAgents, installedTypes, OWN_PROVIDER, ocfProviders } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
 import { element, textElement } from "../../formats/xml/element.js";
-import { CommandError, noSuchObject, notSupported, usageError } from "../common/command-error.js";
+import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { formatNameList } from "./queries.js";
 
-const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"];
+const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"] as const;
 
 export function listStandards(): CommandOutput {
   return formatNameList("standards", STANDARDS);
@@ -32,13 +32,9 @@ function findProviders(type: string): string[] {
 /** `spec` is a standard with an optional provider, such as `stonith` or `ocf:heartbeat`. */
 export function listAgents(spec: string): CommandOutput {
   const [standard = "", provider] = spec.split(":");
-  if (!STANDARDS.includes(standard))
-    throw usageError(`unknown agent standard '${standard}': use one of ${STANDARDS.join(", ")}`);
-  if (standard === "systemd") throw notSupported("--list-agents systemd", "use `systemctl list-unit-files`");
-  if (standard === "lsb" || standard === "service") throw notSupported(`--list-agents ${standard}`, "see /etc/init.d");
-  const agents = installedAgents()
-    .filter((agent) => agent.class === standard && (provider === undefined || agent.provider === provider))
-    .map(({ type }) => type);
+  const agentClass = STANDARDS.find((each) => each === standard);
+  if (!agentClass) throw usageError(`unknown agent standard '${standard}': use one of ${STANDARDS.join(", ")}`);
+  const agents = provider === OWN_PROVIDER ? ownAgents() : installedTypes(agentClass, provider);
   if (agents.length === 0) throw new CommandError(ExitCode.error, `No agents found for ${spec}`);
   const attributes = { standard, ...(provider === undefined ? {} : { provider }) };
   return {
@@ -51,6 +47,18 @@ export function listAgents(spec: string): CommandOutput {
       ),
     ],
   };
+}
+
+/**
+ * pcs resolves a bare type, such as `nginx`, through these lists and refuses one that several providers have. Our agents
+ * are therefore omitted where they would make a type ambiguous. Their full names still work.
+ */
+function ownAgents(): string[] {
+  const ocf = installedAgents().filter((agent) => agent.class === "ocf");
+  const otherProviders = (type: string) => ocf.filter((each) => each.type === type && each.provider !== OWN_PROVIDER);
+  return ocf
+    .filter(({ provider, type }) => provider === OWN_PROVIDER && otherProviders(type).length !== 1)
+    .map(({ type }) => type);
 }
 
 export async function showMetadata(spec: string): Promise<CommandOutput> {

@@ -84,7 +84,10 @@ export const CRM_RESOURCE: ProgramSpec = {
     Agents: [
       ["--list-standards", "List the supported agent standards."],
       ["--list-ocf-providers", "List the installed OCF providers."],
-      ["--list-agents <standard[:provider]>", "List the installed agents."],
+      [
+        "--list-agents <standard[:provider]>",
+        "List the installed agents, except those of ocf:quorate that would make a type ambiguous.",
+      ],
       ["--list-ocf-alternatives <agent>", "List the OCF providers of an agent."],
       ["--show-metadata <agent>", "Print an agent's metadata."],
     ],

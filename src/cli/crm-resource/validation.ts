@@ -2,21 +2,37 @@
 import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
 import { plainOptions } from "../../core/cib/options/plain-values.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { element } from "../../formats/xml/element.js";
+import { commandXml } from "../../status/xml/envelope.js";
 import { notSupported, usageError } from "../common/command-error.js";
+import type { CommandOutput } from "../common/command-output.js";
 import { requirePrimitive } from "../operations/forced-operations.js";
 import type { ResourceInvocation } from "./invocation.js";
 
-export async function validate(invocation: ResourceInvocation): Promise<number> {
+export async function validate(invocation: ResourceInvocation): Promise<CommandOutput | number> {
   const { session, options, line } = invocation;
   if (options.get("validate"))
     throw notSupported("--validate LEVEL", "omit the level to run the agent's default validation");
-  const { runCrmCommand } = await import("../crm/main.js");
   const { agent, pairs } = options.has("resource")
     ? agentFromResource(await session.state(), invocation.resource)
     : agentFromOptions(invocation);
+  if (options.get("output-as") === "xml") return validateAsXml(agent, pairs);
+  const { runCrmCommand } = await import("../crm/main.js");
   if (!options.has("resource") && !options.has("option"))
     session.info("validating without parameters; add them with --option NAME=VALUE");
   return runCrmCommand("ra", "validate", { args: [formatAgent(agent), ...pairs], options: {}, line, session });
+}
+
+/** pcs shows the agent's standard error from this document. */
+async function validateAsXml(agent: AgentName, pairs: readonly string[]): Promise<CommandOutput> {
+  const { parseParameters, runValidation } = await import("../crm/ra.js");
+  const { rc, output, errors } = await runValidation(agent, parseParameters(pairs));
+  const action = element("resource-agent-action", { action: "validate", ...agent }, [
+    element("overrides"),
+    element("agent-status", { code: rc }),
+    commandXml(rc, output, errors),
+  ]);
+  return { lines: [], xml: [action], exitCode: rc };
 }
 
 function agentFromResource(

@@ -144,6 +144,15 @@ async function validate({ args, session }: Invocation): Promise<number> {
 
 /** Runs the agent's validate-all action on this node. Throws CommandError with the agent's exit code if it fails. */
 export async function validateWithAgent(agent: AgentName, parameters: Values, session: Session): Promise<number> {
+  const result = await runValidation(agent, parameters);
+  for (const line of `${result.output}${result.errors}`.split("\n").filter(Boolean)) session.info(line);
+  if (result.rc !== 0)
+    throw new CommandError(result.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
+  return ExitCode.ok;
+}
+
+/** Returns the exit code and output of the agent's validate-all action. Throws CommandError if it cannot be run. */
+export async function runValidation(agent: AgentName, parameters: Values) {
   if (agent.class !== "ocf") throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
   const [{ agentPath }, { agentEnvironment }, { runAgent }] = await Promise.all([
     loadAgentFiles(),
@@ -157,17 +166,14 @@ export async function validateWithAgent(agent: AgentName, parameters: Values, se
     timeLimitMs: VALIDATION_TIMEOUT_MS,
   });
   if (result.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${result.reason}`);
-  for (const line of `${result.output}${result.errors}`.split("\n").filter(Boolean)) session.info(line);
-  if (result.rc !== 0)
-    throw new CommandError(result.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
-  return ExitCode.ok;
+  return result;
 }
 
 function toEnvironment(parameters: Values): Values {
   return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
 }
 
-function parseParameters(pairs: readonly string[]): Values {
+export function parseParameters(pairs: readonly string[]): Values {
   return Object.fromEntries(
     pairs.map((pair) => {
       const [, parameter = "", value = ""] = /^([A-Za-z_]\w*)=(.*)$/s.exec(pair) ?? [];

@@ -2,7 +2,7 @@
 
 import type { FencingAction } from "../../core/cib/status.js";
 import type { Millis } from "../../core/model/duration.js";
-import { usageError } from "../common/command-error.js";
+import { notSupported, usageError } from "../common/command-error.js";
 import {
   formatHelp,
   HELP_OPTION,
@@ -26,7 +26,12 @@ export type AdminTask =
   /** `node` is `*` for all nodes. */
   | { readonly kind: "history"; readonly node: string; readonly all: boolean }
   | { readonly kind: "last"; readonly node: string }
-  | { readonly kind: "validate"; readonly agent: string; readonly params: Readonly<Record<string, string>> }
+  | {
+      readonly kind: "validate";
+      readonly agent: string;
+      readonly params: Readonly<Record<string, string>>;
+      readonly asXml: boolean;
+    }
   | { readonly kind: "fence"; readonly node: string; readonly action: FencingAction; readonly fencing: FencingOptions }
   /** `node` is `*` for all nodes. */
   | { readonly kind: "clear-history"; readonly node: string }
@@ -101,14 +106,12 @@ const STONITH_ADMIN: ProgramSpec = {
       ["-b, --broadcast", "Ignored: every node has the same history."],
       ["-V, --verbose", "With --history: show all actions."],
       ["-q, --quiet", "Print only the requested values."],
+      ["--output-as <format>", "text (default), or xml with --validate."],
       VERSION_OPTION,
       HELP_OPTION,
     ],
   },
-  unsupported: [
-    ["-e, --env-option <name>", "use --option NAME=VALUE"],
-    ["--output-as <format>", "use `crm_mon --output-as json`"],
-  ],
+  unsupported: [["-e, --env-option <name>", "use --option NAME=VALUE"]],
 };
 
 /** Throws CommandError for an invalid command line or an unsupported option. */
@@ -126,6 +129,7 @@ function readTask(options: ParsedOptions): AdminTask {
     ...(tag === undefined ? {} : { tag }),
   };
   const all = options.has("verbose") || options.has("device");
+  const asXml = wantsXml(options);
   const commands: Readonly<Record<string, (value: string) => AdminTask>> = {
     version: () => ({ kind: "version" }),
     help: () => ({ kind: "help", text: formatHelp(STONITH_ADMIN) }),
@@ -137,7 +141,7 @@ function readTask(options: ParsedOptions): AdminTask {
     query: (device) => ({ kind: "query", device }),
     history: (node) => (options.has("cleanup") ? { kind: "clear-history", node } : { kind: "history", node, all }),
     last: (node) => ({ kind: "last", node }),
-    validate: () => ({ kind: "validate", agent: readAgent(options), params: readParams(options) }),
+    validate: () => ({ kind: "validate", agent: readAgent(options), params: readParams(options), asXml }),
     fence: (node) => ({ kind: "fence", node, action: "off", fencing }),
     reboot: (node) => ({ kind: "fence", node, action: "reboot", fencing }),
     unfence: (node) => ({ kind: "fence", node, action: "on", fencing }),
@@ -151,6 +155,12 @@ function readTask(options: ParsedOptions): AdminTask {
   const task = commands[command]?.(options.get(command) ?? "");
   if (!task) throw usageError("no command given; see stonith_admin --help");
   return task;
+}
+
+function wantsXml(options: ParsedOptions): boolean {
+  const format = options.get("output-as") ?? "text";
+  if (format === "text" || (format === "xml" && options.has("validate"))) return format === "xml";
+  throw notSupported("--output-as", "use `crm_mon --output-as json`");
 }
 
 function readAgent(options: ParsedOptions): string {

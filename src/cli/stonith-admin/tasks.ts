@@ -10,13 +10,15 @@ import { checkTarget, type DeviceAnswers, withAnswer } from "../../core/fencing/
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { element } from "../../formats/xml/element.js";
 import { DEFAULT_DISPLAY, withFencingLevel } from "../../status/display-options.js";
 import { buildStatusModel } from "../../status/model.js";
 import { formatDate } from "../../status/text/date.js";
 import { fencingLines } from "../../status/text/fencing-lines.js";
 import { plainText } from "../../status/text/lines.js";
+import { commandXml, resultXml } from "../../status/xml/envelope.js";
 import { CommandError } from "../common/command-error.js";
-import { ExitCode } from "../common/exit-codes.js";
+import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
 import { fenceNode } from "../operations/fence.js";
 import { requireDevice, requireNode } from "../operations/object-names.js";
@@ -50,7 +52,7 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
     case "last":
       return printLastFencing(session, task.node, quiet);
     case "validate":
-      return validate(session, task.agent, task.params, quiet);
+      return validate(session, task, quiet);
     case "fence":
       return fence(session, task, timeoutMs);
     case "clear-history": {
@@ -137,8 +139,7 @@ async function printMetadata(session: Session, agent: string): Promise<number> {
 /** Validates the parameters against the agent's metadata. */
 async function validate(
   session: Session,
-  type: string,
-  params: Readonly<Record<string, string>>,
+  { agent: type, params, asXml }: Extract<AdminTask, { kind: "validate" }>,
   quiet: boolean,
 ): Promise<number> {
   const device: Primitive = {
@@ -151,10 +152,16 @@ async function validate(
   };
   const configuration = { ...EMPTY_CONFIGURATION, resources: [device] };
   const issues = checkAgainstAgents(configuration, await lookUpAgents(configuration));
-  const errors = issues.filter(({ severity }) => severity === "error");
-  const result = errors.length === 0 ? "succeeded" : "failed";
-  if (!quiet) session.print([...issues.map(({ message }) => message), `Validation of ${type} ${result}`]);
-  return errors.length === 0 ? ExitCode.ok : ExitCode.error;
+  const valid = issues.every(({ severity }) => severity !== "error");
+  const code = valid ? ExitCode.ok : ExitCode.error;
+  const messages = issues.map(({ message }) => message);
+  if (asXml) {
+    const result = element("validate", { agent: type, valid }, [commandXml(code, "", messages.join("\n"))]);
+    session.print([
+      resultXml(`stonith_admin --validate --agent ${type}`, [result], { code, message: exitCodeText(code) }),
+    ]);
+  } else if (!quiet) session.print([...messages, `Validation of ${type} ${valid ? "succeeded" : "failed"}`]);
+  return code;
 }
 
 // ---- history ----

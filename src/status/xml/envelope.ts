@@ -23,3 +23,10 @@ export function resultXml(
   const children = [...content, element("status", { code, message }, errors)];
   return printXml(element("pacemaker-result", { "api-version": API_VERSION, request }, children)).trimEnd();
 }
+
+/** The exit code and output of an agent, as part of a result document. */
+export function commandXml(code: number, stdout: string, stderr: string): XmlElement {
+  const streams = Object.entries({ stdout, stderr }).filter(([, text]) => text !== "");
+  const outputs = streams.map(([source, text]) => textElement("output", text, { source }));
+  return element("command", { code }, outputs);
+}
