@@ -110,6 +110,11 @@ export class Session {
     return this.shadow === undefined && this.file === undefined;
   }
 
+  /** For commands that are about the daemon or the machine. Throws CommandError (exit code 102) if CIB_file is set. */
+  refuseFile(): void {
+    if (this.file !== undefined) throw needsLiveCluster();
+  }
+
   /** The state of the selected CIB. */
   async state(): Promise<ClusterState> {
     return (await this.backend()).state();
@@ -275,7 +280,7 @@ export class Session {
   }
 
   private async exchange(request: Request): Promise<Response> {
-    if (this.file !== undefined) throw needsLiveCluster();
+    this.refuseFile();
     const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
     if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
@@ -301,7 +306,7 @@ export class Session {
   }
 
   private async connect(): Promise<ClusterClient> {
-    if (this.file !== undefined) throw needsLiveCluster();
+    this.refuseFile();
     refuseUnsupportedEnvironment(this.environment);
     const { ClusterClient } = await import("../../client/cluster-client.js");
     // An interactive shell can outlive the daemon, so reconnect if necessary.

@@ -48,8 +48,10 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       await session.request({ kind: "query-device", device: task.device, query: "monitor" });
       return ExitCode.ok;
     case "history":
+      session.refuseFile();
       return printHistory(session, task.node, task.all, quiet);
     case "last":
+      session.refuseFile();
       return printLastFencing(session, task.node, quiet);
     case "validate":
       return validate(session, task, quiet);

@@ -34,6 +34,7 @@ export function corosyncCfgtool(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
+  session.refuseFile();
   switch (selectCommand(options, ["links", "nodes", "reload"])) {
     case "links":
       session.print(ringStatusLines(await session.state()));

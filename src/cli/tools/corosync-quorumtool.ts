@@ -41,6 +41,7 @@ export function corosyncQuorumtool(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
+  session.refuseFile();
   const command = selectCommand(options, ["status", "list", "monitor"]);
   if (command === "monitor") return monitor(session);
   const state = await session.state();

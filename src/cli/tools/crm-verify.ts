@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
+import { printXml } from "../../formats/xml/printer.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
@@ -60,6 +61,9 @@ async function run(options: ParsedOptions, session: Session): Promise<CommandOut
 async function check(options: ParsedOptions, session: Session): Promise<VerificationResult> {
   switch (selectCommand(options, ["live-check", "xml-file", "xml-text", "xml-pipe"])) {
     case "live-check":
+      // A file may be too broken to yield a state, and its problems should have positions.
+      if (session.file !== undefined && session.shadow === undefined)
+        return checkText(await readText(session.file), session.file);
       return checkLive(session);
     case "xml-file":
       return checkText(await readText(options.get("xml-file") ?? ""), options.get("xml-file") ?? "");
@@ -77,13 +81,7 @@ async function checkLive(session: Session): Promise<VerificationResult> {
   const issues = findIssues(state.revision.configuration, state);
   const formatIssuesWith = (kind: "error" | "warning") =>
     issues.filter(({ severity }) => severity === kind).map(formatIssue);
-  const text = async () => {
-    const [{ printCib }, { nodeIdsByName }] = await Promise.all([
-      import("../../formats/cib-xml/printer.js"),
-      import("../../core/cib/membership-config.js"),
-    ]);
-    return printCib(state.revision.configuration, { nodeIds: nodeIdsByName(state.layout) });
-  };
+  const text = async () => printXml((await session.readCibXml()).element);
   return { errors: formatIssuesWith("error"), warnings: formatIssuesWith("warning"), text };
 }
 

@@ -65,6 +65,20 @@ export interface NodeStateInput {
   readonly histories: readonly ResourceHistory[];
 }
 
+/** A member on which nothing has run yet. */
+export function onlineNodeState({ name, id }: ScheduleInput["nodes"][number]): NodeStateInput {
+  return {
+    name,
+    id,
+    inCluster: true,
+    peerOnline: true,
+    join: "member",
+    expected: "member",
+    attributes: {},
+    histories: [],
+  };
+}
+
 /** The recorded operations of one resource on one node, in any order. */
 export interface ResourceHistory {
   /** The instances of an anonymous clone share the id of the primitive. */

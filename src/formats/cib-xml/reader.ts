@@ -99,7 +99,7 @@ export function toSchedulerInput(document: CibDocument, now: number): ScheduleIn
   };
 }
 
-const EMPTY_DOCUMENT: CibDocument = {
+export const EMPTY_DOCUMENT: CibDocument = {
   problems: [],
   warnings: [],
   attributes: {},

@@ -376,7 +376,10 @@ class CrmReader {
       const isTarget = word.text.endsWith(":") || /^(attr:[^=]+=|pattern:)/.test(word.text);
       if (isTarget) targets.push({ names: [word.text.replace(/:$/, "")], at: word.at, levels: [] });
       else {
-        const allNodes = Object.keys(this.context.nodeIds);
+        const clusterNodes = Object.keys(this.context.nodeIds);
+        const allNodes = clusterNodes.length > 0 ? clusterNodes : [...this.nodes.keys()];
+        if (targets.length === 0 && allNodes.length === 0)
+          this.report(word.at, "fencing_topology: the nodes are not known; add a `node NAME` line for each above");
         if (targets.length === 0) targets.push({ names: allNodes, at: word.at, levels: [] });
         targets.at(-1)?.levels.push(word);
       }

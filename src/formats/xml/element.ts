@@ -12,6 +12,9 @@ export interface XmlElement {
   readonly text?: string;
 }
 
+/** The tag of a comment, whose content is in `text`. The reader returns comments only on request. */
+export const COMMENT_TAG = "#comment";
+
 /** Builds an element. Attributes that are undefined are omitted. */
 export function element(
   tag: string,

@@ -1,5 +1,5 @@
 /** The XML printer: two spaces per level, attribute values in double quotes. */
-import type { XmlElement } from "./element.js";
+import { COMMENT_TAG, type XmlElement } from "./element.js";
 
 export function printXml(root: XmlElement): string {
   const lines: string[] = [];
@@ -15,6 +15,10 @@ export function printXmlFlat(element: XmlElement): string {
 }
 
 function appendElementLines(lines: string[], element: XmlElement, indent: string): void {
+  if (element.tag === COMMENT_TAG) {
+    lines.push(`${indent}<!--${element.text}-->`);
+    return;
+  }
   const startTag = `${indent}<${formatStartTag(element)}`;
   if (element.children.length === 0) {
     lines.push(

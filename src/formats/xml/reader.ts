@@ -8,7 +8,7 @@
  * large share of the run time of crm_simulate.
  */
 import { AttributeLayouts } from "./attribute-layouts.js";
-import type { XmlElement } from "./element.js";
+import { COMMENT_TAG, type XmlElement } from "./element.js";
 
 /** Upper limits on a document: its length in characters, its number of elements and its nesting depth. */
 export interface XmlLimits {
@@ -55,15 +55,17 @@ interface XmlOptions {
    * a stray `<` or `&` in a value as it is. All of these are errors in a CIB, which holds its data in attributes.
    */
   readonly lenient?: boolean;
+  /** Keep the comments inside the root element, as children with the tag `COMMENT_TAG`. */
+  readonly comments?: boolean;
 }
 
 /** Returns the root element, or the first syntax error with its character offset. */
 export function readXml(
   text: string,
-  { limits = DEFAULT_LIMITS, consume, lenient = false }: XmlOptions = {},
+  { limits = DEFAULT_LIMITS, consume, lenient = false, comments = false }: XmlOptions = {},
 ): XmlResult {
   try {
-    return { kind: "ok", root: new XmlReader(text, limits, consume, lenient).readDocument() };
+    return { kind: "ok", root: new XmlReader(text, limits, consume, lenient, comments).readDocument() };
   } catch (error) {
     if (!(error instanceof XmlSyntaxError)) throw error;
     return { kind: "error", offset: error.offset, message: error.message };
@@ -85,6 +87,7 @@ class XmlReader {
     private readonly limits: XmlLimits,
     private readonly consume: ElementConsumer | undefined,
     private readonly lenient: boolean,
+    private readonly keepsComments: boolean,
   ) {}
 
   readDocument(): XmlElement {
@@ -125,8 +128,11 @@ class XmlReader {
   private readDeclaration(): void {
     const { text, offset } = this;
     const parent = this.openElements.at(-1);
-    if (text.startsWith("<!--", offset)) this.readDelimited("<!--", "-->", "comment");
-    else if (text.startsWith("<!DOCTYPE", offset)) this.skipDocumentType();
+    if (text.startsWith("<!--", offset)) {
+      const comment = this.readDelimited("<!--", "-->", "comment");
+      if (this.keepsComments)
+        parent?.children.push({ tag: COMMENT_TAG, attributes: {}, children: [], offset, text: comment });
+    } else if (text.startsWith("<!DOCTYPE", offset)) this.skipDocumentType();
     else if (this.lenient && parent && text.startsWith("<![CDATA[", offset)) {
       parent.text = (parent.text ?? "") + this.readDelimited("<![CDATA[", "]]>", "CDATA section");
     } else throw new XmlSyntaxError(offset, "only elements and comments are allowed");

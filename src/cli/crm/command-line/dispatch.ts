@@ -7,7 +7,6 @@
 import { asCommandError, errorLines } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Terminal } from "../../common/terminal.js";
-import { needsLiveCluster } from "../../operations/backends/backend.js";
 import type { Session } from "../../operations/session.js";
 import { commandName } from "../command.js";
 import { preference } from "../preferences.js";
@@ -88,7 +87,7 @@ async function runCommand(
     session.print([commandHelp(fullName, command).trimEnd()]);
     return ExitCode.ok;
   }
-  if (session.file !== undefined && HOST_LEVELS.includes(level ?? name)) throw needsLiveCluster();
+  if (HOST_LEVELS.includes(level ?? name)) session.refuseFile();
   session.beginCommand(effectiveOptions(mergeOptions(context.options, parsed.common)));
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";

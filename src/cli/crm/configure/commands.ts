@@ -153,7 +153,11 @@ export const CONFIGURE: Commands = {
     options: [{ flags: "--apply", summary: "Apply the result instead of printing it." }],
     run: async (call) => (await import("./import.js")).importFiles(call),
   },
-  verify: { arguments: "", summary: "Validate the configuration.", run: verify },
+  verify: {
+    arguments: "[file]",
+    summary: "Validate the configuration, or FILE. A file needs no running cluster.",
+    run: verify,
+  },
   "validate-all": {
     arguments: "<rsc>",
     summary: "Ask the agent to validate a resource's parameters on this node.",
@@ -198,7 +202,8 @@ function optionsCommand(keyword: OptionKeyword, subject: string): Command {
   };
 }
 
-async function verify({ session }: Invocation): Promise<number> {
+async function verify({ args: [file], session }: Invocation): Promise<number> {
+  if (file !== undefined) return (await import("./offline.js")).verifyFile(session, file);
   const state = await session.pendingChanges.state();
   const { configuration } = state.revision;
   const issues = [

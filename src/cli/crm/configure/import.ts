@@ -20,7 +20,7 @@ import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { readIncludedFiles, readScript } from "./keepalived-files.js";
 import { loadText } from "./load.js";
-import { readConfiguration } from "./reader.js";
+import { readForPreview } from "./offline.js";
 
 export async function importFiles(call: Invocation): Promise<number> {
   const files = await Promise.all(call.args.map(readInputFile));
@@ -139,12 +139,7 @@ async function importConfiguration(call: Invocation, files: readonly InputFile[]
   const { force } = session.options;
   const readOptions = { file, method: "replace", checkAgents: !force, dropInvalid: force } as const;
   if (call.options.apply) return loadText(call, text, readOptions);
-  const { configuration, warnings, locate } = await readConfiguration(
-    text,
-    await session.pendingChanges.state(),
-    readOptions,
-  );
-  for (const warning of warnings) session.warn(warning);
+  const { configuration, locate } = await readForPreview(session, text, readOptions);
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const name = file.replace(/^.*\//, "");
   const printed = printWithSources(configuration, (path) =>

@@ -13,6 +13,8 @@ import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { withoutEmptyNodes } from "../../operations/backends/conversion.js";
+import { findIssues, formatIssue } from "../../operations/configuration-issues.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import { readSimulateOptions } from "../../operations/simulation/options.js";
@@ -21,7 +23,7 @@ import { readSource } from "../../operations/simulation/source.js";
 import type { Invocation } from "../command.js";
 import { formatChanges } from "./change-lines.js";
 import { loadFile } from "./load.js";
-import { readConfiguration } from "./reader.js";
+import { readForPreview } from "./offline.js";
 
 const SIMULATE_FLAGS: Readonly<Record<string, readonly string[]>> = {
   nograph: [],
@@ -59,35 +61,39 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 }
 
 /** Previews replacing the configuration with a file or, without a file, committing the pending changes. */
-export async function plan(call: Invocation): Promise<number> {
-  const { args, session } = call;
+export async function plan({ args, session }: Invocation): Promise<number> {
   const [file] = args;
-  const state = await session.pendingChanges.state();
-  const before = file === undefined ? await session.pendingChanges.before() : state.revision.configuration;
-  const after = file === undefined ? state.revision.configuration : await readPlannedConfiguration(call, file, state);
-  const changes = formatChanges(before, after);
+  const { state, before, after } = await readPlan(session, file);
+  if (state.recorded) requireLoadable(after, state);
+  const changes = formatChanges(withoutEmptyNodes(before), withoutEmptyNodes(after));
   const version = formatVersion(state.revision.version);
-  if (changes.length === 0) {
+  if (changes.length > 0)
+    session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
+  else if (!state.recorded) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
     return ExitCode.ok;
   }
-  const plannedState = { ...state, revision: { ...state.revision, configuration: after } };
-  session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
-  session.print(formatImpact(plannedState));
-  if (file !== undefined && file !== "-")
+  // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
+  session.print(formatImpact({ ...state, revision: { ...state.revision, configuration: after } }));
+  if (file !== undefined && file !== "-" && !state.recorded)
     session.print(["", `To apply these changes, run: crm configure apply ${file} --base ${version}`]);
   return ExitCode.ok;
 }
 
-async function readPlannedConfiguration(
-  { session }: Invocation,
-  file: string,
-  state: ClusterState,
-): Promise<Configuration> {
+async function readPlan(session: Session, file: string | undefined) {
+  if (file === undefined) {
+    const state = await session.pendingChanges.state();
+    return { state, before: await session.pendingChanges.before(), after: state.revision.configuration };
+  }
   const readOptions = { file, method: "replace", checkAgents: !session.options.force } as const;
-  const { configuration, warnings } = await readConfiguration(await readText(file), state, readOptions);
-  for (const warning of warnings) session.warn(warning);
-  return configuration;
+  const { state, configuration } = await readForPreview(session, await readText(file), readOptions);
+  return { state, before: state.revision.configuration, after: configuration };
+}
+
+/** A change may keep existing errors, but no cluster has accepted a file's configuration yet. */
+function requireLoadable(configuration: Configuration, state: ClusterState): void {
+  const errors = findIssues(configuration, state).filter(({ severity }) => severity === "error");
+  if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(formatIssue).join("\n"));
 }
 
 /** The actions that the cluster would take in this state, and the services that they would interrupt. */

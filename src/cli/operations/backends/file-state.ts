@@ -3,15 +3,16 @@ import { hostname } from "node:os";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
 import { plainProperties } from "../../../core/cib/options/plain-values.js";
 import { NEW_NODE_STATUS, type NodeState, type NodeStatus, type OperationRecord } from "../../../core/cib/status.js";
-import { sortedKeys } from "../../../core/model/names.js";
+import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import {
   ExecutionStatus,
   type NodeStateInput,
   type OperationHistory,
+  onlineNodeState,
   type ResourceHistory,
 } from "../../../core/scheduler/input.js";
-import { type CibDocument, toSchedulerInput } from "../../../formats/cib-xml/reader.js";
+import { type CibDocument, EMPTY_DOCUMENT, toSchedulerInput } from "../../../formats/cib-xml/reader.js";
 import { defined } from "../../../formats/common/defined.js";
 import { versionOf, withoutEmptyNodes } from "./conversion.js";
 
@@ -54,6 +55,12 @@ export function documentState(document: CibDocument): ClusterState {
     stalls: [],
     peers: [],
   };
+}
+
+/** A cluster with an empty configuration, in which these nodes are online. */
+export function idleState(names: readonly NodeName[]): ClusterState {
+  const nodes = names.map((name, index) => ({ name, id: String(index + 1) }));
+  return documentState({ ...EMPTY_DOCUMENT, nodes, states: nodes.map(onlineNodeState), quorate: true });
 }
 
 function nodeStatus(recorded: NodeStateInput | undefined): NodeStatus {

@@ -10,6 +10,7 @@ import { isSameVersion } from "../../../core/cib/revision.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { problemText } from "../../../formats/common/problem.js";
+import { withCommentsOf } from "../../../formats/xml/comments.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { readXml } from "../../../formats/xml/reader.js";
@@ -113,7 +114,8 @@ export class CibFile implements CibBackend {
       const after = change(before, () => parseText(text, this.path));
       if (printXml(after) === printXml(before)) return;
       refuseNewWarnings(parseElement(after, STRUCTURE_ONLY).warnings.map(problemText), warnings.map(problemText));
-      if (await this.store(printXml(this.versioned(after, before)), text)) return;
+      const result = withCommentsOf(rootOf(text, true), this.versioned(after, before));
+      if (await this.store(printXml(result), text)) return;
     }
   }
 
@@ -130,8 +132,8 @@ function refuseNewWarnings(after: readonly string[], before: readonly string[]):
   throw new CommandError(ExitCode.invalidConfiguration, reasons.join("\n"));
 }
 
-function rootOf(text: string): XmlElement {
-  const result = readXml(text);
+function rootOf(text: string, comments = false): XmlElement {
+  const result = readXml(text, { comments });
   if (result.kind === "error") throw new CommandError(ExitCode.invalidConfiguration, result.message);
   return result.root;
 }

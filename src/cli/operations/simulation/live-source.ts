@@ -1,16 +1,19 @@
-/** Reads the scheduler input from the local daemon. */
+/** Reads the scheduler input from the selected CIB: the local daemon's, a shadow CIB or CIB_file. */
 
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
-import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../session.js";
 
 /** `now` is in milliseconds since the epoch. */
-export async function readLiveCluster(now: number): Promise<ScheduleInput> {
+export async function readLiveCluster(now: number, withAttributes: boolean) {
   const nonInteractive = { force: false, yes: false, no: true, wait: false, colour: false };
   const session = new Session(processTerminal(), nonInteractive);
   try {
-    return buildSchedulerInput(await session.state(), now);
+    const input = buildSchedulerInput(await session.state(), now);
+    return {
+      input,
+      document: withAttributes ? { attributes: (await session.readCibXml()).element.attributes } : undefined,
+    };
   } finally {
     session.close();
   }

@@ -12,12 +12,12 @@ export interface LoadedCluster {
   /** `now` is the CIB's execution date if it has one, otherwise the current time. */
   readonly input: ScheduleInput;
   /** The parsed CIB, if the source was XML. */
-  readonly document: CibDocument | undefined;
+  readonly document: Pick<CibDocument, "attributes" | "executionDate"> | undefined;
 }
 
 /** Reads the source. With `keepXmlDetails`, the CIB can be written back unchanged. */
 export async function readSource(source: SimulationSource, keepXmlDetails: boolean): Promise<LoadedCluster> {
-  if (source.kind === "live") return readLiveSource();
+  if (source.kind === "live") return (await import("./live-source.js")).readLiveCluster(Date.now(), keepXmlDetails);
   const name = source.kind === "stdin" ? "standard input" : source.path;
   const text = readText(source.kind === "stdin" ? 0 : source.path, name);
   return isXml(text) ? readXmlSource(text, name, keepXmlDetails) : readYamlSource(text, name);
@@ -32,12 +32,6 @@ function readText(pathOrDescriptor: number | string, name: string): string {
     const reason = error instanceof Error ? error.message.replace(/, .*/, "") : String(error);
     throw new CommandError(ExitCode.noInput, `cannot read ${name}: ${reason}`);
   }
-}
-
-async function readLiveSource(): Promise<LoadedCluster> {
-  const { readLiveCluster } = await import("./live-source.js");
-  const input = await readLiveCluster(Date.now());
-  return { input, document: undefined };
 }
 
 function isXml(text: string): boolean {

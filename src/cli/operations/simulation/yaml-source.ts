@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import type { NodeName } from "../../../core/model/names.js";
-import type { NodeStateInput, ScheduleInput } from "../../../core/scheduler/input.js";
+import { onlineNodeState, type ScheduleInput } from "../../../core/scheduler/input.js";
 import { leaseInput } from "../../../core/scheduler/snapshot.js";
 import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
 import { createProblemList, type Problem } from "../../../formats/common/problem.js";
@@ -69,17 +69,4 @@ function readConfiguredNodeNames(text: string, file: string): readonly NodeName[
 
 function assignNodeIds(nodeList: readonly NodeName[]): Readonly<Record<NodeName, number>> {
   return Object.fromEntries(nodeList.map((name, index) => [name, index + 1]));
-}
-
-function onlineNodeState({ name, id }: ScheduleInput["nodes"][number]): NodeStateInput {
-  return {
-    name,
-    id,
-    inCluster: true,
-    peerOnline: true,
-    join: "member",
-    expected: "member",
-    attributes: {},
-    histories: [],
-  };
 }

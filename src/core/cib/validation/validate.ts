@@ -9,6 +9,7 @@
 import type { NodeName } from "../../model/names.js";
 import type { Configuration } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
+import { mentionedNodes } from "../mentioned-nodes.js";
 import { isAgentPropertySet } from "../options/agent-properties.js";
 import { findOption } from "../options/option.js";
 import {
@@ -42,20 +43,21 @@ import { checkValuesOrSets } from "./rules.js";
 import { checkSelfColocations } from "./self-colocation.js";
 
 export interface ValidationContext {
-  /** Every node of the cluster. */
+  /** Every node of the cluster. If empty, the cluster is not known, and any node name is accepted. */
   readonly nodes: readonly NodeName[];
 }
 
 export function validateConfiguration(configuration: Configuration, context: ValidationContext): readonly Issue[] {
-  const exceededLimits = limitIssues(configuration, context.nodes.length);
+  const nodes = context.nodes.length > 0 ? context.nodes : mentionedNodes(configuration);
+  const exceededLimits = limitIssues(configuration, nodes.length);
   if (exceededLimits.length > 0) return exceededLimits;
   const issues = new Issues();
-  const known = knownNames(configuration, context.nodes);
+  const known = knownNames(configuration, nodes);
   checkProperties(issues, configuration);
   checkDefaults(issues, configuration);
-  checkNodes(issues, configuration, context.nodes);
+  checkNodes(issues, configuration, nodes);
   for (const template of configuration.templates ?? [])
-    checkTemplate(issues, ["templates", template.id], template, context.nodes);
+    checkTemplate(issues, ["templates", template.id], template, nodes);
   for (const resource of configuration.resources) checkResource(issues, ["resources", resource.id], resource, known);
   checkTags(issues, configuration, known);
   for (const constraint of configuration.constraints) checkConstraint(issues, constraint, known);

@@ -1,0 +1,56 @@
+/** Lets `import`, `verify FILE` and `plan FILE` run without a daemon, so that users can try them before they migrate. */
+import { mentionedNodes } from "../../../core/cib/mentioned-nodes.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { detectFormat, readText } from "../../operations/configuration-text.js";
+import type { Session } from "../../operations/session.js";
+import { type ParsedConfiguration, type ReadOptions, readConfiguration } from "./reader.js";
+
+/** Stand-ins for a configuration that names no node. */
+const PLACEHOLDER_NODES = ["node1", "node2"];
+
+export interface Preview extends ParsedConfiguration {
+  /** The cluster that the configuration would be loaded into. */
+  readonly state: ClusterState;
+}
+
+/**
+ * Reads and validates a configuration for the selected CIB, and prints its warnings. If no daemon runs, the cluster is
+ * taken from the text: a CIB's own nodes and status, or else an idle cluster of the nodes that the text mentions.
+ */
+export async function readForPreview(session: Session, text: string, options: ReadOptions): Promise<Preview> {
+  const state = await session.pendingChanges.state().catch((error: unknown) => {
+    if (error instanceof CommandError && error.exitCode === ExitCode.disconnected) return undefined;
+    throw error;
+  });
+  const preview = state
+    ? { ...(await readConfiguration(text, state, options)), state }
+    : await readOffline(session, text, options);
+  for (const warning of preview.warnings) session.warn(warning);
+  return preview;
+}
+
+/** Throws CommandError if loading the file would fail. */
+export async function verifyFile(session: Session, file: string): Promise<number> {
+  await readForPreview(session, await readText(file), { file, method: "replace", checkAgents: !session.options.force });
+  return ExitCode.ok;
+}
+
+async function readOffline(session: Session, text: string, options: ReadOptions): Promise<Preview> {
+  const [{ documentState, idleState }, { readCib }] = await Promise.all([
+    import("../../operations/backends/file-state.js"),
+    import("../../../formats/cib-xml/reader.js"),
+  ]);
+  const document = detectFormat(text) === "xml" ? readCib(text, "") : undefined;
+  const cibNodes = document?.nodes.map(({ name }) => name) ?? [];
+  const parsed = await readConfiguration(text, idleState(cibNodes), options);
+  if (document && document.states.length > 0) {
+    session.info("no daemon answers; using the nodes and the status in the file");
+    return { ...parsed, state: documentState(document) };
+  }
+  const named = cibNodes.length > 0 ? cibNodes : mentionedNodes(parsed.configuration);
+  const nodes = named.length > 0 ? named : PLACEHOLDER_NODES;
+  session.info(`no daemon answers; assuming an idle cluster with the nodes ${nodes.join(", ")}`);
+  return { ...parsed, state: idleState(nodes) };
+}
