@@ -42,6 +42,8 @@ test_packages=(
   "conntrackd conntrackd"
   "redis-server redis-server"
   "mariadb-server mariadbd"
+  "postgresql /usr/lib/postgresql"
+  "resource-agents-paf /usr/lib/ocf/resource.d/heartbeat/pgsqlms"
   "shellcheck shellcheck"
   "tmux tmux"
   "prometheus-hacluster-exporter ha_cluster_exporter"

@@ -8,6 +8,7 @@ import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
 import { haproxyWithoutFailback } from "./haproxy-without-failback.js";
 import { nginxTwoAddresses } from "./nginx-two-addresses.js";
+import { postgresql } from "./postgresql.js";
 import type { Setup } from "./site.js";
 import { Site } from "./site.js";
 
@@ -17,6 +18,7 @@ export const SETUPS: readonly Setup[] = [
   haproxyMysql,
   haproxyTwoInstances,
   nginxTwoAddresses,
+  postgresql,
 ];
 
 /** Returns why the setup cannot run on this host, or undefined if it can. */

@@ -1,5 +1,5 @@
 /**
- * The environment of an example: two nodes with its files installed, backend servers, a power switch and a client.
+ * The environment of an example: nodes with its files installed, backend servers, a power switch and a client.
  *
  * Each step reports the downtime that the client saw. A failed check is recorded, while an error ends the run.
  */
@@ -32,6 +32,8 @@ export interface Setup {
   /** The name of its folder in examples/. */
   readonly name: string;
   readonly title: string;
+  /** The number of nodes; default 2. */
+  readonly nodes?: number;
   /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
   readonly files: Readonly<Record<string, string>>;
   /** The file with the cluster configuration, in crm syntax or YAML. */
@@ -44,6 +46,8 @@ export interface Setup {
   readonly prepare?: (machine: Machine) => Promise<void>;
   /** Runs on each node at every boot, to start services outside the cluster. */
   readonly boot?: (machine: Machine) => Promise<void>;
+  /** Runs when the cluster has formed, before its configuration is loaded. */
+  readonly beforeLoad?: (site: Site) => Promise<void>;
   /** Set if a program switches to another user, which is impossible in a lab without root. */
   readonly needsRoot?: true;
   readonly run: (site: Site) => Promise<void>;
@@ -62,15 +66,17 @@ export class Site {
   ) {}
 
   static async build(lab: Lab, setup: Setup, log: (line: string) => void): Promise<Site> {
+    const size = setup.nodes ?? 2;
     const [cluster, client, ...servers] = await Promise.all([
-      Cluster.start(lab, { size: 2, twoNode: true }),
+      Cluster.start(lab, { size, twoNode: size === 2 }),
       lab.startClient("client"),
       ...setup.servers.map((name, index) => startServer(lab, setup, name, index + 1)),
     ]);
     await Promise.all(cluster.nodes.map(({ machine }) => install(lab, machine, setup)));
     const site = new Site(lab, cluster, client, servers, log);
     const names = cluster.nodes.map(({ name }) => name);
-    await cluster.waitFor("both nodes are members", (model) => names.every((name) => isMember(model, name)));
+    await cluster.waitFor("all nodes are members", (model) => names.every((name) => isMember(model, name)));
+    await setup.beforeLoad?.(site);
     const resources = readFileSync(join(exampleDirectory(setup), setup.resources), "utf8");
     await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
     await site.waitUntilSettled();
@@ -114,7 +120,7 @@ export class Site {
     return this.get(url, ["--output", "/dev/null", "--write-out", "%{http_code}", ...options]);
   }
 
-  /** Waits until both nodes are members and the cluster is idle. */
+  /** Waits until all nodes are members and the cluster is idle. */
   waitUntilSettled(): Promise<StatusModel> {
     return this.cluster.waitUntilSettled(TIMEOUT_MS);
   }

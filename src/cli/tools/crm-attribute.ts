@@ -52,7 +52,7 @@ const CRM_MASTER: Tool = {
   description: "Query and change promotion scores. Same as crm_attribute --promotion.",
   options: {
     Commands: [
-      ["-G, --query", "Print the score (default)."],
+      ["-G, --query", "Print the score (default).", ["--get-value"]],
       ["-v, --update <value>", "Set the score."],
       ["-D, --delete", "Delete the score."],
     ],
