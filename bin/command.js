@@ -31,6 +31,8 @@ const COMMANDS = {
   crmadmin: { module: "dist/src/cli/tools/crmadmin.js", name: "crmadmin" },
   cibadmin: { module: "dist/src/cli/tools/cibadmin.js", name: "cibadmin" },
   "corosync-quorumtool": { module: "dist/src/cli/tools/corosync-quorumtool.js", name: "corosyncQuorumtool" },
+  "corosync-cmapctl": { module: "dist/src/cli/tools/corosync-cmapctl.js", name: "corosyncCmapctl" },
+  pacemakerd: { module: "dist/src/cli/tools/pacemakerd.js", name: "pacemakerd" },
   "corosync-cfgtool": { module: "dist/src/cli/tools/corosync-cfgtool.js", name: "corosyncCfgtool" },
   crm_ticket: { module: "dist/src/cli/tools/crm-ticket.js", name: "crmTicket" },
   crm_rule: { module: "dist/src/cli/tools/crm-rule.js", name: "crmRule" },

@@ -28,6 +28,7 @@ const BUNDLED = [
   "crm_failcount",
   "crm_resource",
   "cibadmin",
+  "pacemakerd",
   "corosync-cfgtool",
   "corosync-quorumtool",
 ];

@@ -3,7 +3,10 @@
 import { isCliConstraint } from "../core/cib/cli-constraints.js";
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { hasExpired } from "../core/cib/constraint-expiry.js";
+import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { compareNames } from "../core/model/names.js";
+import { expandLocation } from "../core/scheduler/compile/locations.js";
+import { snapshotToInput } from "../core/scheduler/snapshot.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { StatusModel } from "./model.js";
 
@@ -25,6 +28,14 @@ function locationConstraints({ state }: StatusModel): LocationConstraint[] {
   );
 }
 
+/** A constraint with rules, a pattern or sets has one entry for each resource and node that it now bans. */
 export function negativeConstraints(model: StatusModel): LocationConstraint[] {
-  return locationConstraints(model).filter(({ score }) => score < 0);
+  return [...locationConstraints(model), ...ruleLocations(model)].filter(({ score }) => score < 0);
+}
+
+function ruleLocations({ state, now, view }: StatusModel): LocationConstraint[] {
+  const constraints = state.revision.configuration.constraints.filter((each) => each.kind === "location-rule");
+  if (constraints.length === 0) return [];
+  const context = { ...view, input: snapshotToInput(extractSchedulerInput(state, now)) };
+  return constraints.flatMap((constraint) => expandLocation(context, constraint));
 }

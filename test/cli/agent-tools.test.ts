@@ -32,7 +32,7 @@ test("an agent sets its promotion score", async () => {
   for (const line of ["crm_attribute --promotion -v 10", "crm_attribute -p db -v 10", "crm_master -l reboot -v 10"])
     assert.equal(await runCommandLine(line, AGENT_ENVIRONMENT), SET_SCORE_OUTPUT, line);
   assert.equal(
-    await runCommandLine("crm_master -D -r other -N lb2"),
+    await runCommandLine("crm_master -D -r other -N lb2 -l reboot"),
     '> {"kind":"set-status-attributes","node":"lb2","set":{},"remove":["master-other"]}\nexit 0',
   );
   assert.match(
@@ -76,7 +76,8 @@ test("queries print scores, attributes and node information", async () => {
     ],
     ["attrd_updater -n pingd -Q -N lb2", 'name="pingd" host="lb2" value="300"\nexit 0'],
     ["attrd_updater -n pingd -Q -A", 'name="pingd" host="lb2" value="300"\nexit 0'],
-    ["attrd_updater -n pingd -Q", "attrd_updater: attribute pingd not found\nexit 105"],
+    ["attrd_updater -n pingd -Q", 'name="pingd" host="lb1" value=""\nexit 0'],
+    ["attrd_updater -n load -Q", "attrd_updater: attribute load not found\nexit 105"],
     ["crm_node -n", "lb1\nexit 0"],
     ["crm_node -q", "1\nexit 0"],
     ["crm_node -N 2", "lb2\nexit 0"],
@@ -122,8 +123,8 @@ test("an agent can tell an unreachable cluster from a missing value", async () =
 
 test("an invalid command line sends no request", async () => {
   assert.match(
-    await runCommandLine("crm_attribute -G -D -n a"),
-    /^crm_attribute: --query and --delete cannot be combined\nexit 64$/,
+    await runCommandLine("crm_resource -W -C -r a"),
+    /^crm_resource: --locate and --cleanup cannot be combined\nexit 64$/,
   );
   assert.match(await runCommandLine("crm_attribute -G"), /no attribute name given.*\nexit 64$/);
   assert.match(await runCommandLine("attrd_updater -n a"), /no command given.*\nexit 64$/);

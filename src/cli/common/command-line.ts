@@ -21,6 +21,8 @@ export interface ProgramSpec {
   readonly unsupported?: readonly OptionSpec[];
   /** Whether arguments other than options are allowed. */
   readonly hasOperands?: boolean;
+  /** Whether a long option can be shortened to any unambiguous prefix, as with getopt(1). */
+  readonly allowsAbbreviations?: boolean;
 }
 
 export const HELP_OPTION: OptionSpec = ["-?, --help", "Show this help.", ["--help-all"]];
@@ -61,9 +63,25 @@ export function parseOptions(program: ProgramSpec, argv: readonly string[]): Par
       parser.addOption(option).on(`option:${option.name()}`, (value?: string) => entries.push([name, value ?? ""]));
     }
   }
-  runParser(parser, argv);
+  runParser(parser, program.allowsAbbreviations ? expandAbbreviations(parser, argv) : argv);
   if (!program.hasOperands && parser.args.length > 0) throw usageError(`unexpected argument '${parser.args[0]}'`);
   return new ParsedOptions(entries, parser.args);
+}
+
+/** Leaves unknown and ambiguous options as they are, for the parser to report. */
+function expandAbbreviations({ options }: Command, argv: readonly string[]): string[] {
+  const longNames = options.flatMap(({ long }) => long ?? []);
+  let isValue = false;
+  return argv.map((argument) => {
+    const expanded = isValue
+      ? argument
+      : argument.replace(/^--[^=]+/, (prefix) => {
+          const [match = prefix, ...otherMatches] = longNames.filter((name) => name.startsWith(prefix));
+          return otherMatches.length === 0 ? match : prefix;
+        });
+    isValue = !isValue && options.some(({ short, long, required }) => required && [short, long].includes(expanded));
+    return expanded;
+  });
 }
 
 /** Throws a CommandError (exit code 3) if one of the program's unsupported options was given. */
@@ -78,6 +96,11 @@ export function selectCommand<Name extends string>(options: ParsedOptions, names
   if (givenCommands.length > 1)
     throw usageError(`${givenCommands.map((name) => `--${name}`).join(" and ")} cannot be combined`);
   return givenCommands[0];
+}
+
+/** Returns the last option of `names` that was given, if any. Some agents pass two commands and rely on this. */
+export function lastCommand<Name extends string>(options: ParsedOptions, names: readonly Name[]): Name | undefined {
+  return options.entries.flatMap(([given]) => names.filter((name) => name === given)).at(-1);
 }
 
 export function formatHelp({ name, usage, description, options, unsupported = [] }: ProgramSpec): string {

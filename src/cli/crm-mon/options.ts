@@ -79,7 +79,7 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
       ["--html-stylesheet <uri>", "Link an additional stylesheet."],
       ["--html-title <title>", "Set the page title."],
       ["-h, --as-html <file>", "Same as --output-as=html --output-to=FILE."],
-      ["-X, --as-xml", "Same as --output-as=xml."],
+      ["-X, --as-xml", "Like --output-as=xml, with the old root element <crm_mon>."],
       ["-N, --disable-ncurses", "Same as --output-as=text."],
     ],
     "Notifications (for cluster-wide notifications, configure an alert instead)": [
@@ -131,7 +131,7 @@ const FORMATS: readonly Format[] = ["console", "text", "html", "json", "xml", "n
 
 function readFormat(options: ParsedOptions): Format {
   if (options.has("simple-status")) return "simple";
-  if (options.has("as-xml")) return "xml";
+  if (options.has("as-xml")) return "legacy-xml";
   if (options.has("as-html")) return "html";
   if (options.has("disable-ncurses")) return "text";
   const name = options.get("output-as") ?? "console";
@@ -173,7 +173,7 @@ function readAction(options: ParsedOptions, format: Format, hasScreen: boolean):
 
 function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
   let display: DisplayOptions = {
-    ...(format === "xml" ? FULL_DISPLAY : DEFAULT_DISPLAY),
+    ...(format === "xml" || format === "legacy-xml" ? FULL_DISPLAY : DEFAULT_DISPLAY),
     groupByNode: options.has("group-by-node"),
     inactive: options.has("inactive"),
     timing: options.has("timing-details"),

@@ -34,7 +34,7 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
     return queryValue(
       await invocation.session.state(),
       valueKind(invocation),
-      invocation.resource,
+      invocation.configuredResource,
       invocation.text("get-parameter") ?? "",
     );
   },
@@ -124,7 +124,7 @@ async function changeParameter(invocation: ResourceInvocation, name: string, val
   const { changeValue } = await import("../operations/resource-values.js");
   const valueChange = {
     kind: valueKind(invocation),
-    id: invocation.resource,
+    id: invocation.configuredResource,
     name,
     ...(value === undefined ? {} : { value }),
   };

@@ -23,6 +23,11 @@ export class ResourceInvocation {
     throw usageError("no resource given: add --resource ID");
   }
 
+  /** `resource` without an instance number. The agent of a unique clone passes its instance, such as `vm:1`. */
+  get configuredResource(): string {
+    return this.resource.replace(/:\d+$/, "");
+  }
+
   /** Runs `crm resource NAME` with these arguments and options. */
   async runCrm(
     name: "move" | "ban" | "clear" | "restart",

@@ -12,12 +12,12 @@ import { statusJson } from "../../status/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
 import { colouredText, plainText } from "../../status/text/lines.js";
 import { statusText } from "../../status/text/status-text.js";
-import { statusXml } from "../../status/xml/status-xml.js";
+import { legacyStatusXml, statusXml } from "../../status/xml/status-xml.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 
 const DEFAULT_REFRESH_MS = 5000;
 
-export type StatusForm = "text" | "html" | "json" | "xml" | "simple" | "none";
+export type StatusForm = "text" | "html" | "json" | "xml" | "legacy-xml" | "simple" | "none";
 
 export interface StatusRequest {
   readonly display: DisplayOptions;
@@ -53,6 +53,8 @@ function statusLines(model: StatusModel, request: StatusRequest): readonly strin
       return [JSON.stringify(statusJson(model), undefined, 2)];
     case "xml":
       return [statusXml(model, display)];
+    case "legacy-xml":
+      return [legacyStatusXml(model, display)];
     case "html":
       return [statusHtml(statusText(model, display), checkHealth(model), page, refreshMs)];
     case "text":

@@ -4,6 +4,7 @@
  *
  * Agents run these tools many times a minute, so rarely used modules are imported on demand.
  */
+import type { ClusterState } from "../../core/protocol/client-api.js";
 import { asCommandError, type CommandError, errorLines, usageError } from "../common/command-error.js";
 import {
   formatHelp,
@@ -23,6 +24,8 @@ import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
 
 export interface Tool extends ProgramSpec {
+  /** Replaces the usual output of `--version`. */
+  readonly versionLine?: (version: string) => string;
   /** Returns the output to print, or an exit code if the tool has printed everything itself. */
   readonly run: (options: ParsedOptions, session: Session) => Promise<CommandOutput | number>;
 }
@@ -49,11 +52,12 @@ export async function runTool(
   caller: Caller = { terminal: processTerminal(), environment: process.env },
 ): Promise<number> {
   const { terminal } = caller;
+  const { versionLine = (version) => `${tool.name} ${version}` } = tool;
   try {
     const program = withCommonOptions(tool);
     const options = parseOptions(program, argv);
     if (options.has("help")) terminal.print(formatHelp(program));
-    else if (options.has("version")) terminal.print(`${tool.name} ${await packageVersion()}`);
+    else if (options.has("version")) terminal.print(versionLine(await packageVersion()));
     else return await runAndPrint(tool, options, argv, { ...caller, terminal: await openOutput(options, terminal) });
     return ExitCode.ok;
   } catch (error) {
@@ -136,7 +140,15 @@ async function openOutput(options: ParsedOptions, terminal: Terminal): Promise<T
   return fileTerminal(file, terminal);
 }
 
-/** The node to act on: `--node`, else the node that the calling agent runs on, else the local node. */
-export async function targetNode(options: ParsedOptions, session: Session): Promise<string> {
-  return options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? (await session.state()).self;
+/**
+ * The node to act on: `--node`, else the node that the calling agent runs on, else the local node. As in
+ * Pacemaker, the case of `--node` does not matter: callers pass host names, and some convert them to lower case.
+ */
+export async function targetNode(options: ParsedOptions, session: Session, state?: ClusterState): Promise<string> {
+  const agentNode = session.environment.OCF_RESKEY_CRM_meta_on_node;
+  const name = options.get("node") ?? agentNode;
+  if (name !== undefined && name === agentNode) return name;
+  const { self, layout } = state ?? (await session.state());
+  if (name === undefined || Object.hasOwn(layout.nodes, name)) return name ?? self;
+  return Object.keys(layout.nodes).find((node) => node.toLowerCase() === name.toLowerCase()) ?? name;
 }

@@ -1,14 +1,15 @@
 /** `attrd_updater`: queries and changes transient node attributes. See attrd_updater(8). */
+import { privateAttributeName } from "../../core/cib/private-attributes.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
-import { type ParsedOptions, selectCommand } from "../common/command-line.js";
+import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
-import { changeAttribute, readAttribute } from "./node-attribute.js";
+import { readAttribute } from "./node-attribute.js";
 
 const COMMANDS = ["update", "update-both", "update-delay", "query", "delete", "refresh"] as const;
 
@@ -26,6 +27,7 @@ const ATTRD_UPDATER: Tool = {
     Options: [
       ["-n, --name <name>", "The name of the attribute."],
       ["-N, --node <node>", "The node (default: the local node)."],
+      ["-p, --private", "Keep the attribute out of the CIB and the scheduler. Only attrd_updater can read it."],
       ["-A, --all", "With --query: print the value on every node."],
       [
         "-d, --delay <duration>",
@@ -35,7 +37,6 @@ const ATTRD_UPDATER: Tool = {
     "Accepted for compatibility and ignored": [
       ["-Y, --update-delay", "Dampening is set with each update."],
       ["-R, --refresh", "Every node always has all values."],
-      ["-p, --private", "Transient attributes are never written to disk."],
       ["-s, --set <set>", "Transient attributes have no sets."],
       ["-S, --section <section>", "The section is always status."],
       ["-l, --lifetime <lifetime>", "The lifetime is always reboot."],
@@ -50,15 +51,31 @@ export function attrdUpdater(argv: readonly string[], caller?: Caller): Promise<
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
-  const command = selectCommand(options, COMMANDS);
+  const command = lastCommand(options, COMMANDS);
   if (command === undefined) throw usageError("no command given: add --update VALUE, --query or --delete");
   if (command === "refresh" || command === "update-delay") return ExitCode.ok;
   const name = options.get("name");
   if (!name) throw usageError("no attribute name given: add --name NAME");
   if (command === "query") return query(options, name, session);
-  const value = command === "delete" ? undefined : options.get(command);
-  await changeAttribute(session, await targetNode(options, session), name, "reboot", value, readDelayMs(options));
+  // Dampening only postpones the scheduler's reaction, and agents wait until they can read a private value back.
+  const delayMs = options.has("private") ? 0 : readDelayMs(options);
+  await session.request({
+    kind: "set-status-attributes",
+    node: await targetNode(options, session),
+    ...attributeChange(name, command === "delete" ? undefined : options.get(command), options.has("private")),
+    ...(delayMs > 0 && { delayMs }),
+  });
   return ExitCode.ok;
+}
+
+/**
+ * An undefined `value` deletes the attribute. Agents omit `--private` when they delete or query, so both look at both
+ * forms. A public value hides a private one.
+ */
+function attributeChange(name: string, value: string | undefined, isPrivate: boolean) {
+  const privateName = privateAttributeName(name);
+  if (value === undefined) return { set: {}, remove: [name, privateName] };
+  return isPrivate ? { set: { [privateName]: value }, remove: [name] } : { set: { [name]: value }, remove: [] };
 }
 
 function readDelayMs(options: ParsedOptions): number {
@@ -71,12 +88,13 @@ function readDelayMs(options: ParsedOptions): number {
 
 async function query(options: ParsedOptions, name: string, session: Session): Promise<CommandOutput> {
   const state = await session.state();
-  const nodes = options.has("all") ? sortedKeys(state.layout.nodes) : [options.get("node") ?? state.self];
-  const attributes = nodes.flatMap((host) => {
-    const value = readAttribute(state, host, name, "reboot");
-    return value === undefined ? [] : [{ name, host, value }];
-  });
-  if (attributes.length === 0) throw noSuchObject(`attribute ${name} not found`);
+  const valueOn = (host: string) =>
+    readAttribute(state, host, name, "reboot") ?? readAttribute(state, host, privateAttributeName(name), "reboot");
+  const nodesWithValue = sortedKeys(state.layout.nodes).filter((host) => valueOn(host) !== undefined);
+  const hosts = options.has("all") ? nodesWithValue : [await targetNode(options, session, state)];
+  // As in Pacemaker, an attribute that only other nodes have is empty. mariadb logs a failed query as an error.
+  const attributes = hosts.map((host) => ({ name, host, value: valueOn(host) ?? "" }));
+  if (nodesWithValue.length === 0) throw noSuchObject(`attribute ${name} not found`);
   return {
     lines: attributes.map(({ host, value }) => `name="${name}" host="${host}" value="${value}"`),
     xml: attributes.map((attribute) => element("attribute", attribute)),

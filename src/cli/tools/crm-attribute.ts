@@ -1,17 +1,17 @@
 /**
  * `crm_attribute`: queries and changes node attributes and cluster properties. See crm_attribute(8).
  *
- * `crm_master` is the older form of `--promotion`. A promotion score is the transient node attribute `master-RESOURCE`.
+ * `crm_master` is the older form of `--promotion`. A promotion score is the node attribute `master-RESOURCE`.
  */
 
 import { plainProperties, plainValues } from "../../core/cib/options/plain-values.js";
-import { effectiveProperty } from "../../core/cib/options/registry.js";
+import { configuredProperty, effectiveProperty } from "../../core/cib/options/registry.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
-import { ParsedOptions, selectCommand } from "../common/command-line.js";
+import { lastCommand, ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Environment, Session } from "../operations/session.js";
@@ -28,7 +28,7 @@ const CRM_ATTRIBUTE: Tool = {
     Commands: [
       ["-G, --query", "Print the value (default).", ["--get-value"]],
       ["-v, --update <value>", "Set the value.", ["--attr-value"]],
-      ["-D, --delete", "Delete the value."],
+      ["-D, --delete", "Delete the value.", ["--delete-attr"]],
     ],
     Options: [
       ["-n, --name <name>", "A node attribute if -N or -l is given, otherwise a cluster property.", ["--attr-name"]],
@@ -49,22 +49,25 @@ const CRM_ATTRIBUTE: Tool = {
 const CRM_MASTER: Tool = {
   name: "crm_master",
   usage: "[-G | -v VALUE | -D] [options]",
-  description: "Query and change promotion scores. Same as crm_attribute --promotion.",
+  description: "Query and change promotion scores. Like crm_attribute --promotion, but permanent by default.",
+  allowsAbbreviations: true,
   options: {
     Commands: [
       ["-G, --query", "Print the score (default).", ["--get-value"]],
-      ["-v, --update <value>", "Set the score."],
-      ["-D, --delete", "Delete the score."],
+      ["-v, --update <value>", "Set the score.", ["--attr-value"]],
+      ["-D, --delete", "Delete the score.", ["--delete-attr"]],
     ],
     Options: [
       ["-r, --resource <rsc>", "The resource (default: the calling agent's resource)."],
-      ["-N, --node <node>", "The node (default: the local node)."],
-      ["-l, --lifetime <lifetime>", "reboot (until the node restarts; default) or forever."],
+      ["-N, --node <node>", "The node (default: the local node).", ["-U", "--uname"]],
+      ["-l, --lifetime <lifetime>", "reboot (until the node restarts) or forever (default)."],
       ["-q, --quiet", "Print only the value.", ["-Q"]],
     ],
   },
-  run: (options, session) =>
-    run(new ParsedOptions([...options.entries, ["promotion", options.get("resource") ?? ""]]), session),
+  run: (options, session) => {
+    const promotion = ["promotion", options.get("resource") ?? ""] as const;
+    return run(new ParsedOptions([["lifetime", "forever"], ...options.entries, promotion]), session);
+  },
 };
 
 export function crmAttribute(argv: readonly string[], caller?: Caller): Promise<number> {
@@ -86,7 +89,7 @@ type AttributeTarget =
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const target = readTarget(options, session.environment);
-  const command = selectCommand(options, COMMANDS) ?? "query";
+  const command = lastCommand(options, COMMANDS) ?? "query";
   if (command === "query") return query(options, target, session);
   await changeTarget(options, target, command === "update" ? options.get("update") : undefined, session);
   return ExitCode.ok;
@@ -130,10 +133,10 @@ function promotionScoreAttribute(resource: string, environment: Environment): st
 
 async function query(options: ParsedOptions, target: AttributeTarget, session: Session): Promise<CommandOutput> {
   const state = await session.state();
-  const node = options.get("node") ?? session.environment.OCF_RESKEY_CRM_meta_on_node ?? state.self;
+  const node = await targetNode(options, session, state);
   const names = target.kind === "pattern" ? namesMatching(state, node, target) : [target.name];
   const attributes = names.flatMap((name) => {
-    const value = currentValue(state, node, target, name) || options.get("default");
+    const value = currentValue(state, node, target, name) ?? options.get("default") ?? builtInDefault(target);
     return value === undefined ? [] : [{ name, value }];
   });
   if (attributes.length === 0) throw noSuchObject(`attribute ${target.name} not found`);
@@ -182,9 +185,15 @@ function currentValue(state: ClusterState, node: string, target: AttributeTarget
 }
 
 /** The value of a cluster property, or of a value that an agent stores among the properties. */
-function propertyValue({ revision }: ClusterState, name: string): string | undefined {
+function propertyValue({ revision, cluster, version }: ClusterState, name: string): string | undefined {
   const values = plainProperties(revision.configuration);
-  return effectiveProperty(values, name) ?? ownValue(values, name);
+  // Pacemaker stores these facts as properties.
+  const facts = { "cluster-name": cluster, "dc-version": version, "cluster-infrastructure": "quorate" };
+  return configuredProperty(values, name) ?? ownValue(values, name) ?? ownValue(facts, name);
+}
+
+function builtInDefault({ kind, name }: AttributeTarget): string | undefined {
+  return kind === "option" ? effectiveProperty({}, name) : undefined;
 }
 
 function namesMatching(

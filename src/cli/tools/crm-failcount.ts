@@ -1,7 +1,7 @@
 /** `crm_failcount`: queries or clears the fail count of a resource on a node. See crm_failcount(8). */
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
-import { type ParsedOptions, selectCommand } from "../common/command-line.js";
+import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { failCount, failureOperationKey, resolveFailCountResource } from "../operations/fail-counts.js";
@@ -13,10 +13,11 @@ const CRM_FAILCOUNT: Tool = {
   name: "crm_failcount",
   usage: "{-G | -D} -r RSC [options]",
   description: "Query or clear the fail count of a resource on a node.",
+  allowsAbbreviations: true,
   options: {
     Commands: [
-      ["-G, --query", "Print the fail count."],
-      ["-D, --delete", "Clear the fail count."],
+      ["-G, --query", "Print the fail count.", ["--get-value"]],
+      ["-D, --delete", "Clear the fail count.", ["--delete-attr"]],
     ],
     Options: [
       ["-r, --resource <rsc>", "The resource.", ["--resource-id"]],
@@ -34,13 +35,13 @@ export function crmFailcount(argv: readonly string[], caller?: Caller): Promise<
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
-  const command = selectCommand(options, ["query", "delete"]);
+  const command = lastCommand(options, ["query", "delete"]);
   if (command === undefined) throw usageError("no command given: add --query or --delete");
   const id = options.get("resource");
   if (!id) throw usageError("no resource given: add --resource ID");
   const state = await session.state();
   const resource = resolveFailCountResource(state, id);
-  const node = requireNode(state, await targetNode(options, session));
+  const node = requireNode(state, await targetNode(options, session, state));
   const operation = failureOperationKey(options.get("operation"), options.get("interval"));
   if (command === "delete") {
     await session.request({ kind: "cleanup", resource, node, ...(operation && { operation }) });

@@ -3,7 +3,7 @@ import { memberNames } from "../../core/membership/view.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../common/command-error.js";
-import type { ParsedOptions } from "../common/command-line.js";
+import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool } from "../operations/tool.js";
@@ -38,17 +38,16 @@ export function crmNode(argv: readonly string[], caller?: Caller): Promise<numbe
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<number> {
-  // Debian's rabbitmq-server-ha agent passes both --list and --partition, and expects the last to win.
-  const command = options.entries
-    .map(([name]) => name)
-    .findLast((name): name is Command => (COMMANDS as readonly string[]).includes(name));
+  const command = lastCommand(options, COMMANDS);
   if (command === undefined) throw usageError("no command given; see crm_node --help");
   if (command === "remove") {
     const { removeNode } = await import("../operations/node-removal.js");
     const name = options.get("remove") ?? "";
     return removeNode({ session, line: `crm_node --remove ${name}` }, name);
   }
-  session.print(queryLines(command, options, await session.state()));
+  // Many agents ask for the name in every operation, which must not depend on the daemon's response.
+  const agentNode = command === "name" && session.environment.OCF_RESKEY_CRM_meta_on_node;
+  session.print(agentNode ? [agentNode] : queryLines(command, options, await session.state()));
   return ExitCode.ok;
 }
 

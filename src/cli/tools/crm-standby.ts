@@ -2,7 +2,7 @@
 import { parseBoolean } from "../../core/model/boolean.js";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
-import { type ParsedOptions, selectCommand } from "../common/command-line.js";
+import { lastCommand, type ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { removeAttributeRequests, standbyRequest } from "../operations/node-attributes.js";
@@ -15,11 +15,12 @@ const CRM_STANDBY: Tool = {
   name: "crm_standby",
   usage: "[-G | -v on|off | -D] [options]",
   description: "Query and change the standby mode of a node. A node in standby runs no resources.",
+  allowsAbbreviations: true,
   options: {
     Commands: [
       ["-G, --query", "Print whether the node is in standby (default).", ["--get-value"]],
-      ["-v, --update <on|off>", "Enter or leave standby."],
-      ["-D, --delete", "Leave standby."],
+      ["-v, --update <on|off>", "Enter or leave standby.", ["--attr-value"]],
+      ["-D, --delete", "Leave standby.", ["--delete-attr"]],
     ],
     Options: [
       ["-N, --node <node>", "The node (default: the local node).", ["-U", "--uname"]],
@@ -35,10 +36,10 @@ export function crmStandby(argv: readonly string[]): Promise<number> {
 }
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
-  const command = selectCommand(options, ["query", "update", "delete"]) ?? "query";
+  const command = lastCommand(options, ["query", "update", "delete"]) ?? "query";
   const lifetimes = selectedLifetimes(options);
   const state = await session.state();
-  const node = requireNode(state, await targetNode(options, session));
+  const node = requireNode(state, await targetNode(options, session, state));
   if (command === "query") {
     const effectiveLifetime = lifetimes.find(
       (lifetime) => readAttribute(state, node, "standby", lifetime) !== undefined,

@@ -20,19 +20,18 @@ export function readAttribute(state: ClusterState, node: string, name: string, l
   return ownValue(attributes, name) ?? attributeSets.flatMap(({ values }) => ownValue(values, name) ?? [])[0];
 }
 
-/** An undefined `value` deletes the attribute. `delayMs` dampens the change of a transient attribute. */
+/** An undefined `value` deletes the attribute. */
 export async function changeAttribute(
   session: Session,
   node: string,
   name: string,
   lifetime: Lifetime,
   value: string | undefined,
-  delayMs = 0,
 ): Promise<void> {
   const change = value === undefined ? { set: {}, remove: [name] } : { set: { [name]: value }, remove: [] };
   const request: Request =
     lifetime === "reboot"
-      ? { kind: "set-status-attributes", node, ...change, ...(delayMs > 0 ? { delayMs } : {}) }
+      ? { kind: "set-status-attributes", node, ...change }
       : { kind: "edit", edit: { kind: "node-attribute", node, ...change }, comment: `attribute ${name} of ${node}` };
   await session.request(request);
 }

@@ -16,6 +16,7 @@ import { attrdUpdater } from "./attrd-updater.js";
 import { crmAttribute, crmMaster } from "./crm-attribute.js";
 import { crmFailcount } from "./crm-failcount.js";
 import { crmNode } from "./crm-node.js";
+import { pacemakerd } from "./pacemakerd.js";
 
 type ToolEntryPoint = (argv: readonly string[], caller: Caller) => Promise<number>;
 
@@ -25,6 +26,7 @@ const TOOLS: ReadonlyMap<string, ToolEntryPoint> = new Map([
   ["crm_failcount", crmFailcount],
   ["crm_master", crmMaster],
   ["crm_node", crmNode],
+  ["pacemakerd", pacemakerd],
 ]);
 
 /** The kernel's usual limit for a program's arguments and environment. */

@@ -3,7 +3,7 @@
  * those that Debian's agents expect, and QUORATE_*. The daemon's own environment is not inherited.
  */
 import { join } from "node:path";
-import { agentEnvironment } from "../../agents/agent-environment.js";
+import { AGENT_FEATURE_SET, agentEnvironment } from "../../agents/agent-environment.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 
 export interface AgentDirectories {
@@ -21,9 +21,6 @@ export interface AgentDirectories {
   /** QUORATE_KEEP: agents' files that survive a reboot, such as the last good configuration. */
   readonly persistent: string;
 }
-
-/** The Pacemaker feature set, which agents use to detect cluster capabilities. */
-const FEATURE_SET = "3.19.0";
 
 /** Names that are valid shell variables. */
 const PARAMETER = /^[A-Za-z_][A-Za-z0-9_]*$/;
@@ -55,7 +52,7 @@ function standardVariables(spec: OperationSpec, directories: AgentDirectories): 
   return {
     ...agentEnvironment(spec.agent, spec.resource),
     OCF_RESOURCE_PROVIDER: spec.agent.provider ?? "heartbeat",
-    OCF_RESKEY_crm_feature_set: FEATURE_SET,
+    OCF_RESKEY_crm_feature_set: AGENT_FEATURE_SET,
     OCF_EXIT_REASON_PREFIX: "ocf-exit-reason:",
     HA_RSCTMP: directories.temporary,
     HA_SBIN_DIR: directories.sbin,

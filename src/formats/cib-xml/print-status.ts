@@ -1,4 +1,5 @@
 /** Prints a scheduler input as a complete CIB, including its status, that `readCib` parses back to the same input. */
+import { isPrivateAttribute } from "../../core/cib/private-attributes.js";
 import type { Values } from "../../core/cib/configuration.js";
 import type {
   NodeStateInput,
@@ -67,7 +68,7 @@ function printNodeState(state: NodeStateInput): XmlElement {
 }
 
 function printTransientAttributes({ id, attributes }: NodeStateInput): XmlElement[] {
-  const pairs = Object.entries(attributes).map(([name, value]) =>
+  const pairs = Object.entries(attributes).filter(([name]) => !isPrivateAttribute(name)).map(([name, value]) =>
     element("nvpair", { id: `status-${id}-${name.replace(/[^\w.-]/g, ".")}`, name, value }),
   );
   if (pairs.length === 0) return [];

@@ -9,6 +9,7 @@ import { sortedKeys } from "../../core/model/names.js";
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { element } from "../../formats/xml/element.js";
+import { printXml } from "../../formats/xml/printer.js";
 import { userAttributes } from "../attributes.js";
 import { filterBans } from "../constraints.js";
 import type { DisplayOptions, Section } from "../display-options.js";
@@ -22,6 +23,16 @@ import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
 import { resourcesXml } from "./resource-xml.js";
 
 export function statusXml(model: StatusModel, options: DisplayOptions): string {
+  const document = resultXml("crm_mon -1 --output-as=xml", statusElements(model, options), { code: 0, message: "OK" });
+  return `<?xml version="1.0"?>\n${document}`;
+}
+
+/** The output of `crm_mon --as-xml`: the same sections under the root element of Pacemaker 1.1. */
+export function legacyStatusXml(model: StatusModel, options: DisplayOptions): string {
+  return printXml(element("crm_mon", { version: model.state.version }, statusElements(model, options))).trimEnd();
+}
+
+function statusElements(model: StatusModel, options: DisplayOptions): XmlElement[] {
   const ifShown = (section: Section, build: () => XmlElement) => (options.sections.has(section) ? [build()] : []);
   const nodes = filterNodes(model, options);
   const elements = [
@@ -46,9 +57,7 @@ export function statusXml(model: StatusModel, options: DisplayOptions): string {
     ...ifShown("fencing-succeeded", () => fencingXml(model, options)),
     ...ifShown("bans", () => element("bans", {}, filterBans(model, options).map(banXml))),
   ];
-  const nonEmpty = elements.filter(({ tag, children }) => children.length > 0 || REQUIRED_ELEMENTS.includes(tag));
-  const document = resultXml("crm_mon -1 --output-as=xml", nonEmpty, { code: 0, message: "OK" });
-  return `<?xml version="1.0"?>\n${document}`;
+  return elements.filter(({ tag, children }) => children.length > 0 || REQUIRED_ELEMENTS.includes(tag));
 }
 
 /** Consumers expect these elements even if they are empty. */

@@ -570,6 +570,12 @@ export function effectiveProperty(properties: Values, name: string): string | un
   return spec && (configuredValue(spec, properties) ?? spec.defaultValue);
 }
 
+/** The text of a cluster property under any of its names. Undefined if it is unknown or not set. */
+export function configuredProperty(properties: Values, name: string): string | undefined {
+  const spec = findOption(CLUSTER_PROPERTIES, name);
+  return spec && configuredValue(spec, properties);
+}
+
 export type PropertyName = (typeof CLUSTER_PROPERTIES)[number]["name"];
 
 /** The typed value of a cluster property. Property sets with rules are not considered. */

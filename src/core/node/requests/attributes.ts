@@ -1,5 +1,6 @@
 /** Requests that set transient node attributes. */
 
+import { isPrivateAttribute } from "../../cib/private-attributes.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
@@ -41,12 +42,15 @@ export function setAttributes(
 ): Refusal | undefined {
   const { node, set, remove } = request;
   if (!isNode(context, node)) return nodeNotFound(node);
+  const current = context.state.status.nodes[node]?.attributes ?? {};
+  const changedNames = [...Object.keys(set), ...remove.filter((name) => Object.hasOwn(current, name))];
   changeStatus(context, [{ kind: "attributes", node, set, remove }, ...recordRequest(request)], {
     kind: "reply",
     to: client,
     message: "",
   });
-  requestRevalidation(context, cause("attributes", [node], `attributes changed on ${node}`));
+  if (!changedNames.every(isPrivateAttribute))
+    requestRevalidation(context, cause("attributes", [node], `attributes changed on ${node}`));
   return undefined;
 }
 

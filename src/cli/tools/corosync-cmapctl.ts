@@ -1,0 +1,96 @@
+/** `corosync-cmapctl`: shows the cluster's settings under corosync's keys. See corosync-cmapctl(8) and cmap_keys(7). */
+import { nodesById } from "../../core/cib/membership-config.js";
+import { memberNames } from "../../core/membership/view.js";
+import { sortedKeys } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import type { ParsedOptions } from "../common/command-line.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
+import { currentTiming } from "../operations/timing.js";
+import { runTool, type Tool } from "../operations/tool.js";
+
+const CHANGE_ADVICE = "use `crm corosync set` or `crm cluster quorum`";
+const TRACK_ADVICE = "use `corosync-quorumtool -m`";
+
+const CMAPCTL: Tool = {
+  name: "corosync-cmapctl",
+  usage: "[PREFIX... | -g KEY...]",
+  description: "Show the cluster's name, nodes, members and quorum options under corosync's keys.",
+  hasOperands: true,
+  options: {
+    Options: [
+      ["-g, --get", "Show exactly these keys, instead of all keys with these prefixes."],
+      ["-q, --quiet", "With --get: print only the values."],
+      ["-b, --binary", "Ignored: there are no binary values."],
+      ["-h, --help", "Show this help."],
+    ],
+  },
+  unsupported: [
+    ["-s, --set", CHANGE_ADVICE],
+    ["-d, --delete", CHANGE_ADVICE],
+    ["-D, --delete-prefix", CHANGE_ADVICE],
+    ["-p, --load <file>", CHANGE_ADVICE],
+    ["-t, --track", TRACK_ADVICE],
+    ["-T, --track-prefix", TRACK_ADVICE],
+    ["-m, --map <map>", "use `quorate-metrics` for statistics"],
+    ["-C, --clear-statistics", "use `quorate-metrics` for statistics"],
+  ],
+  run,
+};
+
+type Entry = readonly [type: "str" | "u8" | "u32", value: string | number];
+
+export function corosyncCmapctl(argv: readonly string[]): Promise<number> {
+  return runTool(CMAPCTL, argv);
+}
+
+async function run(options: ParsedOptions, session: Session): Promise<number> {
+  const { operands } = options;
+  const isExact = options.has("get");
+  if (isExact && operands.length === 0) throw usageError("no key given: use -g KEY");
+  const entries = cmapEntries(await session.state());
+  for (const operand of operands.length > 0 ? operands : [""]) {
+    const keys = sortedKeys(entries).filter((key) => (isExact ? key === operand : key.startsWith(operand)));
+    // pcs looks for corosync's name of the error.
+    if (keys.length === 0) throw new CommandError(ExitCode.error, `no key ${operand} (Error CS_ERR_NOT_EXIST)`);
+    for (const key of keys) {
+      const [type, value] = entries[key] as Entry;
+      session.print([isExact && options.has("quiet") ? String(value) : `${key} (${type}) = ${value}`]);
+    }
+  }
+  return ExitCode.ok;
+}
+
+function cmapEntries(state: ClusterState): Record<string, Entry> {
+  const { cluster, layout, self } = state;
+  const { tokenMs } = currentTiming(state);
+  return {
+    ...nodeEntries(state),
+    "nodelist.local_node_pos": ["u32", nodesById(layout).indexOf(self)],
+    "quorum.provider": ["str", "corosync_votequorum"],
+    "quorum.two_node": ["u8", Number(layout.quorum.twoNode)],
+    "quorum.wait_for_all": ["u8", Number(layout.quorum.waitForAll)],
+    "runtime.config.totem.token": ["u32", tokenMs],
+    "runtime.votequorum.this_node_id": ["u32", layout.nodes[self]?.id ?? 0],
+    "runtime.votequorum.two_node": ["u8", Number(layout.quorum.twoNode)],
+    "totem.cluster_name": ["str", cluster],
+    "totem.token": ["u32", tokenMs],
+  };
+}
+
+/** fence_scsi derives a node's reservation key from its position, so all nodes must list them in the same order. */
+function nodeEntries({ layout, view }: ClusterState): Record<string, Entry> {
+  const entries: Record<string, Entry> = {};
+  for (const [position, name] of nodesById(layout).entries()) {
+    const { id = 0, addresses = [], votes = 1 } = layout.nodes[name] ?? {};
+    const prefix = `nodelist.node.${position}`;
+    entries[`${prefix}.name`] = ["str", name];
+    entries[`${prefix}.nodeid`] = ["u32", id];
+    if (votes !== 1) entries[`${prefix}.quorum_votes`] = ["u32", votes];
+    for (const [link, address] of addresses.entries()) entries[`${prefix}.ring${link}_addr`] = ["str", address];
+    entries[`runtime.members.${id}.ip`] = ["str", addresses.map((each, link) => `r(${link}) ip(${each})`).join(" ")];
+    entries[`runtime.members.${id}.status`] = ["str", memberNames(view).includes(name) ? "joined" : "left"];
+  }
+  return entries;
+}
