@@ -1,7 +1,7 @@
 /**
  * Every form of call that Debian 12's resource agents, fence agents, DRBD and PAF make, with the output that they parse.
- * The expectations were compared with Pacemaker 2.1.5 and corosync 3.1.7. The calls of a caller run in order, against a
- * simulated cluster, in the environment of an agent of `db` on lb1.
+ * The formats are those of Pacemaker 2.1.5 and corosync 3.1. The calls run in order against a simulated cluster,
+ * in the environment of an agent of `db` on lb1.
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -41,7 +41,10 @@ const CALLS: Readonly<Record<string, readonly Call[]>> = {
     ["crm_master --lifetime forever --quiet --get-value --node lb2", "-1000"],
     ["crm_master --lifetime forever --quiet --get-value --node lb3", NOT_FOUND],
     ["attrd_updater --private --lifetime reboot --name lsn_location-db --update 1#5032"],
-    ["attrd_updater --private --lifetime reboot --name lsn_location-db --query", /^name=".*" host="lb1" value="1#5032"$/],
+    [
+      "attrd_updater --private --lifetime reboot --name lsn_location-db --query",
+      /^name=".*" host="lb1" value="1#5032"$/,
+    ],
     ["attrd_updater --private --lifetime reboot --name lsn_location-db --query --node lb2", /value=""$/],
     ["attrd_updater --private --lifetime reboot --name lsn_location-db --delete"],
     ["attrd_updater --private --lifetime reboot --name lsn_location-db --query", NOT_FOUND],
@@ -55,6 +58,7 @@ const CALLS: Readonly<Record<string, readonly Call[]>> = {
     ["crm_node -i", "1"],
     ["attrd_updater -n drbd-r0 --update-both -INFINITY --delay 0"],
     ["crm_attribute --lifetime reboot --query --name drbd-r0 --quiet", "-INFINITY"],
+    [`cibadmin -Q --xpath "/cib/status/node_state[@id='1']//nvpair[starts-with(@name,'drbd-')]"`, / name="drbd-r0"/],
     ["attrd_updater -n drbd:event-details-r0 --delay 5 --update-both 'change resource name:r0'"],
     ["attrd_updater -n drbd-r0 --delete"],
     ["attrd_updater -n drbd-r0 --update-delay --delay 0"],
@@ -68,11 +72,23 @@ const CALLS: Readonly<Record<string, readonly Call[]>> = {
     ["crm_attribute -Q -t nodes -n site", NOT_FOUND],
     ["crm_attribute -t status -N LB3 -n terminate -v 0"],
     ["crm_mon --as-xml", /^<crm_mon version=.*<current_dc [^>]*with_quorum="true".*<\/crm_mon>$/s],
-    ["crm_mon --as-xml", /<bans>\s*<ban id="drbd-fence-by-handler-r0-dbs" resource="dbs" node="lb2" .*promoted-only="true"/],
+    [
+      "crm_mon --as-xml",
+      /<bans>\s*<ban id="drbd-fence-by-handler-r0-dbs" resource="dbs" node="lb2" .*promoted-only="true"/,
+    ],
+    [
+      "cibadmin -Ql -t 10",
+      /<node_state [^>]*uname="lb2" [^>]*in_ccm="true" crmd="online" .*join="member" expected="member"/,
+    ],
+    [`cibadmin -C -o constraints -X '<rsc_location rsc="dbs" id="drbd-r1" node="lb3" score="-INFINITY"/>'`],
+    [`cibadmin -D -X '<rsc_location rsc="dbs" id="drbd-r1"/>'`],
     ["stonith_admin --tolerance 5s --tag drbd --list-registered", /^power$/m],
   ],
   "pgsql, galera, redis, mysql and mariadb": [
-    ["crm_mon -1 --output-as=xml", /<resource id="db" .* role="Promoted" active="true" orphaned="false" .*failed="false"/],
+    [
+      "crm_mon -1 --output-as=xml",
+      /<resource id="db" .* role="Promoted" active="true" orphaned="false" .*failed="false"/,
+    ],
     ["crm_mon -1 --output-as=xml", /<node name="lb2" .* online="true"/],
     ["crm_mon -1X", /<node name="lb3" .*unclean="false" .*type="member"/],
     ["crm_attribute -l forever -N lb2 -n db-data-status -v STREAMING|SYNC"],
@@ -90,11 +106,12 @@ const CALLS: Readonly<Record<string, readonly Call[]>> = {
     ["crm_resource -B -r db -N lb3 -Q"],
     ["crm_node -q", "1"],
   ],
-  "rabbitmq-server-ha, db2 and sg_persist": [
+  "rabbitmq, db2 and sg_persist": [
     ["crm_node -l -p", "lb1 lb2 lb3"],
     ["crm_node -l", /^2 lb2 member$/m],
     ["crm_attribute -N lb1 -l reboot --name rabbit-master --update true"],
     ["crm_attribute -N lb1 -l reboot --name rabbit-master --query", "scope=status  name=rabbit-master value=true"],
+    [`cibadmin -Q --xpath "//node_state[@crmd='online']//nvpair[@name='rabbit-master']"`, / value="true"\/>$/],
     ["crm_attribute --lifetime=reboot --name=pending-db --node=lb1 --update="],
     ["crm_attribute --lifetime=reboot --name=pending-db --node=lb1 --query --quiet", ""],
     ["crm_attribute --lifetime=reboot --name=pending-db --node=lb1 --delete"],
@@ -161,7 +178,7 @@ after(async () => {
 });
 
 async function call(line: string) {
-  const words = (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
+  const words = (line.match(/'[^']*'|"[^"]*"|\S+/g) ?? []).map((word) => word.replace(/^(['"])(.*)\1$/, "$2"));
   const [first = "", ...rest] = [...AGENT_VARIABLES, ...words];
   const result = await runner.run(first, rest);
   cluster.settle();
@@ -187,9 +204,9 @@ test("a ban by rule is listed only for the nodes that it matches", async () => {
 
 test("a private attribute reaches neither the CIB nor rules", async () => {
   await call("crm configure location vm-not-secret vm rule -inf: defined secret");
-  await call("attrd_updater --private -n secret -U 1");
+  await call("attrd_updater --private -n secret -U hush");
   for (const line of ["cibadmin -Q -o status", "crm_mon -1A", "crm_mon --output-as=json"])
-    assert.doesNotMatch((await call(line)).stdout, /(?<!not-)secret/, line);
+    assert.doesNotMatch((await call(line)).stdout, /hush/, line);
   assert.equal((await call("crm_attribute -l reboot -n secret -G")).exitCode, NOT_FOUND);
   assert.equal((await call("crm_resource -r vm -W -Q")).stdout, "lb1\n");
 

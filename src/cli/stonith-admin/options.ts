@@ -1,7 +1,7 @@
 /** Parses the command line of `stonith_admin`. The options are those of stonith_admin(8). */
 
 import type { FencingAction } from "../../core/cib/status.js";
-import { parseDuration, type Millis } from "../../core/model/duration.js";
+import { type Millis, parseDuration } from "../../core/model/duration.js";
 import { notSupported, usageError } from "../common/command-error.js";
 import {
   formatHelp,
@@ -195,6 +195,7 @@ function readParams(options: ParsedOptions): Readonly<Record<string, string>> {
 function readSecondsAsMs(options: ParsedOptions, name: string, defaultSeconds: number): Millis {
   const text = options.get(name) ?? String(defaultSeconds);
   const durationMs = parseDuration(text);
-  if (durationMs === undefined) throw usageError(`invalid --${name} '${text}': use seconds, or a duration such as 2min`);
+  if (durationMs === undefined)
+    throw usageError(`invalid --${name} '${text}': use seconds, or a duration such as 2min`);
   return durationMs;
 }

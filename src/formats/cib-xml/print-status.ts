@@ -1,6 +1,7 @@
 /** Prints a scheduler input as a complete CIB, including its status, that `readCib` parses back to the same input. */
-import { isPrivateAttribute } from "../../core/cib/private-attributes.js";
+
 import type { Values } from "../../core/cib/configuration.js";
+import { isPrivateAttribute } from "../../core/cib/private-attributes.js";
 import type {
   NodeStateInput,
   OperationHistory,
@@ -68,9 +69,9 @@ function printNodeState(state: NodeStateInput): XmlElement {
 }
 
 function printTransientAttributes({ id, attributes }: NodeStateInput): XmlElement[] {
-  const pairs = Object.entries(attributes).filter(([name]) => !isPrivateAttribute(name)).map(([name, value]) =>
-    element("nvpair", { id: `status-${id}-${name.replace(/[^\w.-]/g, ".")}`, name, value }),
-  );
+  const pairs = Object.entries(attributes)
+    .filter(([name]) => !isPrivateAttribute(name))
+    .map(([name, value]) => element("nvpair", { id: `status-${id}-${name.replace(/[^\w.-]/g, ".")}`, name, value }));
   if (pairs.length === 0) return [];
   const set = element("instance_attributes", { id: `status-${id}` }, pairs);
   return [element("transient_attributes", { id }, [set])];

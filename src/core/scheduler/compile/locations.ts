@@ -60,7 +60,13 @@ export function expandLocation(context: CompileContext, constraint: LocationRule
       context.settings.nodes.flatMap(({ index, name }): LocationConstraint[] => {
         const score = scoreOn(index);
         if (score === undefined) return [];
-        const location = { kind: "location", id: constraint.id, resource: subject.resource.id, node: name, score } as const;
+        const location = {
+          kind: "location",
+          id: constraint.id,
+          resource: subject.resource.id,
+          node: name,
+          score,
+        } as const;
         return [promotion ? { ...location, role: "Promoted" } : location];
       }),
     ),
