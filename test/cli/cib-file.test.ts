@@ -104,6 +104,15 @@ test("an edit changes only its target and the version, through a link, and keeps
   assert.notEqual(fs.statSync(file).ino, ino, "the file was overwritten in place");
 });
 
+test("a caller that holds the file open, as pcs does, reads the edit through its descriptor", async () => {
+  const descriptor = fs.openSync(file, "r");
+  await output("crm configure rsc_defaults resource-stickiness=1");
+  const text = fs.readFileSync(descriptor, "utf8");
+  fs.closeSync(descriptor);
+  assert.match(text, /<\/constraints>\s*<rsc_defaults>.*resource-stickiness.*<\/rsc_defaults>\s*<\/configuration>/s);
+  assert.equal(text, content());
+});
+
 test("transient attributes go into the status, and permanent ones into the configuration", async () => {
   await output("crm_attribute -N a -l reboot -n x -v 1");
   assert.match(content(), /epoch="5" num_updates="4".*<nvpair id="status-1-x" name="x" value="1"\/>/s);

@@ -18,7 +18,10 @@ export function withConfiguration(cib: XmlElement, document: CibDocument, config
     Object.keys(document.configuration.nodes).map((name) => [name, { attributes: {} }]),
   );
   const canonical = configurationElement({ ...configuration, nodes: { ...emptyNodes, ...configuration.nodes } }, {});
-  const section = applyNotes(canonical, configuration.xmlNotes ?? document.configuration.xmlNotes ?? []);
+  const printed = applyNotes(canonical, configuration.xmlNotes ?? document.configuration.xmlNotes ?? []);
+  const isNeeded = ({ tag, children }: XmlElement) =>
+    children.length > 0 || childOf(childOf(cib, "configuration"), tag);
+  const section = { ...printed, children: printed.children.filter(isNeeded) };
   // The model has only the current syntax, which an old schema would reject.
   const isUpgraded = /^pacemaker-[012]\./.test(cib.attributes["validate-with"] ?? "") && upgradeCib(cib) !== cib;
   const attributes = { ...cib.attributes, ...(isUpgraded ? { "validate-with": CIB_SCHEMA } : {}) };

@@ -40,7 +40,7 @@ export function documentState(document: CibDocument): ClusterState {
     },
     ...defined({ dc }),
     quorate,
-    quorumNote: "",
+    quorumNote: "according to the CIB",
     revision: {
       version: versionOf(attributes),
       author: attributes["update-user"] ?? "unknown",

@@ -8,8 +8,8 @@ import { ExitCode } from "../../common/exit-codes.js";
  * Writes atomically, follows symbolic links, and keeps the mode and the owner. Returns false, and writes nothing, if
  * the file no longer contains `expected`. Throws CommandError (exit code 1) if the file is not writable.
  *
- * The file is overwritten in place if a new file cannot stand in for it: if it has hard links, if its directory is
- * read-only, or if it belongs to another user.
+ * The file is overwritten in place if a new file cannot stand in for it: if the caller holds it open, if it has hard
+ * links, if its directory is read-only, or if it belongs to another user.
  */
 export function rewriteFile(path: string, text: string, expected: string): boolean {
   let temporary: string | undefined;
@@ -17,18 +17,50 @@ export function rewriteFile(path: string, text: string, expected: string): boole
     const stats = fs.statSync(path);
     if (!stats.isFile()) throw new Error("not a regular file");
     fs.accessSync(path, fs.constants.W_OK);
-    const target = stats.nlink === 1 ? fs.realpathSync(path) : path;
+    const isReplaceable = stats.nlink === 1 && !isHeldOpen(stats);
+    const target = isReplaceable ? fs.realpathSync(path) : path;
     temporary = join(dirname(target), `.cib-${crypto.randomUUID()}`);
-    const isAtomic = stats.nlink === 1 && createLike(temporary, text, stats);
+    const isAtomic = isReplaceable && createLike(temporary, text, stats);
     if (fs.readFileSync(target, "utf8") !== expected) return false;
     if (isAtomic) fs.renameSync(temporary, target);
-    else fs.writeFileSync(target, text);
+    else overwrite(target, Buffer.from(text), stats.size);
     return true;
   } catch (error) {
     throw new CommandError(ExitCode.error, `cannot write ${path}: ${(error as Error).message}`);
   } finally {
     if (temporary !== undefined && fs.existsSync(temporary)) fs.rmSync(temporary);
   }
+}
+
+/** Whether this process or an ancestor has the file open. `pcs -f` reads the result through such a descriptor. */
+function isHeldOpen({ dev, ino }: fs.Stats): boolean {
+  const isSameFile = (path: string) => {
+    const stats = attempt(() => fs.statSync(path));
+    return stats?.dev === dev && stats.ino === ino;
+  };
+  for (let pid: string | undefined = "self"; pid !== undefined; ) {
+    const directory: string = `/proc/${pid}`;
+    if (attempt(() => fs.readdirSync(`${directory}/fd`))?.some((fd) => isSameFile(`${directory}/fd/${fd}`)))
+      return true;
+    pid = attempt(() => /^PPid:\s*([1-9]\d*)/m.exec(fs.readFileSync(`${directory}/status`, "utf8"))?.[1]);
+  }
+  return false;
+}
+
+/** A process may exit, close a descriptor or belong to another user. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Grows the file with spaces first, so that a full disk leaves the old document valid. */
+function overwrite(path: string, bytes: Buffer, oldSize: number): void {
+  fs.appendFileSync(path, " ".repeat(Math.max(0, bytes.length - oldSize)));
+  fs.writeFileSync(path, bytes, { flag: "r+" });
+  fs.truncateSync(path, bytes.length);
 }
 
 /** Returns false if the caller may not create the file or give it this owner. */
