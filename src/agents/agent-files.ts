@@ -7,6 +7,7 @@ import { accessSync, constants, existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AgentClass, AgentName } from "../core/cib/configuration.js";
+import { isInitScriptPath } from "../core/cib/configuration.js";
 import { assertNever } from "../core/model/invariant.js";
 import { sortedNames } from "../core/model/names.js";
 import { GLUE_DIRECTORIES, GLUE_PROGRAM, isGluePlugin } from "./glue-plugins.js";
@@ -43,7 +44,7 @@ export function agentPath(agent: AgentName): string | undefined {
       return fenceAgentPath(agent.type);
     case "lsb":
     case "service":
-      return initScriptPath(agent.type);
+      return initScriptPath(agent);
     case "systemd":
       return undefined;
     default:
@@ -52,8 +53,9 @@ export function agentPath(agent: AgentName): string | undefined {
 }
 
 /** See LSB 5.0, "Installation of Init Scripts". Undefined for an invalid name. */
-export function initScriptPath(type: string): string | undefined {
-  return SAFE_NAME.test(type) ? join(initDirectory(), type) : undefined;
+export function initScriptPath(agent: AgentName): string | undefined {
+  if (isInitScriptPath(agent)) return agent.type;
+  return SAFE_NAME.test(agent.type) ? join(initDirectory(), agent.type) : undefined;
 }
 
 /** Tests override the directory with `QUORATE_INIT_D`. */

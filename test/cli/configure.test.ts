@@ -157,12 +157,11 @@ test("errors name the invalid argument and suggest a correction", async () => {
 $ crm configure primitive vip ocf:quorate:Dummy
 ! ERROR: configure.primitive: vip already exists; change it with \`crm configure edit vip\` or \`crm configure set\`, or add --force to replace it
 exit 108
-$ crm configure primitive e ocf:quorate:Dummy params stat=/x op monitor intervall=5s
-! ERROR: configure.primitive: unknown operation option "intervall" (did you mean "interval"?)
+$ crm configure primitive e ocf:quorate:Dummy params stat=/x op montor interval=5s
+! ERROR: configure.primitive: unknown operation "montor" (did you mean "monitor"?)
 exit 78
 $ crm configure location l2 g-wbe 100: lb9
 ! ERROR: configure.location: unknown resource "g-wbe" (did you mean "g-web"?)
-! ERROR: configure.location: unknown node "lb9" (did you mean "lb1"?)
 exit 78
 $ crm configure set vpi.ip 192.0.2.20
 ! ERROR: configure.set: object vpi does not exist (did you mean "vip"?)

@@ -206,10 +206,10 @@ test("load rejects an invalid file and reports the position of the error", async
   await expectTranscript(
     `
 $ crm configure load replace -
-! ERROR: configure.load: stdin:2:3: unknown property "stonith-enbled" (did you mean "stonith-enabled"?)
+! ERROR: configure.load: stdin:2:20: stonith-enabled is "ture", but must be true or false (did you mean "true"?)
 exit 78
 `,
-    "properties:\n  stonith-enbled: true\n",
+    "properties:\n  stonith-enabled: ture\n",
   );
 });
 
@@ -280,7 +280,6 @@ exit 105
     `
 $ crm configure load replace -
 ! ERROR: configure.load: stdin:1:16: unknown resource "g-web"
-! ERROR: configure.load: stdin:1:27: unknown node "lb9" (did you mean "lb1"?)
 exit 78
 `,
     "location l-web g-web 100: lb9\n",
@@ -316,11 +315,11 @@ $ crm configure import -
 ! ERROR: configure.import: stdin:14:35: unknown resource "web"
 exit 78
 $ crm -F configure import - --apply
-! WARNING: stdin:4:3: skipped: shutdown-lock is "perhaps", but must be true or false
-! WARNING: stdin:6:34: skipped: unknown node "lb9"
+! WARNING: stdin:4:3: skipped: shutdown-lock is "perhaps", but must be true or false (left out: properties.shutdown-lock)
+! WARNING: stdin:6:34: skipped: unknown node "lb9" (left out: node lb9)
 ! WARNING: stdin:7:1: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
-! WARNING: stdin:14:35: skipped: unknown resource "web"
+! WARNING: stdin:14:35: skipped: unknown resource "web" (left out: constraint c)
 ! ERROR: configure.import: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}
 exit 103

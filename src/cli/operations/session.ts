@@ -267,8 +267,11 @@ export class Session {
         return response.kind === "done" ? response.message : "";
       },
       validate: async (before, after) => {
-        const { requireValid } = await import("./staging.js");
-        for (const issue of await requireValid(before, after, !this.options.force)) this.warn(problemText(issue));
+        const { requireValid, translateEdited } = await import("./staging.js");
+        const { configuration, notes } = translateEdited(before, after);
+        const warnings = await requireValid(before, configuration, !this.options.force);
+        for (const issue of [...notes, ...warnings]) this.warn(problemText(issue));
+        return configuration;
       },
     });
   }

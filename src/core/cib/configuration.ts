@@ -420,6 +420,11 @@ export function isSameAgent(a: AgentName, b: AgentName): boolean {
   return a.type === b.type && a.class === b.class && (a.class !== "ocf" || a.provider === b.provider);
 }
 
+/** As in Pacemaker, an `lsb` agent may be the absolute path of a script outside /etc/init.d. */
+export function isInitScriptPath(agent: AgentName): boolean {
+  return agent.class === "lsb" && agent.type.length <= 255 && /^(\/[A-Za-z0-9_][A-Za-z0-9_.+-]*)+$/.test(agent.type);
+}
+
 const AGENT_CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
 
 /** Parses `[CLASS:[PROVIDER:]]TYPE`, which defaults to `ocf:heartbeat:TYPE`. Undefined if malformed or unknown. */

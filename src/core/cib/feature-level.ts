@@ -35,6 +35,13 @@ const FEATURES: readonly Feature[] = [
   { level: 6, name: "timing", path: ["timing"] },
   { level: 7, name: "shutdown-lock", path: ["configuration", "**", "shutdown-lock"], except: /^(false|no?|off|0)$/i },
   { level: 7, name: "start-delay", path: ["configuration", "**", "start-delay"], except: /^0s?$/ },
+  ...["child", "members"].map((key) => ({
+    level: 7,
+    name: "a fence device in a clone or group",
+    path: ["configuration", "resources", "*", key, "**", "agent", "class"],
+    except: /^(?!stonith$)/,
+  })),
+  { level: 7, name: "the path of an init script", path: ["configuration", "**", "agent", "type"], except: /^[^/]/ },
 ];
 
 /** The level of a build that has these features. */

@@ -21,7 +21,7 @@ export async function runInitScript(
   { agent, operation, timeoutMs }: OperationSpec,
   run: (run: AgentRun) => Promise<AgentResult>,
 ): Promise<AgentResult> {
-  const path = initScriptPath(agent.type);
+  const path = initScriptPath(agent);
   const action = ACTIONS[operation];
   if (path === undefined) return notRun(`${JSON.stringify(agent.type)} is not a valid init script name`);
   if (action === undefined) {

@@ -22,8 +22,8 @@ export interface AgentDirectories {
   readonly persistent: string;
 }
 
-/** Names that are valid shell variables. */
-const PARAMETER = /^[A-Za-z_][A-Za-z0-9_]*$/;
+/** The names that validation accepts. A shell cannot read all of them, but agents in other languages can. */
+const PARAMETER = /^[A-Za-z0-9_.:#-]+$/;
 /** The only parameter that the standard passes without the OCF_RESKEY_ prefix. */
 const CHECK_LEVEL = "OCF_CHECK_LEVEL";
 

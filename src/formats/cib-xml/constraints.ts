@@ -30,6 +30,7 @@ export class ConstraintReader {
   readSection(section: XmlElement | undefined): readonly Constraint[] {
     return (section?.children ?? []).flatMap((child): Constraint[] => {
       this.checkLifetime(child);
+      this.warnOfInstances(child);
       switch (child.tag) {
         case "rsc_location":
           return this.readLocation(child);
@@ -55,6 +56,13 @@ export class ConstraintReader {
         lifetime,
         "lifetime is supported only with one rule, on a location or a colocation of two resources",
       );
+  }
+
+  private warnOfInstances(element: XmlElement): void {
+    for (const name of ["rsc-instance", "with-rsc-instance", "first-instance", "then-instance"]) {
+      if (element.attributes[name] === undefined) continue;
+      this.problems.warning(element, `${name} has no effect: the constraint applies to the whole clone`, name);
+    }
   }
 
   private readLocation(element: XmlElement): (LocationConstraint | LocationRuleConstraint)[] {

@@ -69,8 +69,8 @@ export function validateParsed(
   const { configuration, removed: dropped } = context.dropInvalid
     ? pruneInvalid(restored, { nodes })
     : { configuration: restored, removed: [] };
-  for (const { path, part, message } of dropped)
-    warnings.report(source.sourceMap.find(path, part), `skipped: ${message}`);
+  for (const { path, part, message, lost } of dropped)
+    warnings.report(source.sourceMap.find(path, part), `skipped: ${message} (left out: ${lost})`);
   const issues = validateChange(context.base ?? EMPTY_CONFIGURATION, configuration, { nodes });
   const reportedPositions = new Set(source.problems.map(positionKey));
   for (const { severity, path, part, message, hint, unsupported } of issues) {

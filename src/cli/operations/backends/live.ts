@@ -1,4 +1,5 @@
 /** The CIB of the running cluster. Agents call tools often, so the XML code is loaded on demand. */
+import type { Configuration } from "../../../core/cib/configuration.js";
 import { formatVersion, isSameVersion } from "../../../core/cib/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../../core/protocol/client-api.js";
 import type { XmlElement } from "../../../formats/xml/element.js";
@@ -9,8 +10,8 @@ import type { CibBackend, CibXml } from "./backend.js";
 interface Connection {
   state(): Promise<ClusterState>;
   request(request: Request): Promise<string>;
-  /** Throws CommandError if `after` has new errors. */
-  validate(before: ClusterState, after: ClusterState["revision"]["configuration"]): Promise<void>;
+  /** Returns `after` with its legacy options translated. Throws CommandError if it has new errors. */
+  validate(before: ClusterState, after: Configuration): Promise<Configuration>;
 }
 
 export class LiveCib implements CibBackend {
@@ -43,8 +44,8 @@ export class LiveCib implements CibBackend {
     const configuration = rebasedConfiguration(parseElement(element).configuration, state);
     if (configuration === before) await this.request(confirmationRequest(state));
     else {
-      await this.connection.validate(state, configuration);
-      await this.request({ kind: "replace-configuration", configuration, base: version, comment });
+      const translated = await this.connection.validate(state, configuration);
+      await this.request({ kind: "replace-configuration", configuration: translated, base: version, comment });
     }
   }
 }

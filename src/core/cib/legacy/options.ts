@@ -81,7 +81,8 @@ const REMOVED: ByScope<string> = {
 
 /** What to store instead of `name=value`. Undefined if the option is current, or unknown. */
 export function translateOption(scope: OptionScope, name: string, value: string): Translation | undefined {
-  if (scope === "resource-meta" && value === "#default") return { removedBecause: "it stands for an unset value" };
+  const isUnset = value === "#default" || (value === "default" && findOption(TABLES[scope], name) !== undefined);
+  if (scope === "resource-meta" && isUnset) return { removedBecause: "it stands for an unset value" };
   const deviceOption = scope === "fence-device" ? translateDeviceParameter(name, value) : undefined;
   if (deviceOption) return deviceOption;
   const hyphenated = scope === "fence-device" ? name : name.replaceAll("_", "-");
@@ -113,12 +114,15 @@ function translateDeviceParameter(name: string, value: string): Translation | un
 }
 
 /** Respells a value that only Pacemaker's more lenient parsers accept. Any other value is returned unchanged. */
-function currentValue({ name, value: kind }: OptionSpec, text: string): string {
+export function currentValue({ name, value: kind }: OptionSpec, text: string): string {
   if (!checkValue(kind, text)) return text;
   const lowerCase = text.toLowerCase();
   const candidates = [
     ...(kind.kind === "enum" ? [name === "stonith-action" && lowerCase === "poweroff" ? "off" : lowerCase] : []),
     ...(kind.kind === "score" || kind.kind === "integer" ? [text.replace(/^([+-]?\d+)\.\d*$/, "$1")] : []),
+    ...(kind.kind === "duration"
+      ? [lowerCase.replace(/^(\d+) *(s|min|h)(ecs|econds?|s|utes?|rs|ours?)$/, "$1$2")]
+      : []),
     ...(kind.kind === "duration" && kind.derivable && /^-\d/.test(text) ? [String(DERIVED)] : []),
   ];
   return candidates.find((candidate) => !checkValue(kind, candidate)) ?? text;

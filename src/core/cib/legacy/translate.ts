@@ -2,6 +2,8 @@
  * Replaces the legacy options of a configuration (options.ts), whichever format or command it came from. It runs before
  * validation, so the cluster stores and interprets only current options. Each replacement produces a warning.
  */
+import { parseBoolean } from "../../model/boolean.js";
+import { formatDuration } from "../../model/duration.js";
 import type {
   AttributeSet,
   Configuration,
@@ -106,7 +108,14 @@ class Translator {
 
   private definition<D extends Primitive | Template>(path: Path, definition: D): D {
     const paths = operationPaths(path, definition.operations);
-    const operations = definition.operations.map((each, index) => this.operation(paths[index] ?? path, each));
+    const operations = definition.operations.flatMap((each, index) => {
+      const operationPath = paths[index] ?? path;
+      // A command that adds such an operation gets an error from validation instead.
+      const reason = this.context.isInInput(operationPath) && whyIgnored(each, definition.operations.slice(0, index));
+      if (!reason) return [this.operation(operationPath, each)];
+      this.issues.warning(operationPath, `op ${each.name} of ${definition.id} was removed: ${reason}`);
+      return [];
+    });
     const params =
       definition.agent.class === "stonith" &&
       this.options("fence-device", [...path, "params"], definition.params, definition.paramSets);
@@ -203,6 +212,19 @@ class Translator {
     else this.issues.warning(from, `${original} was translated to ${describe(move)}`);
     return !isOverridden;
   }
+}
+
+/** Operations that crmsh stores with a warning, and that Pacemaker then ignores (observed with `crm_simulate`). */
+function whyIgnored({ name, interval }: OperationConfig, earlier: readonly OperationConfig[]): string | undefined {
+  if (interval > 0 && ["start", "stop", "promote", "demote"].includes(name))
+    return "Pacemaker ignores it because it has an interval; to apply it, set interval=0";
+  const isDuplicate = earlier.some(
+    (other) =>
+      other.name === name && other.interval === interval && parseBoolean(other.options.enabled ?? "") !== false,
+  );
+  if (!isDuplicate) return undefined;
+  const advice = name === "monitor" ? "; give each monitor a different interval" : "";
+  return `only the first ${name} with an interval of ${formatDuration(interval)} is used${advice}`;
 }
 
 function describe({ name, value, destination }: Replacement): string {

@@ -13,20 +13,25 @@ import type {
   Template,
   Values,
 } from "../configuration.js";
-import { formatLevelTarget } from "../configuration.js";
-import type { Path } from "../path.js";
+import { allResources, EMPTY_CONFIGURATION, formatLevelTarget } from "../configuration.js";
+import { formatPath, type Path } from "../path.js";
 import type { Issue } from "./issue.js";
 import { type ValidationContext, validateConfiguration } from "./validate.js";
+
+export interface Removal extends Issue {
+  /** Everything that was removed because of the error, such as `clone c, primitive db`. */
+  readonly lost: string;
+}
 
 export interface PruneResult {
   readonly configuration: Configuration;
   /** The errors that caused removals, in the order in which they were found. */
-  readonly removed: readonly Issue[];
+  readonly removed: readonly Removal[];
 }
 
 /** Removes invalid elements until the configuration is valid or a pass makes no progress. */
 export function pruneInvalid(configuration: Configuration, context: ValidationContext): PruneResult {
-  const removed: Issue[] = [];
+  const removed: Removal[] = [];
   let remaining = configuration;
   for (let previousErrors = ""; ; ) {
     const errors = validateConfiguration(remaining, context).filter(({ severity }) => severity === "error");
@@ -35,9 +40,41 @@ export function pruneInvalid(configuration: Configuration, context: ValidationCo
     const currentErrors = JSON.stringify(errors);
     if (errors.length === 0 || currentErrors === previousErrors) return { configuration: remaining, removed };
     previousErrors = currentErrors;
-    removed.push(...errors);
+    const before = remaining;
+    removed.push(...errors.map((error) => ({ ...error, lost: describeLoss(before, error.path) })));
     remaining = next;
   }
+}
+
+const OBJECT_LABELS: Readonly<Record<string, string>> = {
+  alerts: "alert",
+  acl_roles: "role",
+  acl_targets: "acl_target",
+  tags: "tag",
+  constraints: "constraint",
+  fencing_topology: "all fencing levels of",
+};
+
+/** Names what `removeAt` removes, which can be more than the element at `path`. */
+function describeLoss(configuration: Configuration, path: Path): string {
+  const [section = "", name = "", field] = path;
+  const label = OBJECT_LABELS[section];
+  if (label) return `${label} ${name}`;
+  if (section === "nodes" && field === undefined) return `node ${name}`;
+  const isNamed = ({ id }: { readonly id: string }) => id === name;
+  const before = {
+    ...EMPTY_CONFIGURATION,
+    resources: section === "resources" ? configuration.resources.filter(isNamed) : [],
+    templates: section === "templates" ? (configuration.templates ?? []).filter(isNamed) : [],
+  };
+  const objects = (each: Configuration) =>
+    [...allResources(each), ...(each.templates ?? [])].map(({ kind, id }) => `${kind} ${id}`);
+  const kept = objects(removeAt(before, path));
+  const lost = objects(before).filter((object) => !kept.includes(object));
+  if (lost.length > 0) return lost.join(", ");
+  // An invalid rule takes its set along, and an invalid interval its operation.
+  const isWholeParent = path.at(-1) === "rule" || (path.at(-1) === "interval" && path.includes("op"));
+  return formatPath(isWholeParent ? path.slice(0, -1) : path);
 }
 
 function removeAt(configuration: Configuration, [section, name = "", ...rest]: Path): Configuration {

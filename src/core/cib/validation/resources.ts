@@ -15,6 +15,7 @@ import type {
   Template,
   Values,
 } from "../configuration.js";
+import { isInitScriptPath } from "../configuration.js";
 import { FENCE_DEVICE_PARAMS, OPERATION_NAMES, OPERATION_OPTIONS } from "../options/registry.js";
 import { TRACE, TRACE_DIRECTORY, traceError } from "../options/tracing.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
@@ -112,6 +113,7 @@ const UNTRACEABLE_CLASSES: Partial<Record<AgentName["class"], string>> = {
 };
 
 function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
+  if (isInitScriptPath(agent)) return;
   // cluster-glue's script plugins are named external/NAME.
   const type = agent.class === "stonith" ? agent.type.replace(/^external\//, "") : agent.type;
   for (const part of [type, ...(agent.provider === undefined ? [] : [agent.provider])]) {

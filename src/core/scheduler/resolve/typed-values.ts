@@ -3,6 +3,7 @@
  * legacy spellings that they contain.
  */
 import type { Values } from "../../cib/configuration.js";
+import { currentValue } from "../../cib/legacy/options.js";
 import {
   configuredValue,
   type OptionSpec,
@@ -32,9 +33,9 @@ export function optionReader<Spec extends OptionSpec>(table: readonly Spec[]): (
   });
 }
 
-function modernSpelling({ name, value }: OptionSpec, text: string): string {
-  if (value.kind === "score" || value.kind === "integer") return String(lenientScore(text) ?? text);
-  return name === "stonith-action" && text === "poweroff" ? "off" : text;
+function modernSpelling(spec: OptionSpec, text: string): string {
+  if (spec.value.kind === "score" || spec.value.kind === "integer") return String(lenientScore(text) ?? text);
+  return currentValue(spec, text);
 }
 
 /** Like `parseScore`, but ignores whatever follows the digits, as in `2.0`. */

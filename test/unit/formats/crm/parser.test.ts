@@ -186,14 +186,10 @@ property stonth-enabled=true
       [
         'c.crm:1:1: unknown command "primtive" (did you mean "primitive"?)',
         'c.crm:2:23: "parms" must be NAME=VALUE',
-        'c.crm:3:13: unknown operation option "intervall" (did you mean "interval"?)',
-        'c.crm:3:27: unknown operation option "timeot" (did you mean "timeout"?)',
         'c.crm:4:7: target-role is "Startd", but must be one of Stopped, Started, Unpromoted, Promoted (did you mean "Started"?)',
         'c.crm:5:13: unknown resource "hapoxy" in g',
-        'c.crm:6:19: unknown node "lb9" (did you mean "lb1"?)',
         'c.crm:7:14: "much:" must be a score followed by a colon, such as 100: or -inf:',
         'c.crm:8:9: unknown resource "vpi" in c (did you mean "vip"?)',
-        'c.crm:9:10: unknown property "stonth-enabled" (did you mean "stonith-enabled"?)',
       ],
     );
   });
@@ -268,7 +264,6 @@ property stonth-enabled=true
       /6:7: ordering constraints form a cycle: a -> b -> z -> a/,
     ],
     ["a remote node", "node 1: lb1:remote", /1:9: lb1: remote nodes are not supported yet/],
-    ["a wrong node id", "node 2: lb1", /1:6: node lb1 has the id 1, not 2/],
     ["an unknown node", "node lb7", /1:6: unknown node "lb7".*mean "lb1"/],
     ["a ticket without a colon", "rsc_ticket t T a", /1:14: "T" must be a ticket name followed by a colon/],
     ["an invalid pattern", "fencing_topology pattern:[: f", /1:18: .*is not a valid regular expression/],

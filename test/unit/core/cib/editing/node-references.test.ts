@@ -64,13 +64,12 @@ test("removing a node leaves a valid configuration", () => {
 });
 
 test("existing errors do not block a change, but the same error in a new object does", () => {
+  const invalid = (id: string) => device(id, { pcmk_delay_max: "soon" });
+  const before = { ...EMPTY_CONFIGURATION, resources: [invalid("old")] };
   const idsWithErrors = (change: Partial<Configuration>) =>
-    validateChange(WITH_FENCE_DEVICES, { ...WITH_FENCE_DEVICES, ...change }, { nodes: ["b"] })
+    validateChange(before, { ...before, ...change }, { nodes: ["b"] })
       .filter(isError)
       .map(({ path }) => path[1]);
   assert.deepEqual(idsWithErrors({ properties: { "batch-limit": "3" } }), []);
-  assert.deepEqual(
-    idsWithErrors({ resources: [...WITH_FENCE_DEVICES.resources, device("new", { pcmk_host_list: "a" })] }),
-    ["new"],
-  );
+  assert.deepEqual(idsWithErrors({ resources: [invalid("old"), invalid("new")] }), ["new"]);
 });

@@ -57,10 +57,10 @@ test("a cluster property is never stored in an agent's set", () => {
   }
 });
 
-test("unknown property names are refused outside an agent's set", () => {
-  assert.match(validationErrors(withEdits(BASE, { set: { db_REPL: "lb1" }, remove: [] })).join(), /unknown property/);
-  const mixedSet = { id: "mine", score: 0, values: { "batch-limit": "3", "stonith-enbled": "true" } };
-  assert.match(validationErrors({ ...BASE, properties: {}, propertySets: [mixedSet] }).join(), /unknown property/);
+test("a custom property may be in any set, but the set needs a valid id", () => {
+  assert.deepEqual(validationErrors(withEdits(BASE, { set: { db_REPL: "lb1" }, remove: [] })), []);
+  const mixedSet = { id: "mine", score: 0, values: { "batch-limit": "3", db_REPL: "lb1" } };
+  assert.deepEqual(validationErrors({ ...BASE, properties: {}, propertySets: [mixedSet] }), []);
   assert.match(
     validationErrors(withEdits(BASE, { ...replicationEdit("lb1"), propertySet: "no name" })).join(),
     /is not a valid id/,

@@ -22,7 +22,7 @@ test("invalid options, operations and resources are removed, along with their co
   const operations: OperationConfig[] = [
     { name: "monitor", interval: 1000, options: { timeout: "5s", "start-delay": "soon" } },
     { name: "monitor", interval: 2000, options: { role: "Boss" } },
-    { name: "promot", interval: 0, options: {} },
+    { name: "promot", interval: 1000, options: {} },
   ];
   const original: Configuration = {
     ...EMPTY_CONFIGURATION,
@@ -60,7 +60,34 @@ test("invalid options, operations and resources are removed, along with their co
     ],
     constraints: [{ kind: "colocation", id: "k2", score: 5, resource: "a", with: "h" }],
   });
-  assert.equal(removed.length, 11);
+  assert.deepEqual(
+    removed.map(({ lost }) => lost),
+    [
+      "properties.shutdown-lock",
+      "node elsewhere",
+      "resources.a.meta.remote-node",
+      "resources.a.op.monitor.0.start-delay",
+      "resources.a.op.monitor.1.role",
+      "resources.a.op.promot",
+      "primitive unit",
+      "primitive unit2",
+      "resources.c.meta.promotable",
+      "group g",
+      "constraint k1",
+    ],
+  );
+});
+
+test("a clone that is removed with its child is named too", () => {
+  const child = primitive("k", { agent: { class: "systemd", type: "a/b" } });
+  const { removed } = pruneInvalid(
+    { ...EMPTY_CONFIGURATION, resources: [{ kind: "clone", id: "c", child, meta: {} }] },
+    CONTEXT,
+  );
+  assert.deepEqual(
+    removed.map(({ lost }) => lost),
+    ["clone c, primitive k"],
+  );
 });
 
 test("a valid configuration is unchanged", () => {

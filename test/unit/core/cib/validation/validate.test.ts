@@ -117,7 +117,7 @@ describe("options", () => {
       assert.deepEqual(validate({ properties: { "no-quorum-policy": policy } }), [], policy);
   });
 
-  it("unknown options and invalid values are refused", () => {
+  it("invalid values are refused", () => {
     assert.deepEqual(
       validate({
         properties: {
@@ -130,35 +130,88 @@ describe("options", () => {
         opDefaults: { "on-fail": "restrat", role: "Started" },
       }),
       [
-        'properties.no-quorum-polcy: unknown property "no-quorum-polcy" [no-quorum-policy]',
         'properties.no-quorum-policy: no-quorum-policy is "stpo", but must be one of stop, freeze, ignore, demote, suicide, fence [stop]',
         'properties.stonith-timeout: stonith-timeout is "0", but must be a positive duration, such as 20s or 500ms',
         'properties.maintenance-mode: maintenance-mode is "perhaps", but must be true or false',
         'rsc_defaults.migration-threshold: migration-threshold is "-1", but must be a whole number of at least 0, or INFINITY',
-        'rsc_defaults.clone-max: unknown meta attribute "clone-max"',
         'op_defaults.on-fail: on-fail is "restrat", but must be one of ignore, block, stop, restart, standby, fence, demote [restart]',
-        'op_defaults.role: unknown operation option "role"',
       ],
     );
   });
 
   it("an option can be set under an alias, but not under both names", () => {
     assert.deepEqual(validate({ properties: { "fencing-action": "off" } }), []);
-    assert.deepEqual(validate({ properties: { "fencing-actoin": "off" } }), [
-      'properties.fencing-actoin: unknown property "fencing-actoin" [fencing-action]',
-    ]);
     assert.deepEqual(validate({ properties: { "stonith-action": "off", "fencing-action": "reboot" } }), [
       "properties.fencing-action: fencing-action is an alias of stonith-action, which is also set: remove one of them",
     ]);
   });
 
-  it("an unsupported option is refused unless it has its default value", () => {
-    const withRecordPending = (value: string) => validate({ opDefaults: { "record-pending": value } });
-    assert.match(withRecordPending("false").join(), /record-pending is not supported yet$/);
-    assert.deepEqual(withRecordPending("on"), []);
-    assert.deepEqual(validate({ resources: [primitive("a", { meta: { "remote-node": "far" } })] }), [
-      "resources.a.meta.remote-node: remote-node is not supported yet",
+  it("an unsupported option is refused", () => {
+    assert.deepEqual(validate({ resources: [primitive("a", { meta: { "remote-node": "far", container: "vm" } })] }), [
+      "resources.a.meta.remote-node: remote-node is not supported yet: Quorate has no guest nodes",
+      "resources.a.meta.container: container is not supported yet: Quorate has no resources inside another resource",
     ]);
+  });
+
+  it("custom options are kept, with a warning only for a likely typo", () => {
+    const operations: Primitive["operations"] = [
+      { name: "monitor", interval: 1000, options: { depth: "0", timeot: "5" } },
+      { name: "methods", interval: 0, options: {} },
+      { name: "stpo", interval: 0, options: {} },
+    ];
+    const configuration = {
+      properties: { "stonith-enabled": "false", site: "east", "fencing-actoin": "off" },
+      resources: [primitive("a", { operations, meta: { owner: "ops", "target-rol": "Stopped" } })],
+    };
+    const kept = "it is kept, but the cluster does not use it";
+    assert.deepEqual(validate(configuration), []);
+    assert.deepEqual(validate(configuration, "warning"), [
+      `properties.fencing-actoin: unknown property "fencing-actoin": ${kept} [fencing-action]`,
+      `resources.a.meta.target-rol: unknown meta attribute "target-rol": ${kept} [target-role]`,
+      `resources.a.op.monitor.timeot: unknown operation option "timeot": ${kept} [timeout]`,
+      'resources.a.op.stpo: unknown operation "stpo": it is kept, but never runs [stop]',
+    ]);
+  });
+
+  it("an option that does nothing here produces a warning, unless it has its default value", () => {
+    const configuration = {
+      properties: {
+        "stonith-enabled": "false",
+        "node-action-limit": "2",
+        "default-action-timeout": "5",
+        "cluster-delay": "1min",
+      },
+      rscDefaults: { "clone-max": "1", "restart-type": "restart" },
+      opDefaults: { "record-pending": "false", role: "Started" },
+      resources: [
+        primitive("a", { meta: { notify: "true" } }),
+        { ...group("g", primitive("b")), meta: { ordered: "false" } },
+      ],
+    };
+    assert.deepEqual(validate(configuration), []);
+    assert.deepEqual(validate(configuration, "warning"), [
+      "properties.node-action-limit: node-action-limit has no effect: only batch-limit limits concurrent actions",
+      "properties.default-action-timeout: default-action-timeout is obsolete and has no effect",
+      "rsc_defaults.restart-type: restart-type has no effect: only a mandatory ordering restarts a resource",
+      "op_defaults.record-pending: record-pending has no effect: pending operations are always recorded",
+      "op_defaults.role: role has no effect in op_defaults: set it on the operation",
+      "resources.a.meta.notify: notify has no effect here: set it on a clone",
+    ]);
+  });
+
+  it("a reference to a node that has not joined yet produces a warning", () => {
+    const configuration: Partial<Configuration> = {
+      resources: [device("f", { pcmk_host_list: "lb1 lb3" })],
+      constraints: [{ kind: "location", id: "l", resource: "f", node: "lb3", score: 1 }],
+      fencingTopology: [{ target: "lb3", index: 2, devices: ["f"] }],
+    };
+    assert.deepEqual(validate(configuration), []);
+    assert.deepEqual(
+      validate(configuration, "warning"),
+      ["resources.f.params.pcmk_host_list", "constraints.l.node", "fencing_topology.lb3"].map(
+        (path) => `${path}: unknown node "lb3": this has no effect until a node of that name joins [lb1]`,
+      ),
+    );
   });
 
   it("every option has a valid default and a description", () => {
@@ -200,6 +253,14 @@ describe("names and values", () => {
     );
   });
 
+  it("only an init script may be named by an absolute path", () => {
+    const isValid = (agent: Primitive["agent"]) => validate({ resources: [primitive("a", { agent })] }).length === 0;
+    assert.ok(isValid({ class: "lsb", type: "/opt/app/bin/app.sh" }));
+    for (const type of ["/opt/../app", "opt/app", "/opt/app/", "/opt/a b"])
+      assert.ok(!isValid({ class: "lsb", type }), type);
+    assert.ok(!isValid({ class: "ocf", provider: "heartbeat", type: "/opt/app" }));
+  });
+
   it("a node name must be in the node list", () => {
     assert.deepEqual(validate({ nodes: { lb3: { attributes: { standby: "maybe" } } } }), [
       'nodes.lb3: unknown node "lb3" [lb1]',
@@ -219,11 +280,9 @@ describe("names and values", () => {
 });
 
 describe("resources", () => {
-  it("a group must not be empty, and a fence device must not be in a group or clone", () => {
+  it("a group must not be empty, but may contain a fence device, as a clone may", () => {
     assert.deepEqual(validate({ resources: [group("g"), clone("c", device("f")), group("h", device("f2"))] }), [
       "resources.g: group g has no members",
-      "resources.c.f: fence device f cannot be in c: every node can already use it, so define it at the top level",
-      "resources.h.f2: fence device f2 cannot be in h: every node can already use it, so define it at the top level",
     ]);
   });
 
@@ -233,12 +292,11 @@ describe("resources", () => {
       op("monitor", 1000),
       op("monitor", 1000, { timeot: "5" }),
       op("start", 5000, { timeout: "0" }),
-      op("stpo", 0),
+      op("stpo", 1000),
       op("monitor", 0, { "interval-origin": "noon", role: "Promoted" }),
     ];
     assert.deepEqual(validate({ resources: [primitive("a", { operations })] }), [
       "resources.a.op.monitor.1: operation monitor is defined twice with the same interval",
-      'resources.a.op.monitor.1.timeot: unknown operation option "timeot" [timeout]',
       "resources.a.op.start.interval: only a monitor can have an interval, not start",
       'resources.a.op.start.timeout: timeout is "0", but must be a positive duration, such as 20s or 500ms',
       'resources.a.op.stpo: unknown operation "stpo" [stop]',
@@ -259,7 +317,6 @@ describe("resources", () => {
       pcmk_off_timeout: "never",
     };
     assert.deepEqual(validate({ resources: [device("f", params)] }), [
-      'resources.f.params.pcmk_host_list: unknown node "lb9" [lb1]',
       'resources.f.params.pcmk_host_map: pcmk_host_map has "lb1=1", but must be NODE:NAME;NODE:NAME...',
       'resources.f.params.pcmk_host_check: pcmk_host_check is "satic-list", but must be one of static-list, dynamic-list, status, none [static-list]',
       'resources.f.params.pcmk_delay_base: pcmk_delay_base is "lb1:soon", but must be a duration, such as 5s',
@@ -273,7 +330,7 @@ describe("resources", () => {
 });
 
 describe("constraints", () => {
-  it("must refer to existing resources and nodes", () => {
+  it("must refer to existing resources", () => {
     const location = { kind: "location", id: "l", resource: "aa", node: "lb3", score: 1, until: "tomorrow" } as const;
     assert.deepEqual(
       validate({
@@ -282,7 +339,6 @@ describe("constraints", () => {
       }),
       [
         'constraints.l.location: unknown resource "aa" [a]',
-        'constraints.l.node: unknown node "lb3" [lb1]',
         'constraints.l.until: until is "tomorrow", but must be a time in UTC, such as 2026-11-21T09:20:30Z',
         'constraints.p.with: unknown resource "gg" [g]',
         'constraints.o.order.1: unknown resource "m3" [m1]',
@@ -406,17 +462,16 @@ describe("constraints", () => {
 });
 
 describe("the fencing topology", () => {
-  it("must have consecutive levels with known nodes and devices", () => {
+  it("must have distinct levels with known devices", () => {
     const level = (target: string, index: number, ...devices: string[]) => ({ target, index, devices });
     assert.deepEqual(
       validate({
         resources: [...RESOURCES, device("f1")],
-        fencingTopology: [level("lb1", 1, "f1"), level("lb1", 3, "a"), level("lb9", 1), level("lb2", 1, "f2")],
+        fencingTopology: [level("lb1", 1, "f1"), level("lb1", 1, "a"), level("lb9", 1), level("lb2", 1, "f2")],
       }),
       [
-        "fencing_topology.lb1: the fencing levels of lb1 must be numbered 1, 2, 3... without a gap",
-        'fencing_topology.lb9: unknown node "lb9" [lb1]',
-        "fencing_topology.lb1.2.0: a is not a fence device",
+        "fencing_topology.lb1: the fencing levels of lb1 must have different numbers from 1 to 9",
+        "fencing_topology.lb1.0.0: a is not a fence device",
         "fencing_topology.lb9.0: level 1 of lb9 has no device",
         'fencing_topology.lb2.0.0: unknown fence device "f2" [f1]',
       ],
@@ -448,7 +503,6 @@ describe("sets, rules, templates and tags", () => {
         ],
       }).map((line) => line.replace(/: .*/, "")),
       [
-        "properties.1.nonsense",
         "rsc_defaults.0.rule",
         "rsc_defaults.0.priority",
         "nodes.lb1.attributes.0.standby",
@@ -512,7 +566,6 @@ describe("sets, rules, templates and tags", () => {
         'resources.e.template: unknown template "tt" [t]',
         'tags.a.0: unknown resource "nobody"',
         "tags.none: tag none has no members",
-        'constraints.l2.node: unknown node "lb9" [lb1]',
         "constraints.l2: a location constraint needs either a node and a score, or rules",
         'constraints.c1.colocation.sets.0.3: unknown resource "zz"',
         "constraints.o1.order.sets.0: a resource set must contain at least one resource",
