@@ -2,11 +2,14 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../core/cib/configuration.js";
+import { type Translated, translateChange } from "../../core/cib/legacy/translate.js";
 import { formatPath } from "../../core/cib/path.js";
 import type { Issue } from "../../core/cib/validation/issue.js";
 import { validateConfiguration } from "../../core/cib/validation/validate.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
+import { CommandError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
 
 export function findIssues(configuration: Configuration, { layout }: ClusterState): readonly Issue[] {
   return validateConfiguration(configuration, { nodes: Object.keys(layout.nodes) });
@@ -35,4 +38,34 @@ export async function findAgentIssues(
   const { checkAgainstAgents, lookUpAgents } = await import("../../agents/agent-checks.js");
   const { cachedAgentMetadata } = await import("../../agents/metadata-cache.js");
   return checkAgainstAgents(configuration, await lookUpAgents(configuration, cachedAgentMetadata), fullConfiguration);
+}
+
+/** Translates the legacy options that a command has set. They override the existing values of their successors. */
+export function translateEdited(before: ClusterState, after: Configuration): Translated {
+  return translateChange(before.revision.configuration, after, { isInInput: () => false });
+}
+
+/** Returns the new warnings. Throws CommandError with all new errors. */
+export async function requireValid(
+  before: ClusterState,
+  after: Configuration,
+  checkAgents: boolean,
+): Promise<readonly Issue[]> {
+  const issues = await findNewIssues(before, after, checkAgents);
+  const errors = issues.filter(({ severity }) => severity === "error");
+  if (errors.length > 0) throw new CommandError(ExitCode.invalidConfiguration, errors.map(problemText).join("\n"));
+  return issues;
+}
+
+/** Omits issues that existed before, so that they do not block an unrelated change. */
+export async function findNewIssues(
+  before: ClusterState,
+  after: Configuration,
+  checkAgents: boolean,
+): Promise<readonly Issue[]> {
+  const { configuration } = before.revision;
+  const agentIssues = checkAgents ? await findAgentIssues(changedResources(after, configuration), after) : [];
+  const existingAgentIssues = agentIssues.length > 0 ? await findAgentIssues(configuration) : [];
+  const existingIssues = new Set([...findIssues(configuration, before), ...existingAgentIssues].map(problemText));
+  return [...findIssues(after, before), ...agentIssues].filter((issue) => !existingIssues.has(problemText(issue)));
 }

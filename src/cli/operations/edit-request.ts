@@ -2,9 +2,9 @@
 import { applyEdit, type Edit } from "../../core/cib/editing/edits.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
+import { findNewIssues, translateEdited } from "./configuration-issues.js";
 import { PendingChanges } from "./pending-changes.js";
 import type { CommandContext } from "./session.js";
-import { findNewIssues, translateEdited } from "./staging.js";
 
 /** Throws CommandError if the cluster refuses the edit. `state` is only used to translate it and to find warnings. */
 export async function requestEdit({ session, line: comment }: CommandContext, state: ClusterState, edit: Edit) {

@@ -267,7 +267,7 @@ export class Session {
         return response.kind === "done" ? response.message : "";
       },
       validate: async (before, after) => {
-        const { requireValid, translateEdited } = await import("./staging.js");
+        const { requireValid, translateEdited } = await import("./configuration-issues.js");
         const { configuration, notes } = translateEdited(before, after);
         const warnings = await requireValid(before, configuration, !this.options.force);
         for (const issue of [...notes, ...warnings]) this.warn(problemText(issue));
