@@ -53,6 +53,7 @@ test_packages=(
   "php-cgi php-cgi"
   "ansible-core ansible-playbook"
   "openssh-server sshd"
+  "keepalived keepalived"
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
 systemd_packages=("debootstrap debootstrap")

@@ -201,7 +201,7 @@ add_address() {
   address_options="" lifetime=""
   [ "${OCF_RESKEY_CRM_meta_requires-}" != lease ] || lifetime=1
   case $family in
-    4) address_options=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"} ;;
+    4) address_options=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"}${OCF_RESKEY_label:+" label $OCF_RESKEY_label"} ;;
     6) address_options=" nodad${lifetime:+" valid_lft $lifetime"} preferred_lft 0" ;;
   esac
   ip_output=$(exec_ip_batch "addr add $address/$prefix dev $nic$address_options${newline}addr show to $address/$host_bits" "-$family" 2>&1)

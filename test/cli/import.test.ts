@@ -23,6 +23,7 @@ test("keepalived.conf is converted to resources and constraints", async () => {
   virtual_ipaddress {
     198.18.0.100/24   # 虚拟IP地址
   }
+  virtual_router_id 51
 }
 `;
   await expectTranscript(
@@ -50,8 +51,15 @@ constraints:
         and:                                                    # stdin:1
           - { attribute: "#uname", operation: ne, value: lb1 }  # stdin:1
 ! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities
+! INFO: stdin:1:1: vrrp_instance VI_1: one of two nodes serves alone, as in keepalived; with a witness or a third node, Quorate stops all addresses on a node without quorum, such as the last of three
 $ crm configure import lb1=- --apply
 ! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities
+! WARNING: stdin:1:1: vrrp_instance VI_1: keepalived serves as long as any one node is up; Quorate stops all addresses on a node without quorum, such as the last of three
+! ERROR: configure.import: confirmation required: "Do you want to apply the configuration despite these differences?"; run the command again with --yes
+exit 107
+$ crm --yes configure import lb1=- --apply
+! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities
+! WARNING: stdin:1:1: vrrp_instance VI_1: keepalived serves as long as any one node is up; Quorate stops all addresses on a node without quorum, such as the last of three
 > replace-configuration
 `,
     text,

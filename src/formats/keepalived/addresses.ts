@@ -1,11 +1,14 @@
 /**
- * Translates an instance's addresses and routes. Addresses with the same interface and prefix length share a resource.
+ * Translates the addresses and routes of a virtual router. Addresses with the same interface, prefix length and label
+ * on every node share a resource.
  */
-import type { Primitive } from "../../core/cib/configuration.js";
+import type { Values } from "../../core/cib/configuration.js";
+import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
 import type { GroupMember, ImportBuilder } from "./builder.js";
-import { monitorOperation } from "./programs.js";
-import type { Address, Instance } from "./settings.js";
+import type { VirtualRouter } from "./failover-units.js";
+import { monitorOperation } from "./rules.js";
+import type { Address } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 const VIP_AGENT = { class: "ocf", provider: "quorate", type: "vip" } as const;
@@ -15,58 +18,116 @@ const ROUTE_PARAMS: Readonly<Record<string, string>> = {
   ...{ to: "destination", src: "source", via: "gateway", gw: "gateway", dev: "device", table: "table" },
 };
 
-/**
- * Returns the group members for an instance's addresses and routes.
- */
-export function instanceMembers(instance: Instance, builder: ImportBuilder): readonly GroupMember[] {
-  const addressGroups = new Map<string, Address[]>();
-  for (const address of instance.addresses) {
-    const key = `${address.nic ?? ""} ${address.prefix ?? ""}`;
-    addressGroups.set(key, [...(addressGroups.get(key) ?? []), address]);
+/** `owners` maps each address that has been imported to its instance, and is updated. */
+export function addressMembers(
+  router: VirtualRouter,
+  owners: Map<string, string>,
+  builder: ImportBuilder,
+): readonly GroupMember[] {
+  const { name, addresses } = router[0].instance;
+  noteUnequalAddresses(router, builder);
+  const sets = new Map<string, { first: Address; ips: string[]; byNode: readonly (readonly [NodeName, Values])[] }>();
+  for (const address of addresses) {
+    const owner = owners.get(address.canonical);
+    if (owner !== undefined) {
+      builder.addDifference(address.from, `adds the address for both ${owner} and ${name}`, `only for ${owner}`);
+      continue;
+    }
+    owners.set(address.canonical, name);
+    const byNode = router.map(({ settings, instance }) => {
+      const own = instance.addresses.find(({ canonical }) => canonical === address.canonical) ?? address;
+      return [settings.node, addressParams(own, builder)] as const;
+    });
+    const key = JSON.stringify([address.ip.includes(":"), byNode]);
+    const set = sets.get(key) ?? { first: address, ips: [], byNode };
+    sets.set(key, { ...set, ips: [...set.ips, address.ip] });
   }
-  return [
-    ...[...addressGroups.values()].flatMap((addresses) => addressMember(addresses, instance)),
-    ...instance.routes.flatMap((route) => routeMember(route, instance, builder)),
-  ];
+  return [...sets.values()].map(({ first, ips, byNode }) => ({
+    name: `${name}-ip`,
+    primitive: {
+      kind: "primitive",
+      agent: VIP_AGENT,
+      ...builder.paramsByNode(name, new Map(byNode.map(([node, values]) => [node, { ip: ips.join(" "), ...values }]))),
+      meta: { requires: "lease" },
+      operations: [monitorOperation("1")],
+    },
+    from: first.from,
+    sources: [[["params", "nic"], first.nicFrom]],
+  }));
 }
 
-function addressMember(addresses: readonly Address[], instance: Instance): readonly GroupMember[] {
-  const [first] = addresses;
-  if (!first) return [];
-  const ip = addresses.map((address) => address.ip).join(" ");
-  const primitive: Omit<Primitive, "id"> = {
-    kind: "primitive",
-    agent: VIP_AGENT,
-    params: defined({ ip, cidr_netmask: first.prefix, nic: first.nic ?? instance.interface?.values[0] }),
-    meta: { requires: "lease" },
-    operations: [monitorOperation("1")],
-  };
-  const sources = first.nic === undefined ? [[["params", "nic"], instance.interface] as const] : [];
-  return [{ name: `${instance.name}-ip`, primitive, from: first.from, sources }];
+function noteUnequalAddresses([first, ...others]: VirtualRouter, builder: ImportBuilder): void {
+  const list = (addresses: readonly Address[]) =>
+    addresses
+      .map(({ canonical }) => canonical)
+      .sort()
+      .join(" ") || "none";
+  const expected = list(first.instance.addresses);
+  for (const { instance } of others) {
+    if (list(instance.addresses) === expected) continue;
+    const quorate = `uses those of ${first.settings.node} on all nodes (${expected})`;
+    builder.addDifference(instance.from, `uses other addresses on this node (${list(instance.addresses)})`, quorate);
+  }
 }
 
-/** Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Any other route is dropped with a note. */
-function routeMember(statement: Statement, instance: Instance, builder: ImportBuilder): readonly GroupMember[] {
-  const words = [statement.keyword, ...statement.values].filter((word) => word !== "no_track");
+function addressParams({ ip, prefix, nic, label, from }: Address, builder: ImportBuilder): Values {
+  const isIpv6 = ip.includes(":");
+  const hasValidLabel = label !== undefined && label.startsWith(nic) && /^[\w.:-]{1,15}$/.test(label);
+  // The kernel ignores the label of an IPv6 address.
+  const translated = hasValidLabel || isIpv6 ? /\b(dev|label) \S+|\bscope global\b/g : /\bdev \S+|\bscope global\b/g;
+  const options = from.values.join(" ").replace(translated, "").trim().replace(/ +/g, " ");
+  if (options !== "") builder.addDifference(from, `adds the address with \`${options}\``, "adds it without");
+  if (isIpv6 && prefix !== "128")
+    builder.addDifference(from, "lets outgoing connections use this address as their source", "marks it as deprecated");
+  return defined({ cidr_netmask: prefix, nic, label: hasValidLabel && !isIpv6 ? label : undefined });
+}
+
+/** The nodes' routes are matched by their position. */
+export function routeMembers(router: VirtualRouter, builder: ImportBuilder): readonly GroupMember[] {
+  const [first] = router;
+  const { name, routes } = first.instance;
+  const comparable = router.filter(({ instance }) => instance.routes.length === routes.length);
+  for (const { instance } of router.filter((definition) => !comparable.includes(definition)))
+    builder.addDifference(instance.from, "adds other routes on this node", `adds those of ${first.settings.node}`);
+  return routes.flatMap((from, index): GroupMember[] => {
+    const byNode = router.flatMap((definition) => {
+      const params = routeParams(
+        (comparable.includes(definition) && definition.instance.routes[index]) || from,
+        builder,
+      );
+      return params ? [[definition.settings.node, params] as const] : [];
+    });
+    if (byNode.length < router.length) return [];
+    const primitive = {
+      kind: "primitive",
+      agent: ROUTE_AGENT,
+      ...builder.paramsByNode(`${name}-route`, new Map(byNode)),
+      meta: { requires: "quorum" },
+      operations: [monitorOperation("10")],
+    } as const;
+    return [{ name: `${name}-route`, primitive, from }];
+  });
+}
+
+/** Supports `[src A] [to] NETWORK via GATEWAY dev NIC table N`. Reports any other route and returns undefined. */
+function routeParams(statement: Statement, builder: ImportBuilder): Values | undefined {
+  const words = [statement.keyword, ...statement.values];
   const params: Record<string, string> = {};
   for (let index = 0; index < words.length; index++) {
     const word = words[index] ?? "";
     const param = Object.hasOwn(ROUTE_PARAMS, word) ? ROUTE_PARAMS[word] : undefined;
     if (param !== undefined) params[param] = words[++index] ?? "";
+    else if (word === "no_track")
+      builder.addDifference(statement, "does not restore the route if it is deleted", "does");
     else if (/^(default|[\da-f.:]+(\/\d+)?)$/i.test(word) && params.destination === undefined)
       params.destination = word;
     else {
-      const advice = "add the route with a separate resource, such as ocf:quorate:process";
-      builder.addNote("unsupported", statement, `ocf:heartbeat:Route does not support \`${word}\`: ${advice}`);
-      return [];
+      const reason = `does not, because ocf:heartbeat:Route has no \`${word}\`: add it with ocf:quorate:notify`;
+      builder.addDifference(statement, "adds this route", reason);
+      return undefined;
     }
   }
-  const primitive = {
-    kind: "primitive",
-    agent: ROUTE_AGENT,
-    params,
-    meta: { requires: "quorum" },
-    operations: [monitorOperation("10")],
-  } as const;
-  return [{ name: `${instance.name}-route`, primitive, from: statement }];
+  if (params.destination === "default" || params.destination?.endsWith("/0"))
+    builder.addDifference(statement, "adds this route in front of an existing default route", "fails if one exists");
+  return params;
 }

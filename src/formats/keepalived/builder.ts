@@ -2,6 +2,7 @@
 
 import {
   type Alert,
+  type AttributeSet,
   type Configuration,
   type Constraint,
   EMPTY_CONFIGURATION,
@@ -11,8 +12,11 @@ import {
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { INFINITY } from "../../core/model/score.js";
 import type { ImportNote } from "../common/import-notes.js";
 import { ImportSources } from "../common/source-comments.js";
+import { allOf, nodeCondition, ruleConstraint } from "./rules.js";
 import type { Statement } from "./statements.js";
 
 /** A member of the group that holds an address. */
@@ -52,7 +56,34 @@ export class ImportBuilder {
     this.recordSource(["resources", resource.id], statement);
   }
 
-  /** Adds a group, or a plain primitive if there is only one member. Returns its id and the id of its first member. */
+  /** Keeps the resource off every node that is not listed. */
+  restrictToNodes(id: ResourceId, nodes: readonly NodeName[], statement: Statement): void {
+    const rule = allOf(
+      -INFINITY,
+      nodes.map((node) => nodeCondition("ne", node)),
+    );
+    this.addConstraint(ruleConstraint(this.uniqueId(`${id}-nodes`), id, rule), statement);
+  }
+
+  /** Returns plain parameters if all nodes agree. Otherwise each node gets a set with the values that differ. */
+  paramsByNode(name: string, byNode: ReadonlyMap<NodeName, Values>): Pick<Primitive, "params" | "paramSets"> {
+    const all = [...byNode.values()];
+    const isShared = ([key, value]: readonly [string, string]) => all.every((values) => values[key] === value);
+    const shared = Object.fromEntries(Object.entries(all[0] ?? {}).filter(isShared));
+    const nodeSets = [...byNode].flatMap(([node, values]): AttributeSet[] => {
+      const own = Object.entries(values).filter((entry) => !isShared(entry));
+      if (own.length === 0) return [];
+      const rule = { kind: "rule", id: "", boolean: "and", conditions: [nodeCondition("eq", node)] } as const;
+      return [{ id: this.uniqueId(`${name}-params-${node}`), score: 1, rule, values: Object.fromEntries(own) }];
+    });
+    if (nodeSets.length === 0) return { params: shared };
+    return { params: {}, paramSets: [...nodeSets, { id: this.uniqueId(`${name}-params`), score: 0, values: shared }] };
+  }
+
+  /**
+   * Adds a group, or a plain primitive if there is only one member. Returns its id and the id of its first member.
+   * `meta` goes to the first member, because a group's stickiness would count once per member.
+   */
   addGroup(
     name: string,
     members: readonly GroupMember[],
@@ -66,19 +97,49 @@ export class ImportBuilder {
       this.recordSources(["resources", id], [[["params"], firstMember.from], ...(firstMember.sources ?? [])]);
       return [id, id];
     }
-    const membersWithIds = members.map((member) => ({
+    const membersWithIds = members.map((member, index) => ({
       ...member,
-      primitive: { ...member.primitive, id: this.uniqueId(member.name) },
+      primitive: {
+        ...member.primitive,
+        id: this.uniqueId(member.name),
+        meta: { ...member.primitive.meta, ...(index === 0 && meta) },
+      },
     }));
-    this.addResource({ kind: "group", id, members: membersWithIds.map(({ primitive }) => primitive), meta }, statement);
+    this.addResource(
+      { kind: "group", id, members: membersWithIds.map(({ primitive }) => primitive), meta: {} },
+      statement,
+    );
     for (const { primitive, from: source, sources = [] } of membersWithIds)
       this.recordSources(["resources", id, primitive.id], [[[], source], ...sources]);
     return [id, membersWithIds[0]?.primitive.id ?? id];
   }
 
+  /** Clones the primitive and returns the clone's id. */
+  addClone(child: Primitive, meta: Values, statement: Statement, sources: readonly PathSource[] = []): ResourceId {
+    const id = this.uniqueId(`${child.id}-clone`);
+    this.addResource({ kind: "clone", id, child, meta }, statement);
+    this.recordSources(["resources", id, child.id], sources);
+    return id;
+  }
+
   addConstraint(constraint: Constraint, statement: Statement): void {
     this.constraints.push(constraint);
     this.recordSource(["constraints", constraint.id], statement);
+  }
+
+  /** Orders `action` of `then` after the start of `first`, if both happen. Stops are not ordered. */
+  addStartOrder(
+    name: string,
+    first: ResourceId,
+    then: ResourceId,
+    action: "start" | "promote",
+    statement: Statement,
+  ): void {
+    const actions = { first, firstAction: "start", then, thenAction: action } as const;
+    this.addConstraint(
+      { kind: "order", id: this.uniqueId(name), orderKind: "Optional", ...actions, symmetrical: false },
+      statement,
+    );
   }
 
   addAlert(alert: Alert, statement: Statement): void {
@@ -98,6 +159,11 @@ export class ImportBuilder {
 
   addNote(kind: ImportNote["kind"], { at, keyword, values }: Statement, message: string): void {
     this.notes.push({ kind, at, subject: [keyword, ...values].join(" "), message });
+  }
+
+  /** Reports a difference in behaviour. Both arguments are clauses that follow the program's name. */
+  addDifference(statement: Statement, keepalived: string, quorate: string): void {
+    this.addNote("unsupported", statement, `keepalived ${keepalived}; Quorate ${quorate}`);
   }
 
   /** With fewer than three nodes, no majority remains after a failure, so leases need the availability mode. */

@@ -1,186 +1,135 @@
 /**
- * Translates tracked scripts, processes and interfaces to clones and constraints. All addresses that track a check
- * share one clone.
+ * Translates tracked scripts, processes and interfaces to clones of ocf:quorate:check, each of which sets a node
+ * attribute for location rules. Checks with the same name and definition share one clone.
  *
- * A known service becomes a clone of that service (programs.ts). Any other check becomes an ocf:quorate:check clone,
- * which sets a node attribute for location rules.
+ * `init_fail` needs no translation. In keepalived 2.2.7 the first result decides, whatever `rise` and `fall` are, and
+ * here a check without a result does not count as passed.
  */
-import type { AttributeCondition, Constraint, Primitive, Rule } from "../../core/cib/configuration.js";
-import type { NodeName, ResourceId } from "../../core/model/names.js";
-import { INFINITY, type Score } from "../../core/model/score.js";
-import type { ImportBuilder, PathSource } from "./builder.js";
-import { checkSources, monitorOperation, type Program, programPrimitive, type ReadScript } from "./programs.js";
-import { stopsProgram } from "./script-analysis.js";
-import type { Check, TrackedCheck } from "./settings.js";
+import type { Primitive, Values } from "../../core/cib/configuration.js";
+import type { NodeName } from "../../core/model/names.js";
+import { defined } from "../common/defined.js";
+import type { ImportBuilder } from "./builder.js";
+import { noteCommandDifferences } from "./commands.js";
+import { monitorOperation } from "./rules.js";
+import { type ReadScript, shellCommand, shellQuote } from "./script-analysis.js";
+import { type Check, lastStatement } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 const CHECK_AGENT = { class: "ocf", provider: "quorate", type: "check" } as const;
-/** The monitor interval of the check that implements `preempt_delay`. */
-const UPTIME_CHECK_SECONDS = 10;
+/** The longest monitor interval of the check that implements `preempt_delay`. */
+const UPTIME_CHECK_SECONDS = 5;
+/** The time that an operation needs besides the command, and the default operation timeout. */
+const AGENT_OVERHEAD_SECONDS = 10;
+const DEFAULT_TIMEOUT_SECONDS = 20;
+
+interface CheckClone {
+  readonly attribute: string;
+  readonly id: string;
+  readonly from: Statement;
+  readonly nodes: Set<NodeName>;
+}
 
 export class CheckResources {
-  private readonly idsByKey = new Map<string, string>();
+  private readonly clones = new Map<string, CheckClone>();
 
   constructor(
     private readonly builder: ImportBuilder,
     private readonly readScript: ReadScript,
   ) {}
 
-  /** Colocates the address with the program. */
-  colocateWithProgram(
-    address: ResourceId,
-    program: Program,
-    { check, from: statement }: TrackedCheck,
-    score: Score,
-  ): void {
-    const { builder } = this;
-    const clone = this.getOrCreate(`program ${program.name}`, () =>
-      this.addClone(
-        { ...programPrimitive(program, check), id: builder.uniqueId(program.name) },
-        check.from,
-        checkSources(check),
-      ),
-    );
-    const id = builder.uniqueId(`${address}-with-${program.name}`);
-    builder.addConstraint({ kind: "colocation", id, resource: address, with: clone, score }, statement);
+  /** Runs the check on `node`, and returns the name of its attribute. */
+  attributeOf(check: Check, node: NodeName): string {
+    const params = checkParams(check);
+    const key = JSON.stringify([check.name, params, check.interval]);
+    const clone = this.clones.get(key) ?? this.addClone(key, check, params);
+    if (!clone.nodes.has(node)) this.noteDifferences(check);
+    clone.nodes.add(node);
+    return clone.attribute;
   }
 
-  /** Makes the address prefer nodes where the check passes. A score of INFINITY bans all other nodes. */
-  addCheckRule(address: ResourceId, { check, reverse, from: statement }: TrackedCheck, score: Score): void {
-    const attribute = this.getOrCreate(`check ${check.name}`, () => this.addCheck(check));
-    const [passing, failing] = reverse ? ["0", "1"] : ["1", "0"];
-    const rule =
-      score === INFINITY
-        ? anyOf(-INFINITY, [
-            equalsCondition(attribute, failing),
-            { ...attributeCondition(attribute), operation: "not_defined" },
-          ])
-        : allOf(score, [equalsCondition(attribute, passing)]);
-    this.builder.addConstraint(
-      ruleConstraint(this.builder.uniqueId(`${address}-${check.name}`), address, rule),
-      statement,
-    );
+  cloneOf(attribute: string): string {
+    return [...this.clones.values()].find((clone) => clone.attribute === attribute)?.id ?? attribute;
   }
 
-  /** Makes the address prefer `node` once that node has been up for `seconds`. */
-  addPreemptDelay(address: ResourceId, node: NodeName, seconds: number, score: Score, statement: Statement): void {
-    const { builder } = this;
-    const attribute = this.getOrCreate(`back ${seconds}`, () => {
-      const id = builder.uniqueId(`back-for-${seconds}s`);
-      const params = {
-        command: "true",
-        rise: String(Math.max(1, Math.ceil(seconds / UPTIME_CHECK_SECONDS))),
-        init_fail: "true",
-      };
-      this.addClone(
-        {
-          kind: "primitive",
-          id,
-          agent: CHECK_AGENT,
-          params,
-          meta: { requires: "quorum" },
-          operations: [monitorOperation(String(UPTIME_CHECK_SECONDS))],
-        },
-        statement,
-      );
-      return id;
-    });
-    const rule = allOf(score, [equalsCondition(attribute, "1"), equalsCondition("#uname", node)]);
-    builder.addConstraint(ruleConstraint(builder.uniqueId(`${address}-back-to-${node}`), address, rule), statement);
+  /** Returns the name of an attribute that becomes 1 once the cluster has run on `node` for `seconds`. */
+  uptimeAttribute(seconds: number, node: NodeName, from: Statement): string {
+    const name = `back-for-${seconds}s`;
+    const interval = seconds % UPTIME_CHECK_SECONDS === 0 ? UPTIME_CHECK_SECONDS : 1;
+    // The start counts as the first success.
+    const params = { command: "true", rise: String(seconds / interval + 1), init_fail: "true" };
+    const clone = this.clones.get(name) ?? this.addClone(name, { name, from, interval: String(interval) }, params);
+    clone.nodes.add(node);
+    return clone.attribute;
   }
 
-  private getOrCreate(key: string, create: () => string): string {
-    const id = this.idsByKey.get(key) ?? create();
-    this.idsByKey.set(key, id);
-    return id;
+  /** Keeps each check off the nodes that do not track it, since a script may have side effects. Call this last. */
+  restrictToTrackingNodes(): void {
+    for (const { id, nodes, from } of this.clones.values()) this.builder.restrictToNodes(id, [...nodes], from);
   }
 
-  /** Clones the primitive and returns the clone's id. */
-  private addClone(child: Primitive, statement: Statement, sources: readonly PathSource[] = []): ResourceId {
-    const id = this.builder.uniqueId(`${child.id}-clone`);
-    this.builder.addResource({ kind: "clone", id, child, meta: {} }, statement);
-    this.builder.recordSources(["resources", id, child.id], sources);
-    return id;
-  }
-
-  /** Adds the check as a clone. Returns the name of its node attribute, which is the primitive's id. */
-  private addCheck(check: Check): string {
-    const { probe, rise, fall, initFail, interval, timeout } = check;
-    const script = this.readScript(probe.target, probe.from.at.file);
-    if (script !== undefined && stopsProgram(script, "keepalived")) {
-      const advice = "make it `exit 1` instead";
-      this.builder.addNote(
-        "ineffective",
-        probe.from,
-        `the script stops keepalived on failure, which no longer moves the address: ${advice}`,
-      );
-    }
-    if (script === undefined && /^\S*\//.test(probe.target) && probe.kind === "command") {
-      this.builder.addNote(
-        "assumed",
-        probe.from,
-        "cannot read the script; assuming that its exit code reports the service's health",
-      );
-    }
-    const params = {
-      command: checkCommand(probe),
-      ...(rise > 1 ? { rise: String(rise) } : {}),
-      ...(fall > 1 ? { fall: String(fall) } : {}),
-      ...(initFail ? { init_fail: "true" } : {}),
-      ...(timeout === undefined ? {} : { patience: timeout }),
-    };
-    const id = this.builder.uniqueId(check.name);
+  private addClone(
+    key: string,
+    { name, from, interval, intervalFrom, probe }: Pick<Check, "name" | "from" | "interval"> & Partial<Check>,
+    params: Values,
+  ): CheckClone {
+    const attribute = this.builder.uniqueId(name);
+    const seconds = Math.ceil(Number(params.patience ?? 0)) + AGENT_OVERHEAD_SECONDS;
+    const options = seconds > DEFAULT_TIMEOUT_SECONDS ? { timeout: `${seconds}s` } : undefined;
     const child: Primitive = {
       kind: "primitive",
-      id,
+      id: attribute,
       agent: CHECK_AGENT,
       params,
       meta: { requires: "quorum" },
-      operations: [monitorOperation(interval)],
+      operations: [monitorOperation(interval, options), ...(options ? [{ name: "start", interval: 0, options }] : [])],
     };
-    this.addClone(child, check.from, checkSources(check));
-    return id;
+    const sources = [[["params"], probe?.from] as const, [["op"], intervalFrom] as const];
+    const clone = { attribute, id: this.builder.addClone(child, {}, from, sources), from, nodes: new Set<NodeName>() };
+    this.clones.set(key, clone);
+    return clone;
+  }
+
+  private noteDifferences({ probe, from, isSecure }: Check): void {
+    if (probe.kind === "command") noteCommandDifferences(probe.target, probe.from, this.builder, this.readScript);
+    if (probe.kind === "command" && isSecure) {
+      const message = "if another user can replace the program, keepalived ignores the check, and Quorate fails it";
+      this.builder.addNote("unneeded", probe.from, message);
+    }
+    if (probe.kind === "program" && (probe.from.values.length > 1 || lastStatement(from.block ?? [], "param_match")))
+      this.builder.addDifference(probe.from, "compares each argument", "matches the command line with `pgrep -f`");
   }
 }
 
-// ---- rules ----
-
-function ruleConstraint(id: string, address: ResourceId, rule: Rule): Constraint {
-  return { kind: "location-rule", id, of: { kind: "resource", id: address }, rules: [rule] };
+function checkParams(check: Check): Values {
+  const { probe, rise, fall, interval, timeout, user, isSecure } = check;
+  return defined({
+    command: checkCommand(check),
+    rise: rise > 1 ? String(rise) : undefined,
+    fall: fall > 1 ? String(fall) : undefined,
+    // Without `timeout`, keepalived terminates a script after its interval, which is at least a second.
+    patience: probe.kind === "command" ? (timeout ?? String(Math.max(1, Number(interval)))) : undefined,
+    user: user === "root" ? undefined : user,
+    secure: isSecure ? "true" : undefined,
+  });
 }
 
-function allOf(score: Score, conditions: readonly AttributeCondition[]): Rule {
-  return { kind: "rule", id: "", boolean: "and", score, conditions };
+function checkCommand({ probe: { kind, target, from }, from: { block = [] } }: Check): string {
+  if (kind === "interface") return `ip -o link show dev ${shellQuote(target)} | grep -q LOWER_UP`;
+  return kind === "program" ? processCommand(from.values, block) : shellCommand(target);
 }
 
-function anyOf(score: Score, conditions: readonly AttributeCondition[]): Rule {
-  return { kind: "rule", id: "", boolean: "or", score, conditions };
-}
-
-function attributeCondition(attribute: string) {
-  return { kind: "attribute", id: "", attribute } as const;
-}
-
-function equalsCondition(attribute: string, value: string | undefined): AttributeCondition {
-  return { ...attributeCondition(attribute), operation: "eq", value: value ?? "" };
-}
-
-/** A location constraint that gives `score` to every node except `node`. */
-export function otherNodesConstraint(id: string, address: ResourceId, node: NodeName, score: Score): Constraint {
-  return ruleConstraint(id, address, allOf(score, [{ ...attributeCondition("#uname"), operation: "ne", value: node }]));
-}
-
-// ---- commands ----
-
-/** Wraps commands with bash syntax in `bash -c`, because many were written on systems where sh is bash. */
-function checkCommand({ kind, target }: Check["probe"]): string {
-  if (kind === "interface") return `grep -qx 1 /sys/class/net/${shellQuote(target)}/carrier`;
-  if (kind === "program") return `pidof ${shellQuote(target)}`;
-  return /\[\[|\/dev\/tcp\//.test(target) && !/^\s*(\S*\/)?bash\s/.test(target)
-    ? `bash -c ${shellQuote(target)}`
-    : target;
-}
-
-function shellQuote(text: string): string {
-  return /^[\w./:@%+-]+$/.test(text) ? text : `'${text.replace(/'/g, `'\\''`)}'`;
+/** `words` are the program and its arguments. See keepalived.conf(5), "VRRP track processes". */
+function processCommand(words: readonly string[], block: readonly Statement[]): string {
+  const pattern = words.join(" ").replace(/[\\.*+?^$()[\]{}|]/g, "\\$&");
+  const match = lastStatement(block, "param_match");
+  const isExact = words.length > 1 ? match?.values[0] === undefined : match !== undefined;
+  const end = match?.values[0] === "initial" ? "" : isExact ? "$" : "( |$)";
+  const usesCommandLine = words.length > 1 || match || lastStatement(block, "full_command");
+  const selection = usesCommandLine ? `-f ${shellQuote(`^${pattern}${end}`)}` : `-x ${shellQuote(pattern)}`;
+  const [min, max] = ["quorum", "quorum_max"].map(
+    (keyword) => /^\d+$/.exec(lastStatement(block, keyword)?.values[0] ?? "")?.[0],
+  );
+  if (min === undefined && max === undefined) return `pgrep ${selection}`;
+  const atLeast = `[ $n -ge ${min ?? (max === "0" ? 0 : 1)} ]`;
+  return `n=$(pgrep -c ${selection}); ${atLeast}${max === undefined ? "" : ` && [ $n -le ${max} ]`}`;
 }

@@ -1,26 +1,26 @@
 /**
  * Translates VRRP's election rules to scores.
  *
- * In keepalived, the node with the highest priority holds the address. A passing check adds a positive weight, a
- * failing check subtracts a negative one, and a failing check without a weight excludes the node. Here the priority
- * becomes a location score, and each check adds its absolute weight where it passes. The difference between two nodes
- * is the same.
+ * In keepalived, a node takes the address from a node with a lower priority, unless it has `nopreempt`. A passing check
+ * adds a positive weight, and a failing check subtracts a negative one. Here the priority becomes a location score, and
+ * each check adds its absolute weight where it passes. The difference between two nodes is the same.
  *
- * With `nopreempt` or `preempt_delay`, an address that has moved stays regardless of priorities until something fails.
- * The scores therefore form tiers. From highest to lowest: a passing check, an expired `preempt_delay`, stickiness,
- * priority.
+ * Scores cannot express every election, because stickiness does not depend on the challenger. So several schemes are
+ * compared with keepalived's rules, for each pair of nodes and all results of their checks. The best one is used, and a
+ * remaining mismatch is returned.
  */
 import type { NodeName } from "../../core/model/names.js";
-import { INFINITY, type Score } from "../../core/model/score.js";
+import type { Score } from "../../core/model/score.js";
+import { OWNER_PRIORITY } from "./settings.js";
 
 export interface Candidate {
   readonly node: NodeName;
   readonly priority: number;
-  /** The node does not take the address back when it returns. */
+  /** The node does not take the address from another node. */
   readonly nopreempt: boolean;
   /** The node takes the address back only after `preempt_delay`. */
   readonly hasPreemptDelay: boolean;
-  /** Weights by check name. A weight of 0 means that the check must pass. */
+  /** The weights of the checks that adjust the priority, by name. Never 0. */
   readonly weights: ReadonlyMap<string, number>;
 }
 
@@ -30,76 +30,154 @@ export interface ElectionScores {
   readonly stickiness: Score;
   /** The score that the preferred node gains when its `preempt_delay` expires. */
   readonly preemption?: { readonly node: NodeName; readonly score: Score };
-  /** The score that each check adds where it passes. INFINITY means that it must pass. */
-  readonly checks: ReadonlyMap<string, Score>;
-  /** Checks whose failure on the preferred node is not enough to move the address. */
-  readonly ineffectiveChecks: ReadonlySet<string>;
+  /** The score that each check adds where it passes, by node and name. */
+  readonly checks: ReadonlyMap<NodeName, ReadonlyMap<string, Score>>;
 }
 
-/** Exceeds any sum of priority and weights. */
+/** A situation in which keepalived and the scores disagree on whether the address moves. */
+export interface Mismatch {
+  readonly holder: NodeState;
+  readonly challenger: NodeState;
+  readonly movesInKeepalived: boolean;
+}
+
+export interface NodeState {
+  readonly candidate: Candidate;
+  readonly failing: readonly string[];
+}
+
+/** The tiers of the sticky schemes. Each exceeds any sum of priority and weights. */
 const STICKINESS_SCORE = 1000;
 const PREEMPTION_SCORE = 2000;
 const CHECK_SCORE = 10_000;
+/** Further checks of a node are assumed to pass, because the comparison is exponential. */
+const MAX_COMPARED_CHECKS = 8;
 
-export function computeScores(candidates: readonly Candidate[]): ElectionScores {
-  const checkNames = new Set(candidates.flatMap(({ weights }) => [...weights.keys()]));
-  const preferred = candidates.reduce((best, candidate) =>
-    healthyPriority(candidate) > healthyPriority(best) ? candidate : best,
-  );
-  const otherCandidates = candidates.filter((candidate) => candidate !== preferred);
-  const outranksAnother = (candidate: Candidate) => candidates.some(({ priority }) => priority < candidate.priority);
-  const isSticky = candidates.some(
-    (candidate) => (candidate.nopreempt || candidate.hasPreemptDelay) && outranksAnother(candidate),
-  );
-  const failureMovesAddress = (name: string) =>
-    otherCandidates.some(
-      (candidate) =>
-        !candidate.nopreempt &&
-        healthyPriority(candidate) > healthyPriority(preferred) - absoluteWeight(preferred, name),
-    );
-  const score = (name: string): Score => {
-    if (candidates.some(({ weights }) => weights.get(name) === 0)) return INFINITY;
-    return isSticky && failureMovesAddress(name)
-      ? CHECK_SCORE
-      : Math.max(...candidates.map((candidate) => absoluteWeight(candidate, name)));
-  };
-  const checks = new Map([...checkNames].map((name) => [name, score(name)]));
-  const hasEqualPriority = otherCandidates.some(({ priority }) => priority === preferred.priority);
-  return {
-    locations: locationScores(candidates),
-    stickiness: isSticky ? STICKINESS_SCORE : hasEqualPriority ? 1 : 0,
-    ...(preferred.hasPreemptDelay && isSticky ? { preemption: { node: preferred.node, score: PREEMPTION_SCORE } } : {}),
-    checks,
-    ineffectiveChecks: new Set(
-      [...checkNames].filter(
-        (name) => otherCandidates.length > 0 && checks.get(name) !== INFINITY && !failureMovesAddress(name),
-      ),
+export function computeScores(candidates: readonly Candidate[]): ElectionScores & { readonly mismatch?: Mismatch } {
+  const preferred = preferredCandidate(candidates);
+  const sticky = { ...weightedScores(candidates, 1), stickiness: STICKINESS_SCORE };
+  const schemes: readonly ElectionScores[] = preferred.hasPreemptDelay
+    ? [sticky, withDecisiveChecks(candidates, sticky)].map((scores) => ({
+        ...scores,
+        preemption: { node: preferred.node, score: PREEMPTION_SCORE },
+      }))
+    : [
+        { ...weightedScores(candidates, 1), stickiness: 0 },
+        { ...weightedScores(candidates, 1), stickiness: 1 },
+        { ...weightedScores(candidates, 10), stickiness: 1 },
+        sticky,
+        withDecisiveChecks(candidates, sticky),
+      ];
+  const { scores, mismatches } = schemes
+    .map((each) => ({ scores: each, mismatches: findMismatches(candidates, each) }))
+    .reduce((best, each) => (severity(each.mismatches) < severity(best.mismatches) ? each : best));
+  const [mismatch] = mismatches;
+  return mismatch ? { ...scores, mismatch } : scores;
+}
+
+/** The checks whose failure on the preferred node is not enough to move the address. */
+export function ineffectiveChecks(candidates: readonly Candidate[]): readonly string[] {
+  const preferred = preferredCandidate(candidates);
+  if (candidates.length < 2) return [];
+  return [...preferred.weights.keys()].filter((name) => !failureMovesAddress(candidates, name));
+}
+
+function preferredCandidate(candidates: readonly Candidate[]): Candidate {
+  const healthy = (candidate: Candidate) => vrrpPriority({ candidate, failing: [] });
+  return candidates.reduce((best, candidate) => (healthy(candidate) > healthy(best) ? candidate : best));
+}
+
+function failureMovesAddress(candidates: readonly Candidate[], name: string): boolean {
+  const holder = { candidate: preferredCandidate(candidates), failing: [name] };
+  return candidates.some((candidate) => candidate !== holder.candidate && preempts({ candidate, failing: [] }, holder));
+}
+
+// ---- keepalived's rules ----
+
+function vrrpPriority({ candidate: { priority, weights }, failing }: NodeState): number {
+  if (priority === OWNER_PRIORITY) return priority;
+  const applied = [...weights].filter(([name, weight]) => weight < 0 === failing.includes(name));
+  return Math.min(
+    254,
+    Math.max(
+      1,
+      applied.reduce((sum, [, weight]) => sum + weight, priority),
     ),
-  };
+  );
 }
 
-/** The effective priority when all checks pass. */
-function healthyPriority({ priority, weights }: Candidate): number {
-  return [...weights.values()].reduce((sum, weight) => sum + Math.max(0, weight), priority);
+function preempts(challenger: NodeState, holder: NodeState): boolean {
+  return !challenger.candidate.nopreempt && vrrpPriority(challenger) > vrrpPriority(holder);
 }
 
-function absoluteWeight({ weights }: Candidate, name: string): number {
-  return Math.abs(weights.get(name) ?? 0);
-}
+// ---- schemes ----
 
 /**
- * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. The smallest such
- * penalty applies to all nodes alike and is not subtracted.
+ * A negative weight becomes a bonus for passing, so it is subtracted from the priority to compensate. All scores are
+ * then raised alike, because a negative score would ban the node.
  */
-function locationScores(candidates: readonly Candidate[]): ReadonlyMap<NodeName, Score> {
-  const penalties = candidates.map(({ weights }) =>
-    [...weights.values()].reduce((sum, weight) => sum - Math.min(0, weight), 0),
+function weightedScores(candidates: readonly Candidate[], scale: number): Omit<ElectionScores, "stickiness"> {
+  const penalty = ({ weights }: Candidate) =>
+    [...weights.values()].reduce((sum, weight) => sum - Math.min(0, weight), 0);
+  const offset = Math.max(
+    Math.min(...candidates.map(penalty)),
+    ...candidates.map((candidate) => penalty(candidate) - candidate.priority + 1),
   );
-  const commonPenalty = Math.min(...penalties);
-  return new Map(
-    candidates.map(({ node, priority }, index) => [
-      node,
-      Math.max(1, priority - ((penalties[index] ?? 0) - commonPenalty)),
-    ]),
+  const bonuses = ({ weights }: Candidate) =>
+    new Map([...weights].map(([name, weight]) => [name, Math.abs(weight) * scale]));
+  return {
+    locations: new Map(candidates.map((each) => [each.node, (each.priority - penalty(each) + offset) * scale])),
+    checks: new Map(candidates.map((each) => [each.node, bonuses(each)])),
+  };
+}
+
+/** Lets the checks that move the address in keepalived outweigh stickiness. */
+function withDecisiveChecks(candidates: readonly Candidate[], scores: ElectionScores): ElectionScores {
+  const raise = (bonuses: ReadonlyMap<string, Score>) =>
+    new Map([...bonuses].map(([name, score]) => [name, failureMovesAddress(candidates, name) ? CHECK_SCORE : score]));
+  return { ...scores, checks: new Map([...scores.checks].map(([node, bonuses]) => [node, raise(bonuses)])) };
+}
+
+// ---- comparison ----
+
+/** Compares the outcomes after any `preempt_delay` has expired. Mismatches with fewer failed checks come first. */
+function findMismatches(candidates: readonly Candidate[], scores: ElectionScores): readonly Mismatch[] {
+  const states = candidates.flatMap((candidate) =>
+    subsets([...candidate.weights.keys()].slice(0, MAX_COMPARED_CHECKS)).map((failing) => {
+      const state = { candidate, failing };
+      return { ...state, score: totalScore(state, scores), priority: vrrpPriority(state) };
+    }),
   );
+  const mismatches: Mismatch[] = [];
+  for (const holder of states) {
+    for (const challenger of states) {
+      if (challenger.candidate === holder.candidate) continue;
+      const lead = challenger.score - holder.score - scores.stickiness;
+      const movesInKeepalived = !challenger.candidate.nopreempt && challenger.priority > holder.priority;
+      // Equal scores leave the decision to the scheduler's load balancing, so they match neither outcome.
+      if (movesInKeepalived ? lead <= 0 : lead >= 0) mismatches.push({ holder, challenger, movesInKeepalived });
+    }
+  }
+  return mismatches.sort((a, b) => failureCount(a) - failureCount(b));
+}
+
+/** Likely situations count more, and so does an address that stays on a node that keepalived would leave. */
+function severity(mismatches: readonly Mismatch[]): number {
+  return mismatches.reduce((sum, each) => sum + (each.movesInKeepalived ? 3 : 1) / 10 ** failureCount(each), 0);
+}
+
+function failureCount({ holder, challenger }: Mismatch): number {
+  return holder.failing.length + challenger.failing.length;
+}
+
+function totalScore(
+  { candidate: { node }, failing }: NodeState,
+  { locations, checks, preemption }: ElectionScores,
+): Score {
+  const base = (locations.get(node) ?? 0) + (preemption?.node === node ? preemption.score : 0);
+  return [...(checks.get(node) ?? [])].reduce((sum, [name, score]) => sum + (failing.includes(name) ? 0 : score), base);
+}
+
+function subsets(names: readonly string[]): readonly (readonly string[])[] {
+  return names.reduce<string[][]>((all, name) => [...all, ...all.map((subset) => [...subset, name])], [[]]);
 }

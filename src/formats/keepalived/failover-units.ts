@@ -2,80 +2,108 @@
  * Matches instances and sync groups across the nodes' files. A failover unit is one instance, or one sync group, whose
  * addresses move together.
  *
- * Instances on different nodes are matched by name or, failing that, by `virtual_router_id`.
+ * As in VRRP, instances on different nodes are matched by `virtual_router_id` and address family. Names are local.
  */
-import type { Instance, NodeSettings, SyncGroup, TrackedCheck } from "./settings.js";
+import type { ImportBuilder } from "./builder.js";
+import { type Instance, lastStatement, type NodeSettings, type SyncGroup } from "./settings.js";
 import type { Statement } from "./statements.js";
 
 /** One node's definition of an instance. */
-interface InstanceDefinition {
+export interface Definition {
   readonly settings: NodeSettings;
   readonly instance: Instance;
+  readonly group: SyncGroup | undefined;
 }
+
+/** The definitions of one instance, at most one per node. */
+export type VirtualRouter = readonly [Definition, ...Definition[]];
 
 export interface FailoverUnit {
   readonly name: string;
   readonly from: Statement;
-  /** Never empty. */
-  readonly definitions: readonly InstanceDefinition[];
-  readonly groups: readonly (readonly [NodeSettings, SyncGroup])[];
+  readonly routers: readonly VirtualRouter[];
 }
 
-export function findFailoverUnits(nodes: readonly NodeSettings[]): readonly FailoverUnit[] {
-  const seen = new Set<Instance>();
-  return nodes.flatMap((settings) =>
-    settings.instances.flatMap((instance): readonly FailoverUnit[] => {
-      if (seen.has(instance)) return [];
-      const unit = buildUnit(settings, instance, nodes);
-      for (const definition of unit.definitions) seen.add(definition.instance);
-      return [unit];
-    }),
-  );
-}
-
-function buildUnit(settings: NodeSettings, instance: Instance, nodes: readonly NodeSettings[]): FailoverUnit {
-  const group = findSyncGroup(settings, instance);
-  const members = group ? settings.instances.filter(({ name }) => group.members.includes(name)) : [instance];
-  const definitions = nodes.flatMap((nodeSettings) =>
-    members.flatMap((candidate) => {
-      const counterpart =
-        nodeSettings === settings ? candidate : findMatchingInstance(candidate, nodeSettings.instances);
-      return counterpart ? [{ settings: nodeSettings, instance: counterpart }] : [];
-    }),
-  );
-  const groups = nodes.flatMap((nodeSettings) => {
-    const [definition] = definitions.filter((candidate) => candidate.settings === nodeSettings);
-    const counterpart = definition && findSyncGroup(nodeSettings, definition.instance);
-    return counterpart ? [[nodeSettings, counterpart] as const] : [];
+export function findFailoverUnits(nodes: readonly NodeSettings[], builder: ImportBuilder): readonly FailoverUnit[] {
+  let units: (readonly VirtualRouter[])[] = [];
+  for (const router of matchInstances(nodes)) {
+    const groups = router.flatMap(({ group }) => group ?? []);
+    const related = units.filter((unit) => unit.flat().some(({ group }) => group && groups.includes(group)));
+    const merged = [...related.flat(), router];
+    units =
+      related.length === 0
+        ? [...units, merged]
+        : units.flatMap((unit) => (unit === related[0] ? [merged] : related.includes(unit) ? [] : [unit]));
+    noteVrrpMismatch(router, builder);
+  }
+  return units.flatMap((routers) => {
+    const [first] = routers.flat();
+    if (!first) return [];
+    const { name, from } = routers.flat().find(({ group }) => group)?.group ?? first.instance;
+    const unit = { name, from, routers };
+    const isUniform = (definitions: readonly Definition[]) =>
+      definitions.length === routers.length &&
+      definitions.every(({ group }) => group === definitions[0]?.group && group);
+    if (routers.length > 1 && ![...definitionsByNode(unit).values()].every(isUniform))
+      builder.addDifference(from, "groups these instances differently on each node", "always moves them together");
+    return [unit];
   });
-  return { name: group?.name ?? instance.name, from: group?.from ?? instance.from, definitions, groups };
 }
 
-function findSyncGroup({ groups }: NodeSettings, { name }: Instance): SyncGroup | undefined {
-  return groups.find(({ members }) => members.includes(name));
+export function definitionsByNode({ routers }: FailoverUnit): ReadonlyMap<string, readonly Definition[]> {
+  const byNode = new Map<string, Definition[]>();
+  for (const definition of routers.flat())
+    byNode.set(definition.settings.node, [...(byNode.get(definition.settings.node) ?? []), definition]);
+  return byNode;
 }
 
-function findMatchingInstance({ name, routerId }: Instance, others: readonly Instance[]): Instance | undefined {
-  return (
-    others.find((other) => other.name === name) ??
-    others.find((other) => routerId !== undefined && other.routerId === routerId)
-  );
+function matchInstances(nodes: readonly NodeSettings[]): readonly VirtualRouter[] {
+  const routers: [Definition, ...Definition[]][] = [];
+  for (const settings of nodes) {
+    const pairs = routers
+      .flatMap((router) =>
+        settings.instances.map((instance) => ({ router, instance, rank: matchRank(router[0].instance, instance) })),
+      )
+      .filter(({ rank }) => rank > 0)
+      .sort((a, b) => b.rank - a.rank);
+    const define = (instance: Instance) => {
+      return { settings, instance, group: settings.groups.find(({ members }) => members.includes(instance.name)) };
+    };
+    const unmatched = new Set(settings.instances);
+    for (const { router, instance } of pairs)
+      if (router.at(-1)?.settings !== settings && unmatched.delete(instance)) router.push(define(instance));
+    for (const instance of unmatched) routers.push([define(instance)]);
+  }
+  return routers;
 }
 
 /**
- * Returns each check once. Weights on the members of a sync group are ignored (keepalived.conf(5), "VRRP
- * synchronization group").
+ * 0 if the instances are not the same virtual router. An id can be reused on another network, so the best match wins.
+ * Instances that share an address are matched even if their ids differ, because an address has only one resource.
  */
-export function trackedChecks({ definitions, groups }: FailoverUnit, settings: NodeSettings): readonly TrackedCheck[] {
-  const group = groups.find(([nodeSettings]) => nodeSettings === settings)?.[1];
-  const instanceChecks = definitions.flatMap((definition) =>
-    definition.settings === settings ? definition.instance.tracked : [],
-  );
-  const checks = [
-    ...(group?.tracked ?? []),
-    ...instanceChecks.map((tracked) => (group ? { ...tracked, weight: 0 } : tracked)),
-  ];
-  return checks.filter(
-    (tracked, index) => checks.findIndex(({ check }) => check.name === tracked.check.name) === index,
-  );
+function matchRank(a: Instance, b: Instance): number {
+  const isIpv6 = ({ addresses }: Instance) => addresses[0]?.ip.includes(":") ?? false;
+  const hasSameId =
+    a.routerId === b.routerId && isIpv6(a) === isIpv6(b) && (a.routerId !== undefined || a.name === b.name);
+  const sharesAddress = a.addresses.some(({ canonical }) => b.addresses.some((other) => other.canonical === canonical));
+  if (!hasSameId && !sharesAddress) return 0;
+  const hasSameInterface = a.trackedInterface?.values[0] === b.trackedInterface?.values[0];
+  return (hasSameId ? 8 : 0) + (sharesAddress ? 4 : 0) + (hasSameInterface ? 2 : 0) + (a.name === b.name ? 1 : 0);
+}
+
+/** Nodes that disagree on these settings ignore each other's advertisements. */
+function noteVrrpMismatch([first, ...others]: VirtualRouter, builder: ImportBuilder): void {
+  const protocolSettings = ({ routerId, from: { block = [] } }: Instance) => ({
+    virtual_router_id: routerId,
+    // keepalived uses the first eight characters of the password.
+    auth_pass: lastStatement(lastStatement(block, "authentication")?.block ?? [], "auth_pass")?.values[0]?.slice(0, 8),
+  });
+  const expected = protocolSettings(first.instance);
+  for (const { instance } of others) {
+    for (const keyword of ["virtual_router_id", "auth_pass"] as const) {
+      if (protocolSettings(instance)[keyword] === expected[keyword]) continue;
+      const behaviour = `becomes master here and on ${first.settings.node} at once, because ${keyword} differs`;
+      builder.addDifference(instance.from, behaviour, "elects one node");
+    }
+  }
 }

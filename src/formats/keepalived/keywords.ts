@@ -1,6 +1,7 @@
 /**
- * Classifies every keyword of keepalived.conf(5), by block, as imported, unneeded or unsupported. A keyword that is not
- * listed is reported as unknown.
+ * Classifies every keyword of keepalived.conf(5), by block. A keyword is imported, or unneeded because it affects only
+ * VRRP or the keepalived daemon, or unsupported. A keyword that is not listed is reported as unknown. The code that
+ * imports a keyword reports the values and combinations that it cannot reproduce.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
@@ -22,25 +23,35 @@ const unsupported = (message: string): KeywordHandling => ({ kind: "unsupported"
 const VRRP = unneeded(
   "not needed: Quorate does not use VRRP; nodes are listed in quorate.yaml and authenticate with the cluster key",
 );
-const TIMEOUTS = unneeded("not needed: set the failure detection timeout with `crm cluster timing` (default: 1s)");
+const TIMEOUTS = unsupported(
+  "keepalived times its failover by this; Quorate fails over after its token timeout (`crm cluster timing`, default 1s)",
+);
+const LINK_POLLING = unneeded("not needed: the kernel reports the loss of a carrier");
+const ANNOUNCEMENT_RATE = unsupported(
+  "keepalived repeats or paces its announcements by this; Quorate announces at once, after 1, 5 and 30 s, and when the network recovers",
+);
+const STRICT_MODE = unsupported(
+  "keepalived enforces the VRRP RFCs, so it drops packets to the address and overrides preempt_delay and `state MASTER`; Quorate does neither",
+);
 const GRATUITOUS_ARP = unneeded(
   "not needed: a moved address is announced immediately, after 1, 5 and 30 s, and when the network recovers",
 );
 const DAEMON_INTERNAL = unneeded("not needed: applies only to the keepalived daemon");
 const ROUTER_ID = unneeded("not needed: nodes are identified by their names");
-const SCRIPT_USER = unneeded(
-  "ignored: agents run as root and alerts as hacluster; use setpriv in the script to run as another user",
+const MONITORING = unsupported(
+  "keepalived reports its state this way; Quorate does not: use crm_mon --output-as=json, quorate-metrics or an alert instead",
 );
-const MONITORING = unsupported("not supported: use crm_mon --output-as=json, quorate-metrics or an alert instead");
 const STATIC_NETWORK = unsupported(
-  "not supported: put static addresses, routes and rules in each node's network configuration",
+  "keepalived adds these when it starts; Quorate does not: put static addresses, routes and rules in each node's network configuration",
 );
 const VIRTUAL_MAC = unsupported(
-  "virtual MAC addresses are not supported: the new node announces its own MAC address instead",
+  "keepalived creates a virtual interface for the address; Quorate uses the real one, and announces its MAC address",
 );
-const LVS = unsupported("LVS is not supported: use ocf:quorate:haproxy with `mode tcp`, or ocf:heartbeat:ldirectord");
+const LVS = unsupported(
+  "keepalived balances connections with LVS; Quorate does not: use ocf:quorate:haproxy with `mode tcp`, or ocf:heartbeat:ldirectord",
+);
 const OTHER_TRACKING = unsupported(
-  "not supported: test it with ocf:quorate:check and add a location rule on its attribute",
+  "keepalived tracks this; Quorate does not: test it with ocf:quorate:check and add a location rule on its attribute",
 );
 
 function keywordTable(names: string, handling: KeywordHandling, block?: BlockKind): KeywordTable {
@@ -67,34 +78,52 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ...keywordTable("track_file vrrp_track_file bfd_instance", OTHER_TRACKING),
     ...keywordTable("virtual_server SSL", LVS, "lvs"),
     ...keywordTable("virtual_server_group", LVS),
-    ...keywordTable("garp_group", GRATUITOUS_ARP),
-    ...keywordTable("interface_up_down_delays linkbeat_interfaces linkbeat_use_polling", TIMEOUTS),
+    ...keywordTable("garp_group", ANNOUNCEMENT_RATE),
+    ...keywordTable("linkbeat_interfaces linkbeat_use_polling", LINK_POLLING),
     ...keywordTable(
-      "net_namespace net_namespace_ipvs namespace_with_ipsets instance use_pid_dir child_wait_time",
-      DAEMON_INTERNAL,
+      "interface_up_down_delays",
+      unsupported("keepalived delays its reaction to a change of the carrier; Quorate reacts at once"),
     ),
+    ...keywordTable(
+      "net_namespace",
+      unsupported("keepalived works in this network namespace; Quorate works in that of its daemon"),
+    ),
+    ...keywordTable("net_namespace_ipvs namespace_with_ipsets instance use_pid_dir child_wait_time", DAEMON_INTERNAL),
   },
   global: {
     ...keywordTable("notification_email notification_email_from smtp_server smtp_alert smtp_alert_vrrp", IMPORTED),
-    ...keywordTable("smtp_helo_name smtp_connect_timeout no_email_faults", DAEMON_INTERNAL),
+    ...keywordTable("script_user enable_script_security default_interface", IMPORTED),
+    ...keywordTable(
+      "smtp_helo_name smtp_connect_timeout no_email_faults",
+      unneeded("not needed, unless smtp_alert is on, for which the differences are reported"),
+    ),
+    ...keywordTable("vrrp_strict", STRICT_MODE),
+    ...keywordTable("umask", unsupported("keepalived runs scripts with this umask; Quorate runs them with 022")),
+    ...keywordTable(
+      "vrrp_startup_delay",
+      unsupported("keepalived waits this long after it starts; Quorate starts resources once the cluster has formed"),
+    ),
     ...keywordTable("router_id", ROUTER_ID),
     ...keywordTable(
-      "vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_strict vrrp_check_unicast_src vrrp_skip_check_adv_addr " +
+      "vrrp_mcast_group4 vrrp_mcast_group6 vrrp_version vrrp_check_unicast_src vrrp_skip_check_adv_addr " +
         "vrrp_lower_prio_no_advert vrrp_higher_prio_send_advert log_unknown_vrids",
       VRRP,
     ),
-    ...keywordTable("vrrp_down_timer_adverts vrrp_startup_delay", TIMEOUTS),
+    ...keywordTable("vrrp_down_timer_adverts", TIMEOUTS),
     ...keywordTable(
       "vrrp_garp_master_delay vrrp_garp_master_repeat vrrp_garp_lower_prio_delay vrrp_garp_lower_prio_repeat " +
-        "vrrp_garp_master_refresh vrrp_garp_master_refresh_repeat vrrp_garp_interval vrrp_gna_interval vrrp_min_garp vrrp_garp_extra_if",
+        "vrrp_garp_master_refresh_repeat vrrp_min_garp",
       GRATUITOUS_ARP,
+    ),
+    ...keywordTable(
+      "vrrp_garp_master_refresh vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if",
+      ANNOUNCEMENT_RATE,
     ),
     ...keywordTable(
       "lvs_sync_daemon lvs_timeouts lvs_flush lvs_flush_on_stop smtp_alert_checker checker_log_all_failures no_checker_emails " +
         "rs_init_notifies lvs_notify_fifo lvs_notify_fifo_script nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark",
       LVS,
     ),
-    ...keywordTable("script_user enable_script_security", SCRIPT_USER),
     ...keywordTable(
       "snmp_socket enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps enable_dbus " +
         "dbus_service_name notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script fifo_write_vrrp_states_on_reload " +
@@ -103,10 +132,9 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ),
     ...keywordTable(
       "startup_script shutdown_script",
-      unsupported("not supported: run the script as a resource, such as ocf:quorate:process"),
+      unsupported("keepalived runs this script; Quorate does not: run it as a resource, such as ocf:quorate:process"),
     ),
     ...keywordTable("vmac_prefix vmac_addr_prefix", VIRTUAL_MAC),
-    ...keywordTable("default_interface", unneeded("not needed: an address uses the interface that is in its subnet")),
     ...keywordTable(
       "tmp_config_directory config_save_dir process_names process_name vrrp_process_name checker_process_name bfd_process_name " +
         "startup_script_timeout shutdown_script_timeout nftables nftables_priority nftables_counters nftables_ifindex vrrp_iptables " +
@@ -115,20 +143,19 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
         "bfd_rt_priority vrrp_rlimit_rttime checker_rlimit_rttime bfd_rlimit_rttime dynamic_interfaces vrrp_netlink_cmd_rcv_bufs " +
         "vrrp_netlink_cmd_rcv_bufs_force vrrp_netlink_monitor_rcv_bufs vrrp_netlink_monitor_rcv_bufs_force lvs_netlink_cmd_rcv_bufs " +
         "lvs_netlink_cmd_rcv_bufs_force lvs_netlink_monitor_rcv_bufs lvs_netlink_monitor_rcv_bufs_force process_monitor_rcv_bufs " +
-        "process_monitor_rcv_bufs_force vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier umask random_seed reload_check_config include_check " +
+        "process_monitor_rcv_bufs_force vrrp_rx_bufs_policy vrrp_rx_bufs_multiplier random_seed reload_check_config include_check " +
         "reload_time_file reload_repeat reload_file data_use_instance",
       DAEMON_INTERNAL,
     ),
   },
   script: {
-    ...keywordTable("script interval timeout weight rise fall init_fail", IMPORTED),
-    ...keywordTable("user", SCRIPT_USER),
+    ...keywordTable("script interval timeout weight rise fall init_fail user", IMPORTED),
   },
   process: {
-    ...keywordTable("process weight", IMPORTED),
+    ...keywordTable("process weight param_match full_command quorum quorum_max", IMPORTED),
     ...keywordTable(
-      "param_match full_command quorum quorum_max fork_delay terminate_delay delay",
-      unneeded("ignored: the check only tests whether the process is running"),
+      "fork_delay terminate_delay delay",
+      unsupported("keepalived delays its reaction; Quorate does not: set `rise` and `fall` of the check, in seconds"),
     ),
   },
   instance: {
@@ -136,34 +163,36 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
       "state interface priority nopreempt preempt_delay virtual_ipaddress virtual_ipaddress_excluded virtual_routes",
       IMPORTED,
     ),
-    ...keywordTable("unicast_src_ip unicast_peer mcast_src_ip", IMPORTED),
+    ...keywordTable("virtual_router_id unicast_src_ip unicast_peer mcast_src_ip dont_track_primary", IMPORTED),
     ...TRACKING_KEYWORDS,
     ...NOTIFY_KEYWORDS,
     ...keywordTable("preempt", unneeded("not needed: this is the default")),
     ...keywordTable(
-      "virtual_router_id authentication version mcast_dst_ip vrf track_src_ip check_unicast_src unicast_fault_no_peer unicast_ttl " +
-        "old_unicast_checksum lower_prio_no_advert higher_prio_send_advert skip_check_adv_addr strict_mode native_ipv6 accept",
+      "authentication version mcast_dst_ip vrf check_unicast_src unicast_ttl " +
+        "old_unicast_checksum lower_prio_no_advert higher_prio_send_advert skip_check_adv_addr native_ipv6 accept",
       VRRP,
     ),
-    ...keywordTable("advert_int down_timer_adverts linkbeat_use_polling", TIMEOUTS),
+    ...keywordTable("advert_int down_timer_adverts", TIMEOUTS),
+    ...keywordTable("linkbeat_use_polling", LINK_POLLING),
+    ...keywordTable("strict_mode", STRICT_MODE),
     ...keywordTable(
-      "garp_master_delay garp_master_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh garp_master_refresh_repeat " +
-        "garp_extra_if",
+      "track_src_ip unicast_fault_no_peer",
+      unsupported("keepalived releases the address if it lacks its source address or peers; Quorate does not check"),
+    ),
+    ...keywordTable("garp_master_refresh garp_extra_if", ANNOUNCEMENT_RATE),
+    ...keywordTable(
+      "garp_master_delay garp_master_repeat garp_lower_prio_delay garp_lower_prio_repeat garp_master_refresh_repeat",
       GRATUITOUS_ARP,
     ),
     ...keywordTable("use_vmac use_vmac_addr vmac_xmit_base use_ipvlan", VIRTUAL_MAC),
     ...keywordTable(
-      "dont_track_primary",
-      unsupported("not supported: an address always moves when its interface loses carrier"),
+      "no_accept",
+      unsupported("keepalived drops packets to the address; Quorate accepts them: use a firewall"),
     ),
-    ...keywordTable("no_accept", unsupported("not supported: use a firewall to block packets to the address")),
-    ...keywordTable(
-      "promote_secondaries",
-      unsupported("not supported: on each node, run sysctl net.ipv4.conf.all.promote_secondaries=1"),
-    ),
+    ...keywordTable("promote_secondaries", unneeded("not needed: the vip agent sets it when it removes an address")),
     ...keywordTable(
       "virtual_rules",
-      unsupported("not supported: add the rules on every node; they have no effect without the address"),
+      unsupported("keepalived adds the rules together with the address; Quorate does not: add them on every node"),
     ),
     ...keywordTable("lvs_sync_daemon_interface", LVS),
     ...keywordTable("debug kernel_rx_buf_size", DAEMON_INTERNAL),
@@ -172,10 +201,7 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ...keywordTable("group", IMPORTED),
     ...TRACKING_KEYWORDS,
     ...NOTIFY_KEYWORDS,
-    ...keywordTable(
-      "global_tracking sync_group_tracking_weight",
-      unneeded("not needed: a member's checks always apply to the whole group"),
-    ),
+    ...keywordTable("global_tracking sync_group_tracking_weight", IMPORTED),
   },
   /** One table covers all nesting levels, because no LVS setting is imported. */
   lvs: keywordTable(
@@ -192,6 +218,11 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
   ),
 };
 
+/** Values with which an unsupported keyword does what Quorate does anyway. */
+const NEUTRAL_SETTING =
+  /^(advert_int 1|(vrrp_)?down_timer_adverts 3|(vrrp_)?(garp|gna)_\w+ 0|vrrp_startup_delay 0|strict_mode (off|false|no))$/;
+const SAME_AS_DEFAULT = { kind: "unneeded", message: "not needed: this is keepalived's default" } as const;
+
 /** Returns notes for statements that are unknown or not imported. A block that is not imported gets a single note. */
 export function checkKeywords(statements: readonly Statement[], block: BlockKind = "top"): readonly ImportNote[] {
   const table = KEYWORDS_BY_BLOCK[block];
@@ -200,12 +231,13 @@ export function checkKeywords(statements: readonly Statement[], block: BlockKind
     const entry = Object.hasOwn(table, keyword) ? table[keyword] : undefined;
     if (!entry) {
       const hint = nearestName(keyword, Object.keys(table));
-      const message = "unknown keyword in this block; keepalived ignores it too";
+      const message = "unknown keyword in this block; keepalived 2.2.7 ignores it too";
       return [{ kind: "unknown", at, subject: keyword, message, ...defined({ hint }) }];
     }
     const nestedNotes = entry.block ? checkKeywords(statement.block ?? [], entry.block) : [];
     if (entry.handling.kind === "used") return nestedNotes;
     const subject = [keyword, ...statement.values].join(" ");
-    return [{ ...entry.handling, at, subject }, ...nestedNotes.filter(({ kind }) => kind === "unknown")];
+    const handling = NEUTRAL_SETTING.test(subject) ? SAME_AS_DEFAULT : entry.handling;
+    return [{ ...handling, at, subject }, ...nestedNotes.filter(({ kind }) => kind === "unknown")];
   });
 }

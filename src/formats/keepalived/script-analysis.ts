@@ -1,13 +1,17 @@
 /**
- * Heuristics that find out which program a shell script checks, starts or stops.
- *
- * A typical check is `killall -0 haproxy`. Longer scripts restart the program and, if that fails, stop keepalived to
- * release the address. The cluster does all of this itself once the program is a resource.
+ * Inspects commands and scripts. The text of a script only leads to notes and additions: the script itself is always
+ * kept, because nothing short of running it tells what it does.
  */
+
+/**
+ * Returns the text of the program that `command` runs: empty for a binary, and undefined if it is not found.
+ * `configFile` is the file that contains the command.
+ */
+export type ReadScript = (command: string, configFile: string) => string | undefined;
 
 const PROGRAM_NAME = String.raw`["']?([\w.-]+?)(?:\.service)?["']?(?=[\s\`;|)&]|$)`;
 const PROCESS_TESTS: readonly RegExp[] = [
-  String.raw`\bkillall\s+(?:-q\s+)?-(?:0|s\s*0)\s+`,
+  String.raw`\b(?:killall|pkill)\s+(?:-q\s+)?-(?:0|s\s*0)\s+`,
   String.raw`\b(?:pidof|pgrep)\s+(?:-\w+\s+)*`,
   String.raw`\bps\s+-C\s*`,
   String.raw`\bsystemctl\s+(?:-q\s+|--quiet\s+)*is-active\s+(?:-q\s+|--quiet\s+)*`,
@@ -24,36 +28,35 @@ export function findTestedProgram(script: string): string | undefined {
   return undefined;
 }
 
-/** True if the command only tests whether a program is running. */
-export function isPlainProcessTest(command: string): boolean {
+/** Returns the program's name if the command does nothing but test whether that program is running. */
+export function plainlyTestedProgram(command: string): string | undefined {
   const bareCommand = command
     .replace(/^\s*\S*\/(?=\w+\s)/, "")
     .replace(/\s*&&\s*exit 0\s*\|\|\s*exit [1-9]\d*\s*$/, "")
-    .replace(/\s*&?\d?>\s*(&\d|\/dev\/null)/g, "");
-  return (
-    PROCESS_TESTS.some((pattern) => pattern.exec(bareCommand)?.index === bareCommand.search(/\S/)) &&
-    !/[;|&]/.test(bareCommand)
-  );
+    .replace(/\s*&?\d?>\s*(&\d|\/dev\/null)/g, "")
+    .trim();
+  const isPlain = PROCESS_TESTS.some((pattern) => pattern.exec(bareCommand)?.[0] === bareCommand);
+  return isPlain ? findTestedProgram(bareCommand) : undefined;
 }
 
-/** True if the script starts the program, as a service, by its init script or directly. */
-export function startsProgram(script: string, program: string): boolean {
-  const name = program.replace(/[^\w]/g, "\\$&");
-  const patterns = [
-    String.raw`\b(?:re)?start\s+${name}\b`,
-    String.raw`\b${name}(?:\.service)?\s+(?:re)?start\b`,
-    String.raw`^\s*(?:\S*/)?${name}(?:\s+-|\s*$|\s*[;&])`,
-  ];
-  return new RegExp(patterns.join("|"), "m").test(withoutComments(script));
+/** True if the script seems to test, start, stop or signal keepalived. */
+export function usesKeepalived(script: string): boolean {
+  const control = /\b(p?kill(all)?|pidof|pgrep|ps|systemctl|service|init\.d)\b.*\bkeepalived(?![\w/-]|\.(conf|log))/;
+  return control.test(withoutComments(script)) || /\bkeepalived\.(pid|data|stats)\b/.test(withoutComments(script));
 }
 
-/** True if the script stops or kills the program. */
-export function stopsProgram(script: string, program: string): boolean {
-  const name = program.replace(/[^\w]/g, "\\$&");
-  const commands = withoutComments(script);
-  const byName = String.raw`\bstop\s+${name}\b|\b${name}(?:\.service)?\s+stop\b|\bp?kill(?:all)?\s+(?:-(?!0\b)\w+\s+)*${name}\b`;
-  const byPid = String.raw`\bpidof\s+${name}\b[^]*\bkill\b`;
-  return new RegExp(`${byName}|${byPid}`).test(commands);
+/** True if the command means something else to a shell than to execve(2), which is how keepalived 2.2.7 runs it. */
+export function hasShellSyntax(command: string): boolean {
+  return /[|&;<>$`*?(]|^\s*(\[\[|exit\b|\w+=)/.test(command.replace(/'[^']*'|"[^"$`]*"/g, ""));
+}
+
+/** Wraps commands with bash syntax in `bash -c`, because many were written on systems where sh is bash. */
+export function shellCommand(command: string): string {
+  return hasShellSyntax(command) && /\[\[|\/dev\/tcp\/|&>/.test(command) ? `bash -c ${shellQuote(command)}` : command;
+}
+
+export function shellQuote(text: string): string {
+  return /^[\w./:@%+-]+$/.test(text) ? text : `'${text.replace(/'/g, `'\\''`)}'`;
 }
 
 function withoutComments(script: string): string {

@@ -26,6 +26,9 @@ export interface Instance extends Notifications {
   readonly from: Statement;
   /** The initial state is BACKUP. */
   readonly isBackup: boolean;
+  /** The interface that VRRP uses, unless `dont_track_primary` is set. */
+  readonly trackedInterface?: Statement;
+  readonly dontTrackPrimary?: Statement;
   /** `virtual_router_id`, which identifies the instance across nodes. */
   readonly routerId?: string;
   readonly priority: number;
@@ -34,7 +37,6 @@ export interface Instance extends Notifications {
   readonly nopreempt?: Statement;
   /** The delay before the node takes the address back. */
   readonly preemptDelay?: { readonly seconds: number; readonly from: Statement };
-  readonly interface?: Statement;
   readonly addresses: readonly Address[];
   readonly routes: readonly Statement[];
   readonly tracked: readonly TrackedCheck[];
@@ -44,18 +46,32 @@ export interface SyncGroup extends Notifications {
   readonly name: string;
   readonly from: Statement;
   readonly members: readonly string[];
+  /** `sync_group_tracking_weight`: the members' weighted scripts count. */
+  readonly allowsWeights: boolean;
   readonly tracked: readonly TrackedCheck[];
 }
 
-interface Notifications {
-  readonly notify: readonly Statement[];
+export interface NotifyScript {
+  /** The parameter of ocf:quorate:notify. */
+  readonly event: string;
+  readonly command: string;
+  readonly user: string;
+  readonly from: Statement;
+}
+
+export interface Notifications {
+  readonly notify: readonly NotifyScript[];
   readonly smtpAlert?: Statement;
 }
 
 export interface Address {
   readonly ip: string;
-  readonly prefix?: string;
-  readonly nic?: string;
+  readonly canonical: string;
+  readonly prefix: string;
+  readonly nic: string;
+  /** The `interface` statement, if that is where `nic` comes from. */
+  readonly nicFrom?: Statement;
+  readonly label?: string;
   readonly from: Statement;
 }
 
@@ -76,6 +92,10 @@ export interface Check {
     readonly target: string;
     readonly from: Statement;
   };
+  /** In the syntax of the check agent's parameter. Only for commands. */
+  readonly user?: string;
+  /** `enable_script_security` */
+  readonly isSecure?: boolean;
   /** `interval` and `timeout` are in seconds, as written in the file. They may have a fraction. */
   readonly interval: string;
   readonly intervalFrom?: Statement;
@@ -85,8 +105,6 @@ export interface Check {
   readonly fall: number;
   readonly weight: number;
   readonly reverse: boolean;
-  /** The check starts in the failed state. */
-  readonly initFail: boolean;
 }
 
 interface MailSettings {
@@ -97,6 +115,10 @@ interface MailSettings {
   readonly alert?: Statement;
 }
 
+export const DEFAULT_SCRIPT_USERS = "keepalived_script root";
+/** The priority of the address owner (RFC 5798), which always preempts and ignores weights. */
+export const OWNER_PRIORITY = 255;
+
 export function readSettings(
   statements: readonly Statement[],
   node: NodeName,
@@ -106,23 +128,22 @@ export function readSettings(
 }
 
 class SettingsReader {
-  private readonly checks: ReadonlyMap<string, Check>;
-  /** Maps each canonical address to the instance that has it. */
-  private readonly instanceByAddress = new Map<string, string>();
+  private readonly checks: readonly Check[];
+  private readonly globalDefs: readonly Statement[];
 
   constructor(
     private readonly statements: readonly Statement[],
     private readonly onNote: (note: ImportNote) => void,
   ) {
-    const checks = [
-      ...this.findAll("vrrp_script").flatMap((statement) => this.readCheck(statement, "script", "command", 0)),
-      ...this.findAll("vrrp_track_process").flatMap((statement) => this.readCheck(statement, "process", "program", 1)),
+    this.globalDefs = this.findAll("global_defs").flatMap(({ block = [] }) => block);
+    this.checks = [
+      ...this.findAll("vrrp_script").flatMap((statement) => this.readCheck(statement, "script", "command")),
+      ...this.findAll("vrrp_track_process").flatMap((statement) => this.readCheck(statement, "process", "program")),
     ];
-    this.checks = new Map(checks.map((check) => [check.name, check]));
   }
 
   read(node: NodeName): NodeSettings {
-    const globalDefs = this.statements.flatMap(({ keyword, block = [] }) => (keyword === "global_defs" ? block : []));
+    const { globalDefs } = this;
     const alert = lastStatement(globalDefs, "smtp_alert_vrrp") ?? lastStatement(globalDefs, "smtp_alert");
     const blocks = this.findAll("vrrp_instance").flatMap(({ block = [] }) => block);
     const sourceAddress = lastStatement(blocks, "unicast_src_ip") ?? lastStatement(blocks, "mcast_src_ip");
@@ -151,61 +172,76 @@ class SettingsReader {
 
   private readInstance(from: Statement): Instance {
     const { block = [] } = from;
-    const priority = lastStatement(block, "priority");
-    const addresses = [...listItems(block, "virtual_ipaddress"), ...listItems(block, "virtual_ipaddress_excluded")];
-    if (addresses.length === 0) this.addNote("ineffective", from, "has no virtual address and is skipped");
+    const priorityFrom = lastStatement(block, "priority");
+    const state = lastStatement(block, "state")?.values[0]?.toUpperCase();
+    // keepalived 2.2.7 makes a MASTER without a priority the address owner.
+    const priority = this.readNumber(priorityFrom, state === "MASTER" && !priorityFrom ? OWNER_PRIORITY : 100, 1, 255);
+    const nicFrom = lastStatement(block, "interface");
+    const dontTrackPrimary = lastStatement(block, "dont_track_primary");
+    const routerId = lastStatement(block, "virtual_router_id")?.values[0];
+    if (routerId === undefined)
+      this.addNote("assumed", from, "keepalived does not start without virtual_router_id; Quorate runs the instance");
     return {
       name: from.values[0] ?? "",
       from,
-      isBackup: lastStatement(block, "state")?.values[0]?.toUpperCase() === "BACKUP",
-      priority: this.readNumber(priority, 100, 1, 255),
-      priorityFrom: priority ?? from,
-      ...this.readPreemption(block),
-      ...defined({
-        routerId: lastStatement(block, "virtual_router_id")?.values[0],
-        interface: lastStatement(block, "interface"),
-      }),
-      addresses: addresses.flatMap((statement) => this.readAddress(statement, from.values[0] ?? "")),
+      isBackup: state === "BACKUP",
+      priority,
+      priorityFrom: priorityFrom ?? from,
+      ...this.readPreemption(
+        block,
+        state === "MASTER" ? "`state MASTER`" : priority === OWNER_PRIORITY && "priority 255",
+      ),
+      ...defined({ routerId, dontTrackPrimary, trackedInterface: dontTrackPrimary ? undefined : nicFrom }),
+      addresses: this.readAddresses(block, nicFrom),
       routes: listItems(block, "virtual_routes"),
-      tracked: this.readTrackedChecks(block),
-      ...readNotifications(block),
+      tracked: this.readTrackedChecks(from),
+      ...this.readNotifications(block),
     };
   }
 
-  /** `nopreempt` and `preempt_delay` have no effect if the initial state is MASTER (keepalived.conf(5)). */
-  private readPreemption(block: readonly Statement[]): Pick<Instance, "nopreempt" | "preemptDelay"> {
+  /** `overriddenBy` names the setting that makes keepalived ignore `nopreempt` and `preempt_delay`. */
+  private readPreemption(
+    block: readonly Statement[],
+    overriddenBy: string | false,
+  ): Pick<Instance, "nopreempt" | "preemptDelay"> {
     const nopreempt = lastStatement(block, "nopreempt");
     const delay = lastStatement(block, "preempt_delay");
     const seconds = delay ? this.readNumber(delay, 0, 0, 1000) : 0;
-    if (lastStatement(block, "state")?.values[0]?.toUpperCase() !== "MASTER") {
+    if (!overriddenBy) {
       const hasDelay = delay && seconds > 0 && !nopreempt;
       return defined({ nopreempt, preemptDelay: hasDelay ? { seconds, from: delay } : undefined });
     }
-    for (const statement of [nopreempt, delay]) {
-      if (statement)
-        this.addNote(
-          "ineffective",
-          statement,
-          "has no effect with `state MASTER`: the address fails back immediately, as it does in keepalived",
-        );
-    }
+    const message = `has no effect with ${overriddenBy}: the address fails back immediately, as it does in keepalived`;
+    for (const statement of [nopreempt, delay]) if (statement) this.addNote("ineffective", statement, message);
     return {};
   }
 
-  private readAddress(from: Statement, instance: string): readonly Address[] {
-    const [ip = "", prefix, ...extraFields] = from.keyword.split("/");
+  private readAddresses(block: readonly Statement[], nicFrom: Statement | undefined): readonly Address[] {
+    const read = (keyword: string) => listItems(block, keyword).flatMap((from) => this.readAddress(from, nicFrom));
+    const advertised = read("virtual_ipaddress").filter((address, _, [first]) => {
+      if (address.ip.includes(":") === first?.ip.includes(":")) return true;
+      const message = "ignored, as in keepalived: list another address family in virtual_ipaddress_excluded";
+      this.addNote("ineffective", address.from, message);
+      return false;
+    });
+    return [...advertised, ...read("virtual_ipaddress_excluded")];
+  }
+
+  private readAddress(from: Statement, interfaceFrom: Statement | undefined): readonly Address[] {
+    const [ip = "", prefixText, ...extraFields] = from.keyword.split("/");
     const address = parseIpAddress(ip);
-    if (!address || extraFields.length > 0 || !/^\d{1,3}$/.test(prefix ?? "0")) {
+    const hostPrefix = ip.includes(":") ? 128 : 32;
+    const prefix = prefixText ?? String(hostPrefix);
+    if (!address || extraFields.length > 0 || !/^[1-9]\d*$/.test(prefix) || Number(prefix) > hostPrefix) {
       this.addNote("unknown", from, "not an IP address; skipped");
       return [];
     }
-    const owner = this.instanceByAddress.get(address.canonical);
-    if (owner !== undefined) {
-      this.addNote("ineffective", from, `already belongs to ${owner}; skipped`);
-      return [];
-    }
-    this.instanceByAddress.set(address.canonical, instance);
-    return [{ ip, from, ...defined({ prefix, nic: wordAfter(from, "dev") }) }];
+    const device = wordAfter(from, "dev");
+    const nicFrom = device ? undefined : (interfaceFrom ?? lastStatement(this.globalDefs, "default_interface"));
+    const nic = device ?? nicFrom?.values[0] ?? "eth0";
+    return [
+      { ip, canonical: address.canonical, prefix, nic, from, ...defined({ nicFrom, label: wordAfter(from, "label") }) },
+    ];
   }
 
   private readGroup(from: Statement): SyncGroup {
@@ -223,22 +259,55 @@ class SettingsReader {
       name: from.values[0] ?? "",
       from,
       members,
-      tracked: this.readTrackedChecks(block),
-      ...readNotifications(block),
+      allowsWeights: block.some(({ keyword }) => /^(global_tracking|sync_group_tracking_weight)$/.test(keyword)),
+      tracked: this.readTrackedChecks(from),
+      ...this.readNotifications(block),
     };
+  }
+
+  private readNotifications(block: readonly Statement[]): Notifications {
+    const notify = block.flatMap((from): NotifyScript[] => {
+      const match = /^notify(?:_(master|backup|fault|stop))?$/.exec(from.keyword);
+      const [command, ...user] = from.values;
+      if (!match || command === undefined) return [];
+      if (block.find(({ keyword }) => keyword === from.keyword) === from)
+        return [{ event: match[1] ?? "any", command, user: this.readUser(user), from }];
+      this.addNote("ineffective", from, `ignored, as in keepalived: ${from.keyword} is already set`);
+      return [];
+    });
+    return { notify, ...defined({ smtpAlert: lastStatement(block, "smtp_alert") }) };
+  }
+
+  /** `words` are a user and a group. Only the node knows whether the default user exists, so its agent decides. */
+  private readUser(words: readonly string[]): string {
+    const chosen = words.length > 0 ? words : (lastStatement(this.globalDefs, "script_user")?.values ?? []);
+    return chosen.length > 0 ? chosen.slice(0, 2).join(":") : DEFAULT_SCRIPT_USERS;
   }
 
   // ---- checks ----
 
-  private readTrackedChecks(block: readonly Statement[]): readonly TrackedCheck[] {
-    const trackItems = [...listItems(block, "track_script"), ...listItems(block, "track_process")];
+  /** keepalived reads the file once, so `owner` can track only the checks that are defined before it. */
+  private readTrackedChecks(owner: Statement): readonly TrackedCheck[] {
+    const { block = [] } = owner;
+    const isEarlier = ({ from }: Check) => this.statements.indexOf(from) < this.statements.indexOf(owner);
+    const readList = (list: string, definition: string) =>
+      listItems(block, list).flatMap((from) => {
+        const checks = this.checks.filter((check) => check.from.keyword === definition && isEarlier(check));
+        const check = checks.find(({ name }) => name === from.keyword);
+        if (check) return [this.readTrackedCheck(check, from)];
+        const isLater = this.findAll(definition).some(({ values }) => values[0] === from.keyword);
+        this.noteUnknownName(
+          from,
+          definition,
+          checks.map(({ name }) => name),
+          isLater ? " before this block" : "",
+        );
+        return [];
+      });
     return [
-      ...trackItems.flatMap((from) => {
-        const check = this.checks.get(from.keyword);
-        if (!check) this.noteUnknownName(from, "vrrp_script", [...this.checks.keys()]);
-        return check ? [this.readTrackedCheck(check, from)] : [];
-      }),
-      ...listItems(block, "track_interface").map((from) => this.readTrackedCheck(linkCheck(from), from)),
+      ...readList("track_script", "vrrp_script"),
+      ...readList("track_process", "vrrp_track_process"),
+      ...listItems(block, "track_interface").map((from) => this.readTrackedCheck(linkCheck(from.keyword, from), from)),
     ];
   }
 
@@ -248,21 +317,19 @@ class SettingsReader {
       weightText === undefined
         ? check.weight
         : this.readNumber({ ...from, values: [weightText] }, check.weight, -254, 254);
-    return { check, from, weight, reverse: weightText === undefined ? check.reverse : from.values.includes("reverse") };
+    const direction = from.values.find((word) => /^(no_?)?reverse$/.test(word));
+    return { check, from, weight, reverse: direction === undefined ? check.reverse : direction === "reverse" };
   }
 
-  private readCheck(
-    from: Statement,
-    keyword: string,
-    kind: "command" | "program",
-    defaultWeight: number,
-  ): readonly Check[] {
+  private readCheck(from: Statement, keyword: string, kind: "command" | "program"): readonly Check[] {
     const { block = [] } = from;
     const statement = lastStatement(block, keyword);
     if (!statement || statement.values.length === 0) {
       this.addNote("unknown", from, `has no ${keyword} and is skipped`);
       return [];
     }
+    if (kind === "command" && statement.values.length > 1)
+      this.addNote("ineffective", statement, "the arguments are ignored, as in keepalived: quote the whole command");
     const weight = lastStatement(block, "weight");
     return [
       {
@@ -270,7 +337,7 @@ class SettingsReader {
         from,
         probe: {
           kind,
-          target: kind === "program" ? (statement.values[0] ?? "") : statement.values.join(" "),
+          target: statement.values[0] ?? "",
           from: statement,
         },
         interval: this.readSeconds(lastStatement(block, "interval")) ?? "1",
@@ -278,9 +345,12 @@ class SettingsReader {
         ...defined({ timeout: this.readSeconds(lastStatement(block, "timeout")) }),
         rise: this.readNumber(lastStatement(block, "rise"), 1, 1, 1_000_000),
         fall: this.readNumber(lastStatement(block, "fall"), 1, 1, 1_000_000),
-        weight: this.readNumber(weight, defaultWeight, -254, 254),
+        weight: this.readNumber(weight, 0, -254, 254),
         reverse: weight?.values.includes("reverse") ?? false,
-        initFail: lastStatement(block, "init_fail") !== undefined,
+        ...(kind === "command" && {
+          user: this.readUser(lastStatement(block, "user")?.values ?? []),
+          isSecure: lastStatement(this.globalDefs, "enable_script_security") !== undefined,
+        }),
       },
     ];
   }
@@ -303,22 +373,22 @@ class SettingsReader {
     return fallback;
   }
 
-  private noteUnknownName(from: Statement, keyword: string, names: readonly string[]): void {
+  private noteUnknownName(from: Statement, keyword: string, names: readonly string[], where = ""): void {
     const hint = nearestName(from.keyword, names);
-    const message = `${keyword} ${quoted(from.keyword)} is not defined; keepalived ignores it too`;
+    const message = `${keyword} ${quoted(from.keyword)} is not defined${where}; keepalived ignores it too`;
     this.onNote({ kind: "unknown", at: from.at, subject: from.keyword, message, ...defined({ hint }) });
   }
 
-  private addNote(kind: "unknown" | "ineffective", from: Statement, message: string): void {
+  private addNote(kind: ImportNote["kind"], from: Statement, message: string): void {
     this.onNote({ kind, at: from.at, subject: [from.keyword, ...from.values].join(" "), message });
   }
 }
 
 /** A check that passes while the interface has a carrier. */
-function linkCheck(from: Statement): Check {
-  const probe = { kind: "interface", target: from.keyword, from } as const;
+export function linkCheck(nic: string, from: Statement): Check {
+  const probe = { kind: "interface", target: nic, from } as const;
   return {
-    name: `link-${from.keyword}`,
+    name: `link-${nic}`,
     from,
     probe,
     interval: "1",
@@ -326,17 +396,6 @@ function linkCheck(from: Statement): Check {
     fall: 1,
     weight: 0,
     reverse: false,
-    initFail: false,
-  };
-}
-
-function readNotifications(block: readonly Statement[]): Notifications {
-  const alert = lastStatement(block, "smtp_alert");
-  return {
-    notify: block.filter(
-      ({ keyword, values }) => /^notify(_master|_backup|_fault|_stop)?$/.test(keyword) && values.length > 0,
-    ),
-    ...defined({ smtpAlert: alert }),
   };
 }
 
@@ -345,7 +404,7 @@ export function isEnabled({ values }: Statement): boolean {
 }
 
 /** If a keyword is repeated, the last statement wins. */
-function lastStatement(block: readonly Statement[], keyword: string): Statement | undefined {
+export function lastStatement(block: readonly Statement[], keyword: string): Statement | undefined {
   return block.filter((statement) => statement.keyword === keyword).at(-1);
 }
 

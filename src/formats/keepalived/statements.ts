@@ -35,6 +35,10 @@ export interface ReadingContext {
   /** Returns the files that match an include pattern in `includingFile`. */
   readonly include: (pattern: string, includingFile: string) => readonly TextFile[];
   readonly reportError: ReportError;
+  /** Reports text whose meaning depends on something that the files do not tell. */
+  readonly reportAssumption?: (at: FilePosition, subject: string, message: string) => void;
+  /** The names of all imported nodes. */
+  readonly allNodes?: readonly NodeName[];
 }
 
 /** The limit for all files together. Files that include others repeatedly would grow exponentially. */
@@ -53,6 +57,7 @@ interface Word {
   readonly text: string;
   readonly at: FilePosition;
   readonly brace?: boolean;
+  readonly isQuoted?: boolean;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -102,6 +107,11 @@ class StatementReader {
   private applyCondition(words: readonly Word[]): readonly Word[] {
     const [, negation, name] = /^@(\^?)(.*)$/.exec(words[0]?.text ?? "") ?? [];
     if (name === undefined) return words;
+    const { allNodes, reportAssumption } = this.context;
+    if (words[0] && allNodes && !allNodes.includes(name)) {
+      const message = `assuming that no imported node has the configuration id ${name}; if one has, pass ${name}=FILE`;
+      reportAssumption?.(words[0].at, words[0].text, message);
+    }
     return (name === this.context.node) === (negation === "") ? words.slice(1) : [];
   }
 
@@ -167,6 +177,12 @@ class StatementReader {
     const files = include(pattern, at.file);
     if (files.length === 0 && !/[*?[{]/.test(pattern))
       reportError(at, `${keyword} ${pattern}: the file does not exist or is not readable`);
+    else if (files.length === 0)
+      this.context.reportAssumption?.(
+        at,
+        `${keyword} ${pattern}`,
+        "matches no file here; assuming the same on the node",
+      );
     for (const file of files) {
       const cycleStart = includeStack.indexOf(file.file);
       if (cycleStart < 0) this.read(file, includeStack);
@@ -178,6 +194,8 @@ class StatementReader {
   private substitute(word: Word, file: string): readonly Word[] {
     if (!word.text.includes("$")) return [word];
     let { text } = word;
+    if (text.includes("_PWD"))
+      this.context.reportAssumption?.(word.at, text, "assuming that the file is in the same directory on the node");
     for (let round = 0; round < MAX_SUBSTITUTIONS; round++) {
       const next = text.replace(
         /\$\{(\w+)\}|\$(\w+)(?=\s|$)/,
@@ -186,8 +204,8 @@ class StatementReader {
       if (next === text || next.length > 10_000) break;
       text = next;
     }
-    return text === word.text
-      ? [word]
+    return text === word.text || word.isQuoted
+      ? [{ ...word, text }]
       : text.split(/\s+/).flatMap((part) => (part === "" ? [] : [{ ...word, text: part }]));
   }
 
@@ -213,6 +231,7 @@ function splitWords(line: string, at: FilePosition, { reportError }: ReadingCont
       {
         text: unquote(token, () => reportError(position, "this quote is not closed on its line")),
         at: position,
+        isQuoted: /["']/.test(token),
       },
     ];
   });

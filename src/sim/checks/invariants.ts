@@ -111,6 +111,7 @@ export class Invariants {
   }
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
+    if (this.#mayRunTwice.has(resource) && this.#claims.get(node)?.twoNode) return;
     if (!this.#fencing || !this.#singlyPromoted.has(resource)) return;
     const elsewhere = this.truth.nodes.filter((other) => other !== node && this.truth.promoted(other).has(resource));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });

@@ -59,3 +59,18 @@ test("with init_fail, the attribute is 0 until `rise` successes", async () => {
 test("a command that times out counts as failed", async () => {
   assert.equal(await publishedValues("1", { command: "sleep 60", patience: "100ms" }), "0");
 });
+
+const needsRoot = { skip: process.getuid?.() === 0 ? false : "needs root" };
+
+test("the command runs as the first user that exists", needsRoot, async () => {
+  assert.equal(await publishedValues("1", { command: '[ "$(id -un)" = nobody ]', user: "no-such-user nobody" }), "1");
+});
+
+test("with secure, a program that another user can modify counts as failed", needsRoot, async () => {
+  const command = join(check.directory, "script");
+  writeFileSync(command, "#!/bin/sh\n", { mode: 0o755 });
+  assert.equal(await publishedValues("1", { command, secure: "true" }), "1");
+  chmodSync(command, 0o777);
+  assert.equal(await publishedValues("1", { command, secure: "true" }), "10");
+  assert.equal((await check.run("monitor", { command, secure: "true" })).rc, 190);
+});

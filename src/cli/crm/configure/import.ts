@@ -16,7 +16,7 @@ import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { ALERT_AGENTS } from "../../common/installation.js";
 import { detectFormat, readText } from "../../operations/configuration-text.js";
-import type { Session } from "../../operations/session.js";
+import { reportDeclined, type Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
 import { readIncludedFiles, readScript } from "./keepalived-files.js";
 import { loadText } from "./load.js";
@@ -56,15 +56,20 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
+  const quorum = call.options.apply ? (await session.pendingChanges.state()).layout.quorum : undefined;
   const { configuration, membership, sources, problems, notes } = importKeepalived(assignFilesToNodes(files), {
     include: readIncludedFiles,
     readScript,
     alertAgents: ALERT_AGENTS,
+    needsMajority: quorum !== undefined && !quorum.twoNode,
   });
   checkProblems(session, problems);
   printNotes(session, notes);
   const text = printWithSources(configuration, (path) => sources.find(path));
-  if (call.options.apply) return loadText(call, text, { method: "replace", checkAgents: !session.options.force });
+  if (call.options.apply) {
+    if (!(await confirmDifferences(session, notes))) return reportDeclined(session);
+    return loadText(call, text, { method: "replace", checkAgents: !session.options.force });
+  }
   session.print([...(membership ? await membershipComment(membership) : []), ...text.trimEnd().split("\n")]);
   return ExitCode.ok;
 }
@@ -163,6 +168,12 @@ function checkProblems(session: Session, problems: readonly Problem[]): void {
   const lines = problems.map(formatProblem);
   if (!session.options.force) throw new CommandError(ExitCode.invalidConfiguration, lines.join("\n"));
   for (const line of lines) session.warn(line);
+}
+
+/** Asks for consent if a note says that the cluster will, or may, behave differently from the original. */
+async function confirmDifferences(session: Session, notes: readonly ImportNote[]): Promise<boolean> {
+  const isEquivalent = notes.every(({ kind }) => kind === "unneeded" || kind === "ineffective");
+  return isEquivalent || session.confirm("Do you want to apply the configuration despite these differences");
 }
 
 function printNotes(session: Session, notes: readonly ImportNote[]): void {

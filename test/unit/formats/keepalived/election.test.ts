@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { type Candidate, computeScores } from "../../../../src/formats/keepalived/election.js";
+import { type Candidate, computeScores, ineffectiveChecks } from "../../../../src/formats/keepalived/election.js";
 
 const CHECKS = ["a", "b"] as const;
 
@@ -27,32 +27,42 @@ const anyCandidates = fc
   );
 const passingChecks = fc.array(fc.subarray([...CHECKS]), { minLength: 3, maxLength: 3 });
 
-test("score differences equal priority differences for any combination of check results", () => {
+test("the address moves exactly when another node has a higher priority, for any check results", () => {
   fc.assert(
     fc.property(anyCandidates, passingChecks, (candidates, passing) => {
-      const { locations, checks } = computeScores(candidates);
-      const offsets = candidates.map((candidate, index) => {
+      const { locations, checks, stickiness, mismatch } = computeScores(candidates);
+      assert.equal(mismatch, undefined);
+      const nodes = candidates.map((candidate, index) => {
         const passed = new Set<string>(passing[index]);
-        const score = [...passed].reduce(
-          (sum, name) => sum + (checks.get(name) ?? 0),
-          locations.get(candidate.node) ?? 0,
-        );
-        return score - vrrpPriority(candidate, passed);
+        const bonuses = [...passed].map((name) => checks.get(candidate.node)?.get(name) ?? 0);
+        const score = bonuses.reduce((sum, bonus) => sum + bonus, locations.get(candidate.node) ?? 0);
+        return { score, priority: vrrpPriority(candidate, passed) };
       });
-      assert.equal(new Set(offsets).size, 1, `${offsets}`);
+      for (const holder of nodes) {
+        for (const other of nodes.filter((node) => node !== holder))
+          assert.equal(Math.sign(other.score - holder.score - stickiness), other.priority > holder.priority ? 1 : -1);
+      }
     }),
   );
 });
 
+const candidate = (node: string, priority: number, weight: number, nopreempt = false): Candidate => {
+  return { node, priority, nopreempt, hasPreemptDelay: false, weights: new Map([["a", weight]]) };
+};
+
 test("detects checks whose failure cannot move the address", () => {
-  const candidate = (node: string, priority: number, weight: number, nopreempt = false): Candidate => {
-    return { node, priority, nopreempt, hasPreemptDelay: false, weights: new Map([["a", weight]]) };
-  };
-  assert.deepEqual([...computeScores([candidate("lb1", 100, -5), candidate("lb2", 95, -5)]).ineffectiveChecks], ["a"]);
-  assert.deepEqual([...computeScores([candidate("lb1", 100, -6), candidate("lb2", 95, -6)]).ineffectiveChecks], []);
+  assert.deepEqual(ineffectiveChecks([candidate("lb1", 100, -5), candidate("lb2", 95, -5)]), ["a"]);
+  assert.deepEqual(ineffectiveChecks([candidate("lb1", 100, -6), candidate("lb2", 95, -6)]), []);
+  assert.deepEqual(ineffectiveChecks([candidate("lb1", 100, -50, true), candidate("lb2", 95, -50, true)]), ["a"]);
+});
+
+test("returns a situation that scores cannot reproduce", () => {
+  assert.equal(computeScores([candidate("lb1", 100, -20, true), candidate("lb2", 90, -20, true)]).mismatch, undefined);
+  const { mismatch } = computeScores([candidate("lb1", 100, -20, true), candidate("lb2", 90, -20)]);
   assert.deepEqual(
-    [...computeScores([candidate("lb1", 100, -50, true), candidate("lb2", 95, -50, true)]).ineffectiveChecks],
-    ["a"],
+    [mismatch?.holder.candidate.node, mismatch?.holder.failing, mismatch?.movesInKeepalived],
+    ["lb2", ["a"], false],
   );
-  assert.deepEqual([...computeScores([candidate("lb1", 100, 0), candidate("lb2", 95, 0)]).ineffectiveChecks], []);
+  // Both priorities are capped at 254, so they are equal while both checks pass.
+  assert.notEqual(computeScores([candidate("lb1", 250, 50), candidate("lb2", 240, 50)]).mismatch, undefined);
 });

@@ -29,8 +29,21 @@ describe("failback", () => {
     assert.equal(simulateHolders(delayed, "VI", "attribute lb2 back-for-60s 1"), "lb1 lb1");
   });
 
+  test("haproxy is restarted in place however often it crashes", () => {
+    const configuration = pair("priority 100", "priority 90", "weight 20");
+    const crashes = ["kill-resource haproxy on lb1", "kill-resource haproxy on lb2", "kill-resource haproxy on lb1"];
+    assert.equal(simulateHolders(configuration, "VI", ...crashes), "lb1 lb1 lb1 lb1");
+    assert.match(simulateHolders(configuration, "haproxy", ...crashes), /^(lb1\W+lb2 ?){4}$/);
+  });
+
+  test("each node has its own weights", () => {
+    const weighted = (weight: number) => `track_interface {\neth1 weight ${weight}\n}`;
+    const configuration = pair(`priority 100\n${weighted(-5)}`, `priority 103\n${weighted(-1)}`);
+    assert.equal(simulateHolders(configuration, "VI", "attribute lb2 link-eth1 0"), "lb2 lb2");
+  });
+
   test("with nopreempt on all nodes, only a check without a weight moves the address", () => {
-    const killHaproxy = ["kill-resource haproxy on lb1", "crm resource cleanup haproxy"];
+    const killHaproxy = ["attribute lb1 chk 0", "attribute lb1 chk 1"];
     const withoutPreemption = (check: string) => pair("priority 100\nnopreempt", "priority 90\nnopreempt", check);
     assert.equal(simulateHolders(withoutPreemption("weight -20"), "VI", ...killHaproxy), "lb1 lb1 lb1");
     assert.equal(simulateHolders(withoutPreemption(""), "VI", ...killHaproxy), "lb1 lb2 lb2");

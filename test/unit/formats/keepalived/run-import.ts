@@ -18,7 +18,7 @@ export function runImport(
 ): ImportedCluster {
   return importKeepalived(files, {
     include: (file) => (included[file] === undefined ? [] : [{ file, text: included[file] }]),
-    readScript: (command) => scripts[command.split(" ")[0] ?? ""],
+    readScript: (command) => (command.startsWith("/") ? scripts[command.split(" ")[0] ?? ""] : ""),
     alertAgents: "/usr/lib/quorate/alert-agents",
   });
 }

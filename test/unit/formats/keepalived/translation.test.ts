@@ -37,7 +37,9 @@ vrrp_instance VI_1 {
   virtual_ipaddress {
     198.18.0.100/24
     198.18.0.101/24
-    fd00:18::1/64 dev eth1
+  }
+  virtual_ipaddress_excluded {
+    fd00:18::1 dev eth1
   }
   virtual_routes {
     198.18.9.0/24 via 198.18.0.1
@@ -56,11 +58,13 @@ vrrp_instance VI_1 {
   smtp_alert
 }
 vrrp_instance VI_2 {
+  virtual_router_id 52
   virtual_ipaddress {
     198.18.0.102
   }
 }
 vrrp_instance VI_3 {
+  virtual_router_id 53
   virtual_ipaddress {
     198.18.0.103
   }
@@ -99,22 +103,26 @@ describe("the imported configuration", () => {
     const plain = lines.filter((line) => !line.includes("  # ")).map((line) => line.trim());
     assert.deepEqual(
       [...new Set(plain)],
-      ["properties:", "rsc_defaults:", "resources:", "constraints:", "-", "alerts:"],
+      ["properties:", "rsc_defaults:", "resources:", "-", "constraints:", "alerts:"],
     );
     const normalized = lines.map((line) => line.trim().replace(/ +/g, " "));
     for (const line of [
       'params: { ip: "198.18.0.100 198.18.0.101", cidr_netmask: 24, nic: eth0 } # lb1:26, lb1:20 interface eth0',
       "VI_1-on-lb2: { location: VI_1, node: lb2, score: 90 } # lb2:22 priority 90",
-      "VI_1-with-nginx: { colocation: VI_1, with: nginx-clone, score: INFINITY } # lb1:38 nginx weight 0",
+      "VI_1-nginx: # lb1:40 nginx weight 0",
     ]) {
       assert.ok(normalized.includes(line), `${line}\nis not in\n${normalized.join("\n")}`);
     }
   });
 
   test("reports unsupported settings with an alternative", () => {
-    assert.deepEqual(noteLines(example, "unsupported", "ineffective", "unknown"), [
-      "1/keepalived.conf:32:5: blackhole 198.18.8.0/24: ocf:heartbeat:Route does not support `blackhole`: add the route with a separate resource, such as ocf:quorate:process",
-    ]);
+    assert.deepEqual(noteLines(example, "ineffective", "unknown"), []);
+    assert.deepEqual(
+      noteLines(example, "unsupported").filter((line) => line.includes("blackhole")),
+      [
+        "1/keepalived.conf:34:5: blackhole 198.18.8.0/24 (and 1 more): keepalived adds this route; Quorate does not, because ocf:heartbeat:Route has no `blackhole`: add it with ocf:quorate:notify",
+      ],
+    );
   });
 
   test("is valid even if the input is corrupted", () => {
@@ -135,7 +143,8 @@ describe("the imported configuration", () => {
 });
 
 describe("a single file", () => {
-  const instance = (lines: string) => `vrrp_instance VI {\n${lines}\nvirtual_ipaddress { 198.18.0.100 }\n}`;
+  const instance = (lines: string) =>
+    `vrrp_instance VI {\n${lines}\nvirtual_router_id 1\nvirtual_ipaddress { 198.18.0.100 }\n}`;
   const importOneNode = (lines: string) => runImport([{ node: "lb1", file: "keepalived.conf", text: instance(lines) }]);
 
   test("reports the priority assumed for the other nodes", () => {
@@ -149,13 +158,18 @@ describe("a single file", () => {
     );
     assert.match(printImported(importOneNode("state BACKUP\npriority 90")), /VI-elsewhere:[\s\S]*score: 91 /);
   });
+
+  test("keeps preempt_delay, for which `state BACKUP` says nothing about the rank", () => {
+    const text = printImported(importOneNode("state BACKUP\npriority 110\npreempt_delay 60"));
+    assert.match(text, /rise: 13,[\s\S]*interval: 5s[\s\S]*VI-elsewhere:[\s\S]*score: 109 [\s\S]*VI-back-to-lb1/);
+  });
 });
 
 describe("invalid and ineffective settings", () => {
   const cases: readonly (readonly [string, string])[] = [
     [
       "vrrp_instnce VI {\n}",
-      '1:1: vrrp_instnce (and 1 more): unknown keyword in this block; keepalived ignores it too (did you mean "vrrp_instance"?)',
+      '1:1: vrrp_instnce (and 1 more): unknown keyword in this block; keepalived 2.2.7 ignores it too (did you mean "vrrp_instance"?)',
     ],
     [
       "vrrp_instance VI {\n priority 300\n virtual_ipaddress { 198.18.0.1 }\n}",
@@ -166,8 +180,16 @@ describe("invalid and ineffective settings", () => {
       "3:2: 198.18.0.300 (and 1 more): not an IP address; skipped",
     ],
     [
-      "vrrp_instance VI { virtual_ipaddress { 198.18.0.1 } }\nvrrp_instance VJ {\n virtual_ipaddress { fd00::1\n 198.18.0.1/24 } }",
-      "4:2: 198.18.0.1/24 (and 1 more): already belongs to VI; skipped",
+      "vrrp_instance VJ {\n virtual_ipaddress { fd00::1\n 198.18.0.1/24 } }",
+      "3:2: 198.18.0.1/24 (and 1 more): ignored, as in keepalived: list another address family",
+    ],
+    [
+      "vrrp_instance VI {\n track_script { late }\n}\nvrrp_script late { script x }",
+      '2:17: late (and 1 more): vrrp_script "late" is not defined before this block',
+    ],
+    [
+      "vrrp_script chk {\n script x --flag\n}",
+      "2:2: script x --flag (and 1 more): the arguments are ignored, as in keepalived",
     ],
     [
       "vrrp_script chk_web { script x }\nvrrp_instance VI {\n virtual_ipaddress { 198.18.0.1 }\n track_script { chk_wbe }\n}",
@@ -185,28 +207,4 @@ describe("invalid and ineffective settings", () => {
       assert.deepEqual(others, []);
     });
   }
-});
-
-test("drops notify scripts that start a managed service, and keeps other scripts", () => {
-  const text = (name: string) => `vrrp_script chk { script "/srv/check.sh" }
-vrrp_instance VI { 
-  virtual_ipaddress { 198.18.0.100 }
-  track_script { chk }
-  notify_master /srv/${name}.sh
-}`;
-  const check =
-    "#!/bin/sh\nif ! pidof nginx; then systemctl restart nginx; sleep 2; pidof nginx || systemctl stop keepalived; fi";
-  const scripts = {
-    "/srv/check.sh": check,
-    "/srv/start.sh": "#!/bin/sh\nsystemctl start nginx",
-    "/srv/tell.sh": "#!/bin/sh\nmail",
-  };
-  const objectIds = ({ configuration: { resources, alerts = [] } }: ImportedCluster) =>
-    [...resources, ...alerts].map(({ id }) => id);
-  assert.deepEqual(objectIds(importTwoNodes(text("start"), text("start"), { scripts })), ["VI"]);
-  assert.deepEqual(objectIds(importTwoNodes(text("tell"), text("tell"), { scripts })), [
-    "VI",
-    "nginx-clone",
-    "VI-notify",
-  ]);
 });

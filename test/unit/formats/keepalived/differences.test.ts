@@ -1,0 +1,142 @@
+/** A setting is either translated with keepalived's behaviour or reported. The expectations come from keepalived 2.2.7. */
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { printWithSources } from "../../../../src/formats/cluster-yaml/parser.js";
+import { formatImportNotes } from "../../../../src/formats/common/import-notes.js";
+import { runImport } from "./run-import.js";
+
+const SCRIPTS = {
+  "/srv/ok.sh": "#!/bin/sh\ntrue",
+  "/srv/ready.sh": "#!/bin/sh\npidof haproxy || exit 1\n[ ! -e /run/drain ]",
+  "/srv/stop.sh": "#!/bin/sh\npidof nginx || systemctl stop keepalived",
+  "/srv/start.sh": "#!/bin/sh\nsystemctl start haproxy",
+};
+
+function instance(lines = "", address = "198.18.0.100/24", name = "VI", id = 1): string {
+  return `vrrp_instance ${name} {\ninterface eth0\nvirtual_router_id ${id}\n@lb1 priority 110\n${lines}
+    virtual_ipaddress {\n${address}\n}\n}\n`;
+}
+
+const script = (command: string, lines = "") => `vrrp_script chk {\nscript "${command}"\n${lines}\n}\n`;
+const TRACK = "track_script {\nchk\n}";
+const tracked = (command: string, lines = "") => script(command, lines) + instance(TRACK);
+const trackedProcess = (lines: string) =>
+  `vrrp_track_process app {\n${lines}\n}\n${instance("track_process {\napp\n}")}`;
+const syncGroup = (lines: string, memberLines: string) =>
+  `${script("false", "weight -20")}vrrp_sync_group G {\ngroup {\nVI\nVJ\n}\n${lines}\n}
+  ${instance(memberLines)}${instance("", "198.18.0.101", "VJ", 2)}`;
+
+/** Returns the configuration as one line of YAML, and the notes that need consent. */
+function importText(text: string, nodes = ["lb1", "lb2"]) {
+  const files = nodes.map((node) => ({ node, file: "keepalived.conf", text }));
+  const { configuration, notes, problems } = runImport(files, { scripts: SCRIPTS });
+  assert.deepEqual(problems, []);
+  const differences = formatImportNotes(notes).filter(({ kind }) => kind !== "unneeded" && kind !== "ineffective");
+  return {
+    yaml: printWithSources(configuration, () => undefined).replace(/\s+/g, " "),
+    differences: differences.map((each) => each.text).join("\n"),
+  };
+}
+
+describe("translated without a difference", () => {
+  const cases: readonly (readonly [name: string, text: string, present: RegExp, absent?: RegExp])[] = [
+    [
+      "a process without a weight is mandatory",
+      trackedProcess("process appd"),
+      /pgrep -x appd.*-INFINITY and: - \{ attribute: app,/,
+    ],
+    ["process quorums", trackedProcess("process appd\nquorum 2\nquorum_max 3"), /pgrep -c -x appd.*-ge 2.*-le 3/],
+    ["a script is never replaced", tracked("/srv/ready.sh"), /command: \/srv\/ready.sh/, /quorate:haproxy/],
+    ["the timeout defaults to the interval", tracked("/srv/ok.sh", "interval 3"), /patience: 3\b/],
+    ["a long timeout extends the operation's", tracked("/srv/ok.sh", "timeout 30"), /patience: 30.*timeout: 40s/],
+    ["the default script user", tracked("/srv/ok.sh"), /user: "keepalived_script root"/],
+    ["script_user", `global_defs {\nscript_user www adm\n}\n${tracked("/srv/ok.sh")}`, /user: www:adm/],
+    [
+      "a script's own user",
+      `global_defs {\nscript_user www\n}\n${tracked("/srv/ok.sh", "user root")}`,
+      /ok.sh/,
+      /user:/,
+    ],
+    [
+      "the default prefix and a label",
+      instance("", "198.18.0.8 label eth0:web"),
+      /cidr_netmask: 32, nic: eth0, label: eth0:web/,
+    ],
+    [
+      "an interface per node",
+      instance("@lb2 interface ens3"),
+      /value: lb1 \} values: \{ nic: eth0.*value: lb2 \} values: \{ nic: ens3/,
+    ],
+    [
+      "a script per node",
+      `vrrp_script chk {\n@lb1 script true\n@lb2 script false\n}\n${instance(TRACK)}`,
+      /command: "?true.*command: "?false.*VI-chk-lb1:.*VI-chk-2-lb2:/,
+    ],
+    ["VRRP's own interface is tracked", instance("", "198.18.1.1 dev eth1"), /attribute: link-eth0/],
+    ["a member's weighted script is ignored", syncGroup("", TRACK), /G-on-lb1/, /quorate:check/],
+    ["a group's weighted script counts", syncGroup(TRACK, ""), /G-chk: location: G rules: - score: 200? /],
+    ["a MASTER without a priority owns the address", instance("@lb2 state MASTER"), /node: lb2, score: 255/],
+    [
+      "a node without the instance is banned",
+      instance().replace(/^/gm, "@lb1 "),
+      /-INFINITY and: - [^-]*ne, value: lb1 \} $/,
+    ],
+    [
+      "an instance without addresses",
+      instance('notify_master "/srv/ok.sh up" www', ""),
+      /quorate:Dummy.*master: "\/srv\/ok.sh up", master_user: www/,
+    ],
+    [
+      "a notify script that starts the proxy is kept",
+      script("pidof haproxy") + instance(`${TRACK}\nnotify_master /srv/start.sh www`),
+      /start.sh/,
+      /quorate:haproxy/,
+    ],
+    [
+      "instances are paired by virtual_router_id",
+      instance("@lb2 virtual_router_id 2\npriority 150", "@lb1 198.18.0.1\n@lb2 198.18.0.2", "OWN") +
+        instance("@lb2 virtual_router_id 1\npriority 100", "@lb1 198.18.0.2\n@lb2 198.18.0.1", "OTHER", 2),
+      /OWN, node: lb1, score: 150.*OWN, node: lb2, score: 100.*OTHER, node: lb1, score: 100.*OTHER, node: lb2, score: 150/,
+    ],
+  ];
+  for (const [name, text, present, absent] of cases) {
+    test(name, () => {
+      const { yaml, differences } = importText(text);
+      assert.equal(differences, "");
+      assert.match(yaml, present);
+      if (absent) assert.doesNotMatch(yaml, absent);
+    });
+  }
+});
+
+describe("reported as a difference", () => {
+  const cases: readonly (readonly [text: string, difference: RegExp])[] = [
+    [tracked("killall -0 keepalived"), /^keepalived.conf:2:1: .*leaves out the check/],
+    [tracked("killall -0 haproxy"), /systemctl disable --now haproxy/],
+    [tracked("/srv/stop.sh"), /once nginx has been missing/],
+    [tracked("/srv/missing.sh"), /cannot find the program/],
+    [tracked("false || true"), /does not interpret the shell syntax/],
+    [
+      script("true", "weight -20") + instance(`${TRACK}\n@lb1 nopreempt`),
+      /does not move the address from lb2 \(where chk fails\) to lb1/,
+    ],
+    [instance("preempt_delay 60"), /not after a check or an interface has recovered/],
+    [instance("advert_int 10"), /token timeout/],
+    [instance("garp_master_refresh 60"), /repeats or paces its announcements/],
+    [instance("", "198.18.0.1/24 brd 198.18.0.255 noprefixroute"), /with `brd 198.18.0.255 noprefixroute`/],
+    [instance("", "fd00::1/64"), /marks it as deprecated/],
+    [instance("", "198.18.0.1\n@lb2 198.18.0.2"), /uses other addresses on this node/],
+    [instance() + instance("", "198.18.0.100", "VJ", 2), /for both VI and VJ/],
+    [instance("@lb2 virtual_router_id 2"), /virtual_router_id differs/],
+    [instance("@main priority 200"), /pass main=FILE/],
+    [`include conf.d/*.conf\n${instance()}`, /matches no file/],
+    [`global_defs {\nvrrp_strict\n}\n${instance()}`, /drops packets/],
+    [syncGroup("", "@lb2 priority 120"), /this member's own priorities/],
+  ];
+  for (const [text, difference] of cases)
+    test(difference.source, () => assert.match(importText(text).differences, difference));
+
+  test("the last of three nodes has no quorum", () => {
+    assert.match(importText(instance(), ["lb1", "lb2", "lb3"]).differences, /as long as any one node is up.*no quorum/);
+  });
+});

@@ -1,0 +1,64 @@
+/** The `notify` agent's states, arguments and users. */
+import assert from "node:assert/strict";
+import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, test } from "node:test";
+import { AgentUnderTest, type Params } from "./agent-under-test.js";
+
+const skip = process.getuid?.() === 0 ? false : "needs root";
+let agent: AgentUnderTest;
+let script: string;
+let log: string;
+
+beforeEach(() => {
+  agent = new AgentUnderTest("notify");
+  [script, log] = [join(agent.directory, "script"), join(agent.directory, "log")];
+  writeFileSync(script, `#!/bin/sh\necho "$*" >>${log}\nexit 1\n`, { mode: 0o755 });
+});
+afterEach(() => agent.dispose());
+
+async function exitCodes(actions: string, params: Params): Promise<readonly number[]> {
+  const codes = [];
+  for (const action of actions.split(" ")) codes.push((await agent.run(action, params)).rc);
+  return codes;
+}
+
+const logLines = () => readFileSync(log, "utf8").trimEnd().split("\n");
+
+test("each change of state is reported once, with keepalived's arguments", async () => {
+  const params = { any: `${script} first`, subject: "INSTANCE VI", priority: "110" };
+  const codes = await exitCodes("monitor start start promote monitor demote monitor stop stop", params);
+  assert.deepEqual(codes, [7, 0, 0, 0, 8, 0, 0, 0, 0]);
+  assert.deepEqual(
+    logLines(),
+    ["BACKUP", "MASTER", "BACKUP", "STOP"].map((state) => `first INSTANCE VI ${state} 110`),
+  );
+});
+
+test("a failing check or a missing interface turns BACKUP into FAULT", async () => {
+  const params = { backup: `${script} backup`, fault: `${script} fault`, checks: "up=1", CRM_meta_interval: "2000" };
+  const setCheck = (value: number) =>
+    writeFileSync(join(agent.directory, "state", "check-up.answers"), `${value} 0 up\n`);
+  await agent.run("start", params);
+  for (const value of [1, 0, 0, 1]) {
+    setCheck(value);
+    await agent.run("monitor", params);
+  }
+  await agent.run("monitor", { ...params, checks: "link:missing0" });
+  assert.deepEqual(logLines(), ["backup", "fault", "backup", "fault"]);
+});
+
+test("a command runs as the first user that exists", { skip }, async () => {
+  chmodSync(agent.directory, 0o1777);
+  await agent.run("start", { backup: `id -un >${log}`, backup_user: "no-such-user nobody root" });
+  assert.deepEqual(logLines(), ["nobody"]);
+});
+
+test("a script that another user can modify is not run as root", { skip }, async () => {
+  chmodSync(script, 0o777);
+  assert.deepEqual(
+    await exitCodes("start monitor promote monitor", { backup: script, master: `sh ${script}` }),
+    [0, 190, 0, 191],
+  );
+  assert.equal(existsSync(log), false);
+});
