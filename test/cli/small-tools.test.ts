@@ -160,12 +160,6 @@ exit 64
 $ cibadmin -E
 ! cibadmin: --erase deletes all resources, constraints and options; add --force to confirm
 exit 107
-$ cibadmin -R -x f.xml
-! cibadmin: --replace is not supported: use \`crm configure load replace FILE\`, which accepts YAML, crm syntax and CIB XML
-exit 3
-$ cibadmin -Q -A //nvpair
-! cibadmin: --xpath is not supported: use \`cibadmin -Q | xmllint --xpath EXPRESSION -\`
-exit 3
 `,
   );
 });
@@ -195,23 +189,26 @@ test("crm_diff", async () => {
     { daemon },
     `
 $ crm_diff -o test/fixtures/cib/web.xml -n test/fixtures/cib/web.xml
-$ crm_diff -O '<cib><configuration/></cib>' -n test/fixtures/cib/web.xml
-+ property stonith-enabled: true
-+ node lb1: attribute rack: r1
-+ primitive power (stonith:fence_ipmilan)
-+ group web (vip haproxy)
-+ primitive vip (ocf:heartbeat:IPaddr2)
-+ primitive haproxy (systemd:haproxy)
-+ clone cl-api (api)
-+ primitive api (ocf:heartbeat:nginx)
-+ constraint l-web: location web 100 on lb1
-+ constraint l-ban: location cl-api -INFINITY on lb3
-+ constraint c-web: colocation web with cl-api INFINITY
+$ crm_diff -u -O '<cib epoch="1"/>' -N '<cib epoch="2"/>'
+$ crm_diff -u -O '<cib epoch="1"><a id="1"/></cib>' -N '<cib epoch="2"><a id="2"/></cib>'
+<diff format="2">
+  <change operation="delete" path="/cib/a[@id='1']"/>
+  <change operation="create" path="/cib" position="0">
+    <a id="2"/>
+  </change>
+</diff>
+exit 1
+$ crm_diff -O '<cib/>' -p -
+! crm_diff: cannot apply the patch: the result does not match its digest, so it was made for a different CIB
 exit 1
 $ crm_diff -o test/fixtures/cib/web.xml
-! crm_diff: two CIBs are required: add --new FILE
-exit 64
+! crm_diff: two inputs are required: add --new FILE
+exit 65
+$ crm_diff -O '<cib/>' -p test/fixtures/cib/web.xml
+! crm_diff: cannot apply the patch: expected <diff format="2">; create the patch with crm_diff
+exit 1
 `,
+    '<diff format="2" digest="0"/>',
   );
 });
 

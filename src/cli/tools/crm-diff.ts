@@ -1,5 +1,5 @@
 /** `crm_diff`: writes the difference between two CIBs as an XML patch, or applies one. See crm_diff(8). */
-import type { XmlElement } from "../../formats/xml/element.js";
+import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
@@ -7,7 +7,7 @@ import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { runTool, type Tool } from "../operations/tool.js";
 import { parseXmlInput, readXmlInput } from "./cib-xml/input.js";
-import { applyCibPatch, createCibPatch } from "./cib-xml/versions.js";
+import { applyCibPatch, cibDigest, createCibPatch } from "./cib-xml/versions.js";
 
 const CRM_DIFF: Tool = {
   name: "crm_diff",
@@ -21,7 +21,7 @@ const CRM_DIFF: Tool = {
       ["-n, --new <file>", "The new CIB; - is standard input."],
       ["-N, --new-string <xml>", "The new CIB, as a string."],
       ["-p, --patch <file>", "Apply this patch to the original CIB and print the result."],
-      ["-c, --cib", "With --patch, require the original CIB to have the version that the patch was made from."],
+      ["-c, --cib", "Add a digest of the new CIB to the patch. With --patch, check the version of the original."],
       ["-u, --no-version", "Leave versions out of the patch, so that it also applies after other changes."],
     ],
   },
@@ -42,7 +42,9 @@ async function run(options: ParsedOptions): Promise<CommandOutput> {
   if (original.tag !== changed.tag)
     throw new CommandError(ExitCode.data, `cannot compare <${original.tag}> with <${changed.tag}>`);
   const patch = createCibPatch(original, changed, !options.has("no-version"));
-  return patch ? output(patch, ExitCode.error) : { lines: [], xml: [] };
+  if (!patch) return { lines: [], xml: [] };
+  const digest = options.has("cib") ? cibDigest(changed) : undefined;
+  return output(element("diff", { ...patch.attributes, digest }, patch.children), ExitCode.error);
 }
 
 function output(root: XmlElement, exitCode: number): CommandOutput {

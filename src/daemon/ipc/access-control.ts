@@ -236,10 +236,12 @@ export class AccessControl {
     const { configuration: current, version } = this.currentRevision();
     if (request.base && compareVersions(request.base, version) !== 0)
       return refused("the configuration has changed since it was read: reload it and try again", "conflict");
+    if (canWriteAll(permissions)) return { kind: "allowed", request: { ...request, base: version } };
     const shown = this.filterConfiguration(current, name, permissions);
     // Checked first, because the outcome of merging would reveal whether a guess at a hidden value is right.
     const visibleDenial = shown !== current && checkElements(name, permissions, shown, request.configuration);
     if (visibleDenial) return visibleDenial;
+    // Notes can hold any XML, which would take effect when a more privileged user writes the CIB back.
     const { xmlNotes: _, ...submitted } = request.configuration;
     const merged = threeWayMerge(shown, submitted, current);
     if (merged.kind === "conflict")
@@ -257,7 +259,7 @@ export class AccessControl {
     if (denial) return denial;
     const privileged = !canWriteCib(permissions) && privilegedChange(before, after);
     if (privileged) return denied(name, privileged, "write cib");
-    if (canWriteCib(permissions) && permissions.every(({ kind }) => kind === "write")) return undefined;
+    if (canWriteAll(permissions)) return undefined;
     const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
     const path = [...newValues.keys(), ...oldValues.keys()].find(
       (key) => oldValues.has(key) !== newValues.has(key) || !deepEqual(oldValues.get(key), newValues.get(key)),
@@ -312,6 +314,10 @@ function checkElements(
 
 function canWriteCib(permissions: readonly Permission[]): boolean {
   return accessAt(permissions, "cib") === "write";
+}
+
+function canWriteAll(permissions: readonly Permission[]): boolean {
+  return canWriteCib(permissions) && permissions.every(({ kind }) => kind === "write");
 }
 
 function canReadAll(permissions: readonly Permission[]): boolean {

@@ -1,7 +1,46 @@
 /** Generates crmsh-style XML ids for elements that have no id in the model. */
+import type { XmlElement } from "../xml/element.js";
+import { NON_UNIQUE_ID_TAGS } from "./schema.js";
 
 /** Joins the parts with `-` and replaces characters that are invalid in an XML id with `_`. */
 export function makeXmlId(...parts: readonly string[]): string {
   const joined = parts.join("-").replace(/[^-\w.]/g, "_");
   return /^[A-Za-z_]/.test(joined) ? joined : `_${joined}`;
+}
+
+/** Elements whose ids may be generated, and to which the model never refers by id. */
+const RENAMABLE_TAGS: ReadonlySet<string> = new Set([
+  ...["nvpair", "instance_attributes", "meta_attributes", "utilization", "cluster_property_set", "op"],
+  ...["rule", "expression", "date_expression", "rsc_expression", "op_expression", "duration", "date_spec"],
+  ...["resource_set", "fencing-level", "recipient"],
+]);
+
+/** Appends a number to each generated id that is already in use. A CIB with duplicate ids could not be written back. */
+export function withUniqueIds(root: XmlElement): XmlElement {
+  const allIds = new Set<string>();
+  const taken = new Set<string>();
+  let hasDuplicates = false;
+  const collect = ({ tag, attributes: { id }, children }: XmlElement): void => {
+    if (id !== undefined && !NON_UNIQUE_ID_TAGS.has(tag)) {
+      hasDuplicates ||= allIds.has(id);
+      allIds.add(id);
+      if (!RENAMABLE_TAGS.has(tag)) taken.add(id);
+    }
+    children.forEach(collect);
+  };
+  const claim = (id: string): string => {
+    let unique = id;
+    for (let suffix = 1; taken.has(unique) || (unique !== id && allIds.has(unique)); suffix++)
+      unique = `${id}-${suffix}`;
+    taken.add(unique);
+    return unique;
+  };
+  const rename = (element: XmlElement): XmlElement => {
+    const { tag, attributes } = element;
+    const { id } = attributes;
+    const renamed = id !== undefined && RENAMABLE_TAGS.has(tag) ? { ...attributes, id: claim(id) } : attributes;
+    return { ...element, attributes: renamed, children: element.children.map(rename) };
+  };
+  collect(root);
+  return hasDuplicates ? rename(root) : root;
 }

@@ -68,13 +68,13 @@ export function configurationElement(configuration: Configuration, context: Prin
   ]);
 }
 
-/** Includes the cluster nodes that have no configured attributes. */
+/** Lists all cluster nodes first, so that a node does not move when it gets its first attribute. */
 function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): readonly XmlElement[] {
-  const unconfigured = Object.keys(nodeIds).filter((name) => !Object.hasOwn(nodes, name));
-  return [
-    ...Object.entries(nodes).map(([name, node]) => printNode(name, node, nodeIds[name])),
-    ...unconfigured.map((name) => printNode(name, { attributes: {} }, nodeIds[name])),
-  ];
+  const configured = new Map(Object.entries(nodes));
+  const ids = new Map(Object.entries(nodeIds));
+  return [...new Set([...ids.keys(), ...configured.keys()])].map((name) =>
+    printNode(name, configured.get(name) ?? { attributes: {} }, ids.get(name)),
+  );
 }
 
 function printNode(name: NodeName, node: NodeConfig, nodeId: number | string | undefined): XmlElement {

@@ -56,7 +56,7 @@ const ALLOWED_CHILDREN: Readonly<Record<string, readonly string[]>> = {
 const UNCHECKED_TAGS: ReadonlySet<string> = new Set(["acls", "bundle"]);
 
 /** Exempt from the uniqueness check: node ids have their own namespace, and a reference's id names its target. */
-const NON_UNIQUE_ID_TAGS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);
+export const NON_UNIQUE_ID_TAGS: ReadonlySet<string> = new Set(["node", "resource_ref", "obj_ref"]);
 
 /** Checks the configuration and returns its elements by id. */
 export function checkStructure(configuration: XmlElement, problems: CibProblems): ReadonlyMap<string, XmlElement> {

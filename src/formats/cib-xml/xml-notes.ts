@@ -11,6 +11,7 @@ import type { XmlNote } from "../../core/cib/configuration.js";
 import type { XmlElement } from "../xml/element.js";
 import { printXmlFlat } from "../xml/printer.js";
 import { readXml } from "../xml/reader.js";
+import { withUniqueIds } from "./ids.js";
 
 /** Compares the original XML with the canonical XML. `resolve` returns the target of an `id-ref`. */
 export function computeNotes(
@@ -62,7 +63,12 @@ function childNotes(
 
 /** Returns the canonical XML with the original details restored, wherever the notes still apply. */
 export function applyNotes(root: XmlElement, notes: readonly XmlNote[]): XmlElement {
-  return notes.length === 0 ? root : new NoteApplier(notes).apply(root);
+  return withUniqueIds(notes.length === 0 ? root : new NoteApplier(notes).apply(root));
+}
+
+/** Omits enclosing groups and clones, so that a resource keeps its notes when it is moved into or out of one. */
+function lookupKey(path: string): string {
+  return path.replace(/^\/resources(?:\/(?:clone|group) [^/]+)+(?=\/(?:group|primitive) )/, "/resources");
 }
 
 class NoteApplier {
@@ -74,7 +80,7 @@ class NoteApplier {
   private readonly staleReferencePaths = new Set<string>();
 
   constructor(notes: readonly XmlNote[]) {
-    this.byPath = new Map(notes.map((note) => [note.path, note]));
+    this.byPath = new Map(notes.map((note) => [lookupKey(note.path), note]));
   }
 
   apply(root: XmlElement): XmlElement {
@@ -88,7 +94,7 @@ class NoteApplier {
 
   private applyAt(canonical: XmlElement, path: string): XmlElement {
     const childrenByKey = keyedChildren(canonical.children);
-    const note = this.byPath.get(path);
+    const note = this.noteAt(path, childrenByKey);
     const restored =
       note && !this.staleReferencePaths.has(path) && stillApplies(note, childrenByKey)
         ? applyNote(canonical, childrenByKey, note)
@@ -97,11 +103,30 @@ class NoteApplier {
     const { id, "id-ref": to } = attributes;
     if (id !== undefined) this.canonicalById.set(id, canonical);
     if (to !== undefined) this.references.push({ canonical, path, to });
+    const notedXml = new Map(note?.children?.map(({ key, xml }) => [key, xml]));
     const printedChildren = children.map(([key, child]) =>
-      childrenByKey.get(key) === child ? this.applyAt(child, `${path}/${key}`) : child,
+      childrenByKey.get(key) === child ? withIdOf(notedXml.get(key), this.applyAt(child, `${path}/${key}`)) : child,
     );
     return { ...canonical, attributes, children: printedChildren };
   }
+
+  /** Sections are independent of each other, so filling one that the original omitted keeps the rest of the note. */
+  private noteAt(path: string, childrenByKey: ReadonlyMap<string, XmlElement>): XmlNote | undefined {
+    const note = this.byPath.get(lookupKey(path));
+    if (path !== "" || !note?.without) return note;
+    return { ...note, without: note.without.filter((omitted) => isUnchanged(omitted, childrenByKey)) };
+  }
+}
+
+/** A set that was empty in the original, and is therefore only in the notes, keeps its id when it gets values. */
+function withIdOf(originalXml: string | undefined, element: XmlElement): XmlElement {
+  const id = parseElement(originalXml)?.attributes.id;
+  return id === undefined ? element : { ...element, attributes: { ...element.attributes, id } };
+}
+
+function isUnchanged(omitted: { key: string; xml: string }, childrenByKey: ReadonlyMap<string, XmlElement>): boolean {
+  const child = childrenByKey.get(omitted.key);
+  return child !== undefined && printXmlFlat(child) === omitted.xml;
 }
 
 /** A note applies if the children that the original omitted are unchanged and, for an `id-ref`, none were added. */
@@ -109,10 +134,7 @@ function stillApplies(
   { attributes = [], without = [] }: XmlNote,
   childrenByKey: ReadonlyMap<string, XmlElement>,
 ): boolean {
-  const areOmittedUnchanged = without.every(({ key, xml }) => {
-    const child = childrenByKey.get(key);
-    return child !== undefined && printXmlFlat(child) === xml;
-  });
+  const areOmittedUnchanged = without.every((omitted) => isUnchanged(omitted, childrenByKey));
   const isReference = attributes.some(({ name, written }) => name === "id-ref" && written !== undefined);
   return areOmittedUnchanged && (!isReference || childrenByKey.size === without.length);
 }
@@ -135,7 +157,7 @@ function applyNote(canonical: XmlElement, childrenByKey: ReadonlyMap<string, Xml
   const kept = [...childrenByKey].filter(([key]) => !without.has(key));
   return {
     attributes: restoreAttributes(canonical, note),
-    children: note.children ? restoreOrder(kept, note.children) : kept,
+    children: note.children ? withModelOrder(restoreOrder(kept, note.children), kept) : kept,
   };
 }
 
@@ -150,13 +172,10 @@ function restoreAttributes(canonical: XmlElement, { attributes = [] }: XmlNote):
 }
 
 /** Restores the original order. A child that was added since stays after its canonical predecessor. */
-function restoreOrder(
-  kept: readonly (readonly [string, XmlElement])[],
-  originalOrder: NonNullable<XmlNote["children"]>,
-): (readonly [string, XmlElement])[] {
+function restoreOrder(kept: readonly KeyedElement[], originalOrder: NonNullable<XmlNote["children"]>): KeyedElement[] {
   const byKey = new Map(kept);
   const originalKeys = new Set(originalOrder.map(({ key }) => key));
-  const addedByPredecessor = new Map<string | undefined, (readonly [string, XmlElement])[]>();
+  const addedByPredecessor = new Map<string | undefined, KeyedElement[]>();
   let predecessor: string | undefined;
   for (const entry of kept) {
     if (originalKeys.has(entry[0])) predecessor = entry[0];
@@ -164,11 +183,33 @@ function restoreOrder(
   }
   const result = [...(addedByPredecessor.get(undefined) ?? [])];
   for (const { key, xml } of originalOrder) {
-    const child = byKey.get(key) ?? parseElement(xml);
+    // The duplicate of a deleted parameter must not take its place.
+    const isOrphan = /^nvpair .*~\d+$/.test(key) && !byKey.has(key.replace(/~\d+$/, ""));
+    const child = byKey.get(key) ?? (isOrphan ? undefined : parseElement(xml));
     if (child) result.push([key, child]);
     result.push(...(addedByPredecessor.get(key) ?? []));
   }
   return result;
+}
+
+type KeyedElement = readonly [string, XmlElement];
+
+/**
+ * Where the model has an order of its own, as for the members of a group, that order wins. The notes then only decide
+ * how elements of different kinds are interleaved.
+ */
+function withModelOrder(restored: readonly KeyedElement[], canonical: readonly KeyedElement[]): KeyedElement[] {
+  const kindOf = ({ tag }: XmlElement) => (tag === "group" || tag === "clone" ? "primitive" : tag);
+  const queues = new Map<string, KeyedElement[]>();
+  const ordered = new Set<XmlElement>();
+  for (const entry of [...canonical].reverse()) {
+    const kind = kindOf(entry[1]);
+    if (kind === "nvpair" || kind === "node") continue;
+    if (!queues.has(kind)) queues.set(kind, []);
+    queues.get(kind)?.push(entry);
+    ordered.add(entry[1]);
+  }
+  return restored.map((entry) => (ordered.has(entry[1]) && queues.get(kindOf(entry[1]))?.pop()) || entry);
 }
 
 function parseElement(xml: string | undefined): XmlElement | undefined {

@@ -1,5 +1,5 @@
 /** Evaluates XPath 1.0 on an element tree. The libraries are large, so commands import this module on demand. */
-import { DOMImplementation, type Element, type Node } from "@xmldom/xmldom";
+import { Attr, DOMImplementation, type Element, type Node } from "@xmldom/xmldom";
 import xpath from "xpath";
 import type { XmlElement } from "./element.js";
 import type { Address } from "./tree.js";
@@ -21,11 +21,16 @@ export function selectElements(root: XmlElement, expression: string): XPathResul
   };
   append(document, root, []);
   try {
-    const result: unknown = xpath.select(expression, document as never);
-    if (!Array.isArray(result)) return { kind: "error", message: "it yields a value instead of elements" };
-    const elements = result.map((node) => node.ownerElement ?? node.documentElement ?? node);
-    return { kind: "ok", matches: [...new Set(elements)].map((node) => addresses.get(node) as Address) };
+    // The library's own sorting takes quadratic time. `addresses` is in document order already.
+    const nodeSet: unknown = xpath.parse(expression).evaluateNodeSet({ node: document as never });
+    const nodes = (nodeSet as { toUnsortedArray(): unknown[] }).toUnsortedArray();
+    const selected = new Set(nodes.map((node) => (node === document ? document.documentElement : ownerOf(node))));
+    return { kind: "ok", matches: [...addresses].flatMap(([node, address]) => (selected.has(node) ? [address] : [])) };
   } catch (error) {
     return { kind: "error", message: error instanceof Error ? error.message : String(error) };
   }
+}
+
+function ownerOf(node: unknown): unknown {
+  return node instanceof Attr ? node.ownerElement : node;
 }

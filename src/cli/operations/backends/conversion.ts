@@ -61,8 +61,8 @@ export function rebasedConfiguration(parsed: Configuration, { revision, layout }
   const text = print(exact);
   if (text === print(base)) return base;
   const { xmlNotes: _notes, ...restored } = restoreIds(exact, base);
-  const minimal = { ...restored, ...(base.xmlNotes ? { xmlNotes: base.xmlNotes } : {}) };
-  return print(minimal) === text ? minimal : exact;
+  const candidates = [base, exact].map(({ xmlNotes }) => ({ ...restored, ...(xmlNotes ? { xmlNotes } : {}) }));
+  return candidates.find((candidate) => print(candidate) === text) ?? exact;
 }
 
 /** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */

@@ -29,7 +29,6 @@ export const CHANGE_COMMANDS = [
 ] as const;
 
 type ChangeCommand = (typeof CHANGE_COMMANDS)[number];
-type CibEdit = (cib: XmlElement) => XmlElement | Promise<XmlElement>;
 
 /** In each round one of the competing writers succeeds, so this is also how many of them are certain to. */
 const MAX_ATTEMPTS = 50;
@@ -38,14 +37,17 @@ const MAX_BACKOFF_MS = 500;
 export async function changeCib(command: ChangeCommand, options: ParsedOptions, session: Session): Promise<void> {
   if ((command === "delete-all" || command === "upgrade") && !options.has("force"))
     throw new CommandError(ExitCode.unsafe, `--${command} can change the whole CIB; add --force to confirm`);
-  const edit = await prepareEdit(command, options);
+  const needsInput = !["bump", "upgrade"].includes(command) && !(command.startsWith("delete") && options.has("xpath"));
+  const input = needsInput ? await readInput(options) : undefined;
   // The input can contain passwords, so it stays out of the history.
   const scope = scopeName(options);
   const comment = `cibadmin --${command}${scope === undefined ? "" : ` --scope ${scope}`}`;
-  const isWhole = command === "replace" && scope === undefined && !options.has("xpath");
+  const isWhole = command === "replace" && input?.tag === "cib" && scope === undefined;
   for (let attempt = 1; ; attempt++) {
     const base = await session.readCibXml();
-    const edited = await edit(base.element);
+    const edited = await (input
+      ? applyInput(command, base.element, input, options)
+      : applyCommand(command, base.element, options));
     const changed = session.isLive ? withClusterAdminEpoch(edited, base.element) : edited;
     requireNotOlder(changed, base.element);
     try {
@@ -68,52 +70,32 @@ function withClusterAdminEpoch(cib: XmlElement, current: XmlElement): XmlElement
   return withAttributes(cib, { admin_epoch: current.attributes.admin_epoch });
 }
 
-async function prepareEdit(command: ChangeCommand, options: ParsedOptions): Promise<CibEdit> {
-  if (command === "bump") return (cib) => withAttributes(cib, { epoch: Number(cib.attributes.epoch ?? 0) + 1 });
-  if (command === "upgrade") return upgrade;
-  if (command.startsWith("delete") && options.has("xpath"))
-    return async (cib) => deleteAddresses(cib, (await selectTargets(cib, options)).slice(0, limitOf(command)));
-  const input = await readInput(options);
-  switch (command) {
-    case "patch":
-      return (cib) => applyCibPatch(cib, input, true);
-    case "create":
-      return (cib) => create(cib, input, options);
-    case "modify":
-      return (cib) => modify(cib, input, options);
-    case "replace":
-      return (cib) => replace(cib, input, options);
-    default:
-      return async (cib) => {
-        const [scope] = await selectTargets(cib, options);
-        return scope ? deleteElement(cib, scope, input) : cib;
-      };
+async function applyCommand(command: ChangeCommand, cib: XmlElement, options: ParsedOptions): Promise<XmlElement> {
+  if (command === "bump") return withAttributes(cib, { epoch: Number(cib.attributes.epoch ?? 0) + 1 });
+  if (command === "upgrade") return upgrade(cib);
+  const matches = await selectTargets(cib, options);
+  return deleteAddresses(cib, command === "delete-all" ? matches : matches.slice(0, 1));
+}
+
+async function applyInput(
+  command: ChangeCommand,
+  original: XmlElement,
+  input: XmlElement,
+  options: ParsedOptions,
+): Promise<XmlElement> {
+  if (command === "patch") return applyCibPatch(original, input, true);
+  if (command.startsWith("delete")) {
+    const [scope] = await selectTargets(original, options);
+    return scope ? deleteElement(original, scope, input) : original;
   }
-}
-
-function limitOf(command: ChangeCommand): number | undefined {
-  return command === "delete-all" ? undefined : 1;
-}
-
-async function create(original: XmlElement, input: XmlElement, options: ParsedOptions): Promise<XmlElement> {
-  if (scopeName(options) === undefined && !options.has("xpath"))
+  if (command === "create" && scopeName(options) === undefined && !options.has("xpath"))
     throw noSuchObject("--create needs the parent of the new element: add --scope SECTION or --xpath EXPRESSION");
   const cib = withSection(original, scopeName(options));
   const [scope] = requireMatches(await selectTargets(cib, options), options);
-  return createElement(cib, scope, sectionOf(input, options));
-}
-
-async function modify(original: XmlElement, input: XmlElement, options: ParsedOptions): Promise<XmlElement> {
-  const cib = withSection(original, scopeName(options));
-  const [scope] = requireMatches(await selectTargets(cib, options), options);
-  return modifyElement(cib, scope, sectionOf(input, options), options.has("allow-create"));
-}
-
-async function replace(original: XmlElement, input: XmlElement, options: ParsedOptions): Promise<XmlElement> {
-  const cib = withSection(original, scopeName(options));
-  const [scope] = requireMatches(await selectTargets(cib, options), options);
-  if (options.has("xpath")) return updateAt(cib, scope, () => input);
-  return replaceElement(cib, scope, sectionOf(input, options));
+  const content = sectionOf(input, options);
+  if (command === "create") return createElement(cib, scope, content);
+  if (command === "modify") return modifyElement(cib, scope, content, options.has("allow-create"));
+  return options.has("xpath") ? updateAt(cib, scope, () => content) : replaceElement(cib, scope, content);
 }
 
 /** If the input is a whole CIB, `--scope` selects the same section in it. */

@@ -2,6 +2,7 @@
  * Writes an edited CIB to a running cluster, which stores only the `<configuration>`. A change to another part is
  * refused or reported, so that it is never lost silently.
  */
+import { readNodeName } from "../../../formats/cib-xml/configuration.js";
 import { childOf, type XmlElement } from "../../../formats/xml/element.js";
 import { isSameXml } from "../../../formats/xml/tree.js";
 import { CommandError, notSupported } from "../../common/command-error.js";
@@ -33,6 +34,7 @@ export async function writeLiveCib(session: Session, cib: XmlElement, base: CibX
       "changing the status section of a running cluster",
       "use `crm_attribute --lifetime reboot` or `crm_resource --cleanup`, or add `--scope configuration`",
     );
+  checkNodeList(session, cib, base.element);
   const advancesVersion = compareCibVersions(cib, base.element) > 0;
   if (isChanged("configuration") || !advancesVersion) await session.writeCibXml(cib, base, write.comment);
   else {
@@ -42,6 +44,25 @@ export async function writeLiveCib(session: Session, cib: XmlElement, base: CibX
   if (writesStatus) session.warn("only the configuration was replaced; the cluster keeps its own status section");
   if (cib.attributes.admin_epoch !== base.element.attributes.admin_epoch)
     session.warn("admin_epoch was not changed, because the cluster assigns it; epoch was increased instead");
+}
+
+/** `<nodes>` lists the members of the cluster, so an entry without settings can be neither added nor removed. */
+function checkNodeList(session: Session, cib: XmlElement, current: XmlElement): void {
+  const sections = (root: XmlElement) => childOf(root, "configuration")?.children ?? [];
+  const nodes = (root: XmlElement) => sections(root).find(({ tag }) => tag === "nodes")?.children ?? [];
+  const onlyIn = (root: XmlElement, other: XmlElement) =>
+    nodes(root)
+      .filter(({ children }) => children.length === 0)
+      .map(readNodeName)
+      .filter((name) => !nodes(other).some((node) => readNodeName(node) === name));
+  const added = onlyIn(cib, current);
+  const names = [...added, ...onlyIn(current, cib)];
+  const advice = "use `crm cluster add NODE ADDRESSES` or `crm cluster remove NODE`";
+  const isOnlyChange = sections(cib).every(
+    (section, index) => section.tag === "nodes" || isSameXml(section, sections(current)[index]),
+  );
+  if (names.length > 0 && isOnlyChange) throw notSupported(`adding or removing ${names.join(", ")} in <nodes>`, advice);
+  if (added.length > 0) session.warn(`not members of the cluster, and left out: ${added.join(", ")}; ${advice}`);
 }
 
 function refuseUnknownParts(cib: XmlElement): void {

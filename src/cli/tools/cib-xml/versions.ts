@@ -1,7 +1,9 @@
 /** The version of a CIB, and patches that are tied to a version. */
+import { createHash } from "node:crypto";
 import { diffXml } from "../../../formats/xml/diff.js";
 import { childOf, element, type XmlElement } from "../../../formats/xml/element.js";
 import { applyPatch, PatchError } from "../../../formats/xml/patch.js";
+import { printXmlFlat } from "../../../formats/xml/printer.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
@@ -51,6 +53,9 @@ export function applyCibPatch(cib: XmlElement, patch: XmlElement, checkVersions:
     const version = childOf(patch, "version");
     if (version && checkVersions) checkPatchVersions(cib, childOf(version, "source"), childOf(version, "target"));
     const patched = applyPatch(cib, patch);
+    const { digest } = patch.attributes;
+    if (digest !== undefined && digest !== cibDigest(patched))
+      throw new PatchError("the result does not match its digest, so it was made for a different CIB");
     // A change to another attribute of <cib> repeats the version that the patch was made from.
     return version ? patched : withVersionOf(cib, patched);
   } catch (error) {
@@ -68,4 +73,15 @@ function checkPatchVersions(cib: XmlElement, source: XmlElement | undefined, tar
       ExitCode.outdated,
       "the patch does not advance the version: increase epoch in the new CIB, or use crm_diff --no-version",
     );
+}
+
+const UNDIGESTED_ATTRIBUTES = / (?:cib-last-written|update-origin|update-client|update-user|crm-debug-origin)="[^"]*"/g;
+
+/** The digest of the patched CIB that `crm_diff --cib` adds. The rule was found by comparing with crm_diff 2.1. */
+export function cibDigest(cib: XmlElement): string {
+  const text = printXmlFlat(cib)
+    .replace(UNDIGESTED_ATTRIBUTES, "")
+    .replaceAll("'", "&apos;")
+    .replaceAll("&#10;", "\\n");
+  return createHash("md5").update(text).digest("hex");
 }

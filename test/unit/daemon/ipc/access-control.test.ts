@@ -1,9 +1,16 @@
 /** The responses that users with ACLs receive, and the requests that are forwarded for them. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import {
+  parseElement,
+  rebasedConfiguration,
+  stateElement,
+} from "../../../../src/cli/operations/backends/conversion.js";
+import { createElement } from "../../../../src/cli/tools/cib-xml/edits.js";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
+import { element } from "../../../../src/formats/xml/element.js";
 import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../status/cluster-states.js";
 
 const SECRET = { ...VIP, params: { ip: "192.0.2.1", password: "secret" } };
@@ -21,11 +28,13 @@ const WITH_ACLS: Configuration = {
     { id: "mover", permissions: ["write meta:g-web:target-role", "write location:g-web"] },
     { id: "no-status", permissions: ["write cib", "deny status"] },
     { id: "almost-all", permissions: ["write cib", "deny ref:cl-api"] },
+    { id: "all", permissions: ["write cib"] },
   ],
   aclTargets: [
     { id: "joe", roles: ["reader", "mover"] },
     { id: "eve", roles: ["no-status"] },
     { id: "liz", roles: ["almost-all"] },
+    { id: "max", roles: ["all"] },
   ],
 };
 const STATE: ClusterState = clusterState({ configuration: WITH_ACLS });
@@ -136,4 +145,30 @@ test("a nodeattr permission allows setting an attribute on a node that has none 
     return new AccessControl(() => state).authorize(joe, { kind: "edit", edit, comment: "" }).kind;
   };
   assert.deepEqual([set("standby"), set("maintenance")], ["allowed", "refused"]);
+});
+
+/** Adds a constraint to the XML that the user sees, as cibadmin does, and returns the decision. */
+function addLocationAsXml(name: string, rsc: string) {
+  const seen = seenBy(name);
+  const location = element("rsc_location", { id: "new", rsc, node: "lb2", score: "+5" });
+  const cib = createElement(stateElement(seen), [0, 3], location);
+  const configuration = rebasedConfiguration(parseElement(cib).configuration, seen);
+  return access.authorize(
+    { name, isAuthenticated: true },
+    { kind: "replace-configuration", configuration, comment: "" },
+  );
+}
+
+test("writing back a filtered view as XML keeps hidden objects and passwords", () => {
+  const decision = addLocationAsXml("joe", "g-web");
+  assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration", JSON.stringify(decision));
+  const { constraints, ...rest } = decision.request.configuration;
+  assert.deepEqual({ ...rest, constraints: constraints.filter(({ id }) => id !== "new") }, WITH_ACLS);
+  assert.equal(constraints.length, 2);
+  assert.equal(addLocationAsXml("joe", "fence-lb1").kind, "refused");
+});
+
+test("only a user who may write everything can store XML notes", () => {
+  assert.match(JSON.stringify(addLocationAsXml("max", "g-web")), /"written":"\+5"/);
+  assert.doesNotMatch(JSON.stringify(addLocationAsXml("liz", "g-web")), /xmlNotes/);
 });

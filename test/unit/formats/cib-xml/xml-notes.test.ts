@@ -61,3 +61,54 @@ test("replaces an id-ref with a copy when its target changes", () => {
   assert.ok(b?.kind === "primitive");
   assert.deepEqual(b.params, { b: "1", 1: "" });
 });
+
+const PCS_STYLE = `<cib><configuration><crm_config/><nodes/><resources>
+  <group id="g">
+    <primitive id="a" class="lsb" type="a">
+      <instance_attributes id="a-set"><nvpair id="first" name="x" value="1"/><nvpair id="again" name="x" value="2"/><nvpair id="a-y" name="y" value="3"/></instance_attributes>
+      <meta_attributes id="a-empty"/>
+    </primitive>
+    <primitive id="b" class="lsb" type="b"/>
+    <meta_attributes id="g-meta"><nvpair id="g-role" name="target-role" value="Stopped"/></meta_attributes>
+  </group>
+</resources><constraints/><alerts/></configuration></cib>`;
+
+function readGroup() {
+  const configuration = readValidCib(PCS_STYLE);
+  const [group] = configuration.resources;
+  assert.ok(group?.kind === "group" && group.members[0] && group.members[1]);
+  return { configuration, group, a: group.members[0], b: group.members[1] };
+}
+
+test("notes do not undo a new order of a group's members", () => {
+  const { configuration, group, a, b } = readGroup();
+  const printed = printCib({ ...configuration, resources: [{ ...group, members: [b, a] }] });
+  assert.match(printed, /<primitive id="b".*<primitive id="a".*<meta_attributes id="g-meta"/s);
+});
+
+test("a resource keeps its ids when it leaves its group and when its empty set gets a value", () => {
+  const { configuration, a } = readGroup();
+  const printed = printCib({ ...configuration, resources: [{ ...a, meta: { priority: "1" } }] });
+  assert.match(printed, /id="a-set".*id="a-y".*<meta_attributes id="a-empty">/s);
+});
+
+test("deleting a parameter also deletes its duplicate", () => {
+  const { configuration, a } = readGroup();
+  assert.doesNotMatch(printCib({ ...configuration, resources: [{ ...a, params: { y: "3" } }] }), /name="x"/);
+});
+
+test("filling one section neither adds nor removes others", () => {
+  const printed = printCib({ ...readValidCib(PCS_STYLE), rscDefaults: { priority: "1" } });
+  const sections = [...printed.matchAll(/^ {4}<([\w-]+)/gm)].map(([, tag]) => tag);
+  assert.deepEqual(sections, ["crm_config", "nodes", "resources", "constraints", "rsc_defaults", "alerts"]);
+});
+
+test("generated ids never collide", () => {
+  const { configuration, a, b } = readGroup();
+  const resources = [
+    { ...b, params: { "x y": "1", x_y: "2" } },
+    { ...a, id: "b-instance_attributes" },
+  ];
+  const ids = readValidCib(printCib({ ...configuration, resources })).resources.map(({ id }) => id);
+  assert.deepEqual(ids, ["b", "b-instance_attributes"]);
+});
