@@ -24,7 +24,7 @@ export type AdminTask =
   | { readonly kind: "metadata"; readonly agent: string }
   | { readonly kind: "query"; readonly device: string }
   /** `node` is `*` for all nodes. */
-  | { readonly kind: "history"; readonly node: string; readonly all: boolean }
+  | { readonly kind: "history"; readonly node: string; readonly all: boolean; readonly asXml: boolean }
   | { readonly kind: "last"; readonly node: string }
   | {
       readonly kind: "validate";
@@ -106,7 +106,7 @@ const STONITH_ADMIN: ProgramSpec = {
       ["-b, --broadcast", "Ignored: every node has the same history."],
       ["-V, --verbose", "With --history: show all actions."],
       ["-q, --quiet", "Print only the requested values."],
-      ["--output-as <format>", "text (default), or xml with --validate."],
+      ["--output-as <format>", "text (default), or xml with --validate and --history."],
       VERSION_OPTION,
       HELP_OPTION,
     ],
@@ -139,7 +139,8 @@ function readTask(options: ParsedOptions): AdminTask {
     "list-targets": (device) => ({ kind: "targets-of", device }),
     metadata: () => ({ kind: "metadata", agent: readAgent(options) }),
     query: (device) => ({ kind: "query", device }),
-    history: (node) => (options.has("cleanup") ? { kind: "clear-history", node } : { kind: "history", node, all }),
+    history: (node) =>
+      options.has("cleanup") ? { kind: "clear-history", node } : { kind: "history", node, all, asXml },
     last: (node) => ({ kind: "last", node }),
     validate: () => ({ kind: "validate", agent: readAgent(options), params: readParams(options), asXml }),
     fence: (node) => ({ kind: "fence", node, action: "off", fencing }),
@@ -159,7 +160,8 @@ function readTask(options: ParsedOptions): AdminTask {
 
 function wantsXml(options: ParsedOptions): boolean {
   const format = options.get("output-as") ?? "text";
-  if (format === "text" || (format === "xml" && options.has("validate"))) return format === "xml";
+  const hasXml = options.has("validate") || (options.has("history") && !options.has("cleanup"));
+  if (format === "text" || (format === "xml" && hasXml)) return format === "xml";
   throw notSupported("--output-as", "use `crm_mon --output-as json`");
 }
 

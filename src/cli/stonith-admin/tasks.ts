@@ -17,6 +17,7 @@ import { formatDate } from "../../status/text/date.js";
 import { fencingLines } from "../../status/text/fencing-lines.js";
 import { plainText } from "../../status/text/lines.js";
 import { commandXml, resultXml } from "../../status/xml/envelope.js";
+import { fencingXml } from "../../status/xml/history-xml.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
@@ -49,7 +50,7 @@ export async function runTask(session: Session, { task, timeoutMs, quiet }: Admi
       return ExitCode.ok;
     case "history":
       session.refuseFile();
-      return printHistory(session, task.node, task.all, quiet);
+      return printHistory(session, task, quiet);
     case "last":
       session.refuseFile();
       return printLastFencing(session, task.node, quiet);
@@ -168,9 +169,19 @@ async function validate(
 
 // ---- history ----
 
-async function printHistory(session: Session, name: string, all: boolean, quiet: boolean): Promise<number> {
+async function printHistory(
+  session: Session,
+  { node: name, all, asXml }: Extract<AdminTask, { kind: "history" }>,
+  quiet: boolean,
+): Promise<number> {
   const state = await session.state();
   const onlyNode = name === "*" ? undefined : requireNode(state, name);
+  if (asXml) {
+    const { children } = fencingXml(buildStatusModel(state, Date.now()), { ...DEFAULT_DISPLAY, onlyNode });
+    const list = element("list", { name: "fencing history", count: children.length }, children);
+    session.print([resultXml(`stonith_admin --history ${name}`, [list], { code: ExitCode.ok, message: "OK" })]);
+    return ExitCode.ok;
+  }
   if (quiet) {
     const records = state.status.fencing.filter(({ target }) => onlyNode === undefined || target === onlyNode);
     session.print(records.map(({ time }) => String(Math.floor(time / 1000))));

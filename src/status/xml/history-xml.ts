@@ -86,6 +86,7 @@ function fenceEventXml({ state, delegate, action, target, origin, time, reason }
   const atSignIndex = origin.lastIndexOf("@");
   return element("fence_event", {
     status: state === "succeeded" ? "success" : state,
+    "extended-status": state === "pending" ? state : undefined,
     "exit-reason": reason || undefined,
     delegate: delegate || undefined,
     action,

@@ -26,10 +26,10 @@ test("the options select the mode and the interval", () => {
 test("deprecated options are equivalent to their replacements", () => {
   const pairs: readonly (readonly [string, string])[] = [
     ["-h status.html", "--output-as=html --output-to=status.html"],
-    ["-X", "--output-as=xml"],
     ["-N", "--output-as=text"],
   ];
   for (const [older, newer] of pairs) assert.deepEqual(parseMonLine(older), parseMonLine(newer), older);
+  assert.deepEqual(parseMonLine("-X"), { ...parseMonLine("--output-as=xml"), form: "legacy-xml" });
   assert.match(formatHelp(CRM_MON_PROGRAM), /--as-xml/);
 });
 
