@@ -85,7 +85,7 @@ await inLab(import.meta.url, () => {
     const nodes = [cs1, cs2].map(({ name, address }, index) => {
       return `node {\n name: ${name}\n nodeid: ${index + 1}\n ring0_addr: ${address}\n }\n`;
     });
-    const text = `totem {\n cluster_name: web\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n two_node: 1\n}\n`;
+    const text = `totem {\n cluster_name: web\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n provider: corosync_votequorum\n two_node: 1\n}\n`;
     writeFileSync(join(cs1.disk, "corosync.conf"), text);
     await crm(cs1, "configure", "import", join(cs1.disk, "corosync.conf"), "--apply");
     const secondImport = await cs1.run(

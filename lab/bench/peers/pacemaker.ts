@@ -22,7 +22,7 @@ const POLL_MS = 200;
 const CRMSH = "/usr/sbin/crm";
 
 /** Gives the node its own shared memory, state and logs, initialised from the host's directories at first boot. */
-const MOUNT_SCRIPT = `
+export const MOUNT_SCRIPT = `
 mount -t tmpfs tmpfs /dev/shm || exit 1
 for folder in lib/pacemaker lib/corosync log/pacemaker; do
   [ -d "$0/$folder" ] || { mkdir -p "$0/\${folder%/*}" && cp -a "/var/$folder" "$0/$folder"; } || exit 1
@@ -30,7 +30,7 @@ for folder in lib/pacemaker lib/corosync log/pacemaker; do
 done
 `;
 /** corosync daemonises only when it is ready, so Pacemaker can start right after it. */
-const START_DAEMONS = 'corosync && exec pacemakerd >"$0/pacemakerd.log" 2>&1';
+export const START_DAEMONS = 'corosync && exec pacemakerd >"$0/pacemakerd.log" 2>&1';
 
 export class Pacemaker implements ClusterManager {
   readonly machines: readonly Machine[];
@@ -141,7 +141,7 @@ function isOnline(status: string, name: string): boolean {
   return ['online="true"', 'pending="false"', 'unclean="false"'].every((attribute) => node.includes(attribute));
 }
 
-function corosyncConf(machines: readonly Machine[], profile: Profile): string {
+export function corosyncConf(machines: readonly Machine[], profile: Profile): string {
   const nodes = machines.map(({ name, address }, index) => {
     return `  node {\n    name: ${name}\n    nodeid: ${index + 1}\n    ring0_addr: ${address}\n  }`;
   });

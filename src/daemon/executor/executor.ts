@@ -18,6 +18,7 @@
  * before the operation's result (handover-files.ts).
  */
 
+import { shareAgentState } from "./shared-agent-state.js";
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
@@ -182,6 +183,7 @@ export class Executor {
 
   private prepareDirectories(): void {
     const { temporary, watch, handoverData, persistent } = this.directories;
+    this.bestEffort("share the agents' state with Pacemaker", () => shareAgentState(temporary));
     this.bestEffort("create the agents' directories", () => {
       // Services that third-party agents start as other users read their files from HA_RSCTMP.
       mkdirSync(temporary, { recursive: true, mode: 0o755 });

@@ -21,7 +21,7 @@ set -e
 mountpoint -q "$0" || mount -n -t tmpfs -o size=128m,mode=700,nosuid,nodev quorate "$0"
 for directory; do
   ! mountpoint -q "$directory" || continue
-  cp -aT "$directory" "$0/\${directory##*/}"
+  cp -aT "$directory/." "$0/\${directory##*/}"
   mount -n --bind "$0/\${directory##*/}" "$directory"
 done
 `;

@@ -1,5 +1,6 @@
 /**
- * Translates corosync.conf(5) to quorate.yaml: the nodes and their links, the quorum options and the token timeout.
+ * Translates corosync.conf(5) to quorate.yaml: the nodes and their links, the quorum options and the token timeout. Where
+ * the file is silent, corosync's defaults apply. keys.ts lists the keys that are not translated.
  *
  * The output is validated by the quorate.yaml parser, and its errors are mapped back to lines of corosync.conf.
  */
@@ -8,8 +9,8 @@ import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import { readQuorumOptions } from "../../core/cib/options/quorum-options.js";
 import type { Path } from "../../core/cib/path.js";
 import { parseIpAddress } from "../../core/model/ip-address.js";
-import { nearestName } from "../../core/model/nearest-name.js";
-import { defined } from "../common/defined.js";
+import { MAX_TOKEN_MS, MIN_TOKEN_MS, TIMING_PROFILES } from "../../core/model/timing.js";
+import { maxWitnessVotes } from "../../core/quorum/quorum.js";
 import type { ImportNote } from "../common/import-notes.js";
 import {
   createProblemList,
@@ -23,9 +24,11 @@ import {
 import { addSourceComments } from "../common/source-comments.js";
 import { SourceMap } from "../common/source-map.js";
 import { readYaml, type YamlItem } from "../common/yaml-item.js";
-import { DEFAULT_PORT, DEFAULT_TOKEN_MS } from "../node-config/quorate-config.js";
+import { DEFAULT_PORT } from "../node-config/quorate-config.js";
 import { parseQuorateYaml } from "../node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../node-config/quorate-yaml-printer.js";
+import { isTranslated, type KeyNote, untranslatedKeys } from "./keys.js";
+import { type CorosyncEntry, entriesOf, findSections, readSections, type Section } from "./sections.js";
 
 export interface ImportedMembership {
   /** The quorate.yaml, with a comment on each line that names its source. Empty if there are problems. */
@@ -34,11 +37,13 @@ export interface ImportedMembership {
   readonly notes: readonly ImportNote[];
 }
 
-/** `resolveHost` returns the address of a host name, or undefined if it is unknown. */
+/** All addresses of a host name; none if it is unknown. */
+export type ResolveHost = (name: string) => readonly string[];
+
 export function importCorosync(
   text: string,
   file: string,
-  resolveHost: (name: string) => string | undefined,
+  resolveHost: ResolveHost,
 ): ImportedMembership {
   const { problems, report } = createProblemList(file);
   const translator = new CorosyncTranslator(file, report, resolveHost);
@@ -75,119 +80,45 @@ function recordKeys(item: YamlItem, path: Path, yamlPositions: SourceMap): void 
   for (const [index, listItem] of items.entries()) recordKeys(listItem, [...path, String(index)], yamlPositions);
 }
 
-// ---- parsing ----
-
-interface CorosyncEntry {
-  readonly key: string;
-  readonly value: string;
-  readonly at: Position;
-}
-
-interface Section {
-  readonly name: string;
-  readonly at: Position;
-  readonly entries: CorosyncEntry[];
-  readonly sections: Section[];
-}
-
-function readSections(text: string, report: ReportProblem): Section {
-  const root: Section = { name: "", at: START_OF_FILE, entries: [], sections: [] };
-  const openSections = [root];
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
-    const at = { line: index + 1, column: line.search(/\S/) + 1 };
-    const trimmed = line.trim();
-    const [, section] = /^([^\s:{}]+)\s*\{$/.exec(trimmed) ?? [];
-    const [, key, value = ""] = /^([^\s:{}]+)\s*:\s*(.*)$/.exec(trimmed) ?? [];
-    const current = openSections.at(-1) ?? root;
-    if (trimmed === "" || trimmed.startsWith("#")) continue;
-    if (section !== undefined) {
-      const subsection = { name: section, at, entries: [], sections: [] };
-      current.sections.push(subsection);
-      openSections.push(subsection);
-    } else if (key !== undefined) current.entries.push({ key, value, at });
-    else if (trimmed !== "}") report(at, `${quoted(trimmed)} must be \`key: value\`, \`section {\` or \`}\``);
-    else if (openSections.length > 1) openSections.pop();
-    else report(at, "unmatched }: no section is open");
-  }
-  for (const { name, at } of openSections.slice(1)) report(at, `the section ${name} is never closed: a } is missing`);
-  return root;
-}
-
-// ---- translation ----
-
-/** Keys that are not imported, with the reason, by section. `readQuorumOptions` handles the other keys of `quorum`. */
-const UNNEEDED_KEYS: Readonly<Record<string, readonly (readonly [keys: string, reason: string])[]>> = {
-  totem: [
-    [
-      "version config_version transport ip_version clear_node_high_bit block_unlisted_ips",
-      "not needed: Quorate has one transport and numbers its revisions automatically",
-    ],
-    [
-      "secauth crypto_model crypto_hash crypto_cipher keyfile key",
-      "not needed: messages are always encrypted with the key in /etc/quorate/key",
-    ],
-    [
-      "token_warning token_coefficient token_retransmit hold token_retransmits_before_loss_const join send_join consensus merge downcheck " +
-        "fail_recv_const seqno_unchanged_const heartbeat_failures_allowed max_network_delay window_size max_messages miss_count_const netmtu " +
-        "knet_mtu knet_pmtud_interval knet_compression_model knet_compression_threshold knet_compression_level cancel_token_hold_on_retransmit",
-      "not needed: protocol timing is derived from `token`",
-    ],
-  ],
-  interface: [
-    [
-      "ringnumber linknumber bindnetaddr broadcast mcastaddr ttl knet_link_priority knet_ping_interval knet_ping_timeout " +
-        "knet_ping_precision knet_pong_count knet_transport",
-      "not needed: links are defined by the nodes' addresses and monitored automatically",
-    ],
-  ],
-  quorum: [["provider", "not needed: votequorum is built in"]],
-  device: [["model votes timeout sync_timeout", "not needed: the witness's votes and timeouts are set automatically"]],
-};
-const IMPORTED_KEYS: Readonly<Record<string, readonly string[]>> = {
-  totem: ["cluster_name", "token", "link_mode", "rrp_mode"],
-  interface: ["mcastport"],
-  node: ["name", "nodeid", "quorum_votes"],
-  net: ["host", "port", "algorithm", "tie_breaker", "tls"],
-};
-const UNNEEDED_SECTIONS: Readonly<Record<string, string>> = {
-  logging: "not needed: quorated logs JSON lines to standard error; set the level with `log` in quorate.yaml",
-  system: "not needed: quorated configures its own process",
-  resources: "not needed: configure a watchdog with `watchdog` in quorate.yaml",
-  service: "not needed: Quorate is a single daemon",
-  nozzle: "ignored: Quorate has no nozzle device",
-  uidgid: "not needed: members of the group haclient may change the cluster",
-};
 const WITNESS_OPTIONS: Readonly<Record<string, string>> = {
   ...{ host: "witness", port: "witness_port", algorithm: "witness_algorithm", tie_breaker: "witness_tie_breaker" },
 };
 
+/** The defaults of corosync 3.1. */
+const COROSYNC_TOKEN_MS = 3000;
+const COROSYNC_TOKEN_COEFFICIENT_MS = 650;
+
+type Entries = ReadonlyMap<string, CorosyncEntry>;
+
 class CorosyncTranslator {
   readonly sourceMap = new SourceMap();
   readonly notes: ImportNote[] = [];
+  /** The address families to look up, in order of preference: `6-4`, `4`... */
+  private families = "";
 
   constructor(
     private readonly file: string,
     private readonly report: ReportProblem,
-    private readonly resolveHost: (name: string) => string | undefined,
+    private readonly resolveHost: ResolveHost,
   ) {}
 
   print(root: Section): string {
-    for (const { name, at } of root.sections) {
-      const reason = UNNEEDED_SECTIONS[name];
-      if (reason !== undefined) this.addNote("unneeded", at, name, reason);
-      else if (!["totem", "nodelist", "quorum"].includes(name))
-        this.noteUnknown(at, name, Object.keys(UNNEEDED_SECTIONS));
-    }
-    const totem = this.readEntries(findSections(root, "totem"), "totem");
-    const port = this.readEntries(findSections(root, "totem", "interface"), "interface").get("mcastport");
-    const nodes = this.readNodes(findSections(root, "nodelist", "node"), root);
-    const mode = totem.get("link_mode") ?? totem.get("rrp_mode");
+    for (const note of untranslatedKeys(root)) this.addNote(note);
+    const totemSections = findSections(root, "totem");
+    const totem = entriesOf(totemSections);
+    const { at } = totemSections[0] ?? root;
+    this.families = totem.get("ip_version")?.value.replace("ipv", "") ?? (totem.get("transport")?.value === "udp" ? "4" : "6-4");
+    const linkMode = this.readLinkMode(totem.get("link_mode") ?? totem.get("rrp_mode"));
+    const interfaces = this.readInterfaces(root);
+    const links = this.orderLinks(root, linkMode === "passive" ? interfaces : new Map());
+    const nodes = this.readNodes(root, links);
+    const tokenMs = this.readToken(totem, at, Object.keys(nodes).length);
     return printQuorateYaml({
       cluster: this.importValue(["cluster"], totem.get("cluster_name")) ?? "cluster",
-      tokenMs: this.readNumber(["token"], totem.get("token")) ?? DEFAULT_TOKEN_MS,
-      port: this.readNumber(["port"], port) ?? DEFAULT_PORT,
-      linkMode: this.importValue(["link_mode"], mode) === "active" ? "active" : "passive",
-      membership: { nodes, quorum: this.readQuorum(root, nodes) },
+      tokenMs,
+      port: this.readPort(links, interfaces, at),
+      linkMode,
+      membership: { nodes, quorum: this.readQuorum(root, nodes, tokenMs) },
     });
   }
 
@@ -197,34 +128,107 @@ class CorosyncTranslator {
     return this.sourceMap.find(path ?? []);
   }
 
+  // ---- timing and links ----
+
+  /** The timeout that corosync really uses, which grows with every node after the second. */
+  private readToken(totem: Entries, totemAt: Position, nodeCount: number): number {
+    const at = totem.get("token")?.at ?? totemAt;
+    this.sourceMap.record(["token"], at);
+    const configuredMs = this.readNumber(totem.get("token"));
+    const coefficientMs = this.readNumber(totem.get("token_coefficient")) ?? COROSYNC_TOKEN_COEFFICIENT_MS;
+    const effectiveMs = (configuredMs ?? COROSYNC_TOKEN_MS) + Math.max(0, nodeCount - 2) * coefficientMs;
+    const tokenMs = Math.min(MAX_TOKEN_MS, Math.max(MIN_TOKEN_MS, effectiveMs));
+    const waits = `corosync waits ${effectiveMs} ms with ${nodeCount} nodes`;
+    if (tokenMs !== effectiveMs)
+      this.addNote({ kind: "unsupported", at, subject: "token", message: `${waits}, but Quorate's limit is ${tokenMs} ms` });
+    else if (tokenMs !== configuredMs)
+      this.addNote({ kind: "unneeded", at, subject: "token", message: `${waits}, and so will Quorate; \`crm cluster timing\` changes that` });
+    return tokenMs;
+  }
+
+  private readLinkMode(entry: CorosyncEntry | undefined): "active" | "passive" {
+    const mode = this.importValue(["link_mode"], entry);
+    if (!entry || mode === "passive" || mode === "none") return "passive";
+    if (mode === "rr")
+      this.addNote({ kind: "unsupported", at: entry.at, subject: entry.key, message: "Quorate does not alternate between links: using active" });
+    else if (mode !== "active") this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be passive, active or rr`);
+    return "active";
+  }
+
+  /** The `interface` sections by link number. */
+  private readInterfaces(root: Section): ReadonlyMap<number, Entries> {
+    const interfaces = findSections(root, "totem", "interface").map((section) => entriesOf([section]));
+    return new Map(interfaces.map((each) => [this.readNumber(each.get("linknumber") ?? each.get("ringnumber")) ?? 0, each]));
+  }
+
+  /** The link numbers in use. Quorate prefers the first link, and knet the one with the highest priority. */
+  private orderLinks(root: Section, interfaces: ReadonlyMap<number, Entries>): readonly number[] {
+    const keys = [...entriesOf(findSections(root, "nodelist", "node")).keys()];
+    const links = keys.flatMap((key) => /^ring(\d)_addr$/.exec(key)?.[1] ?? []).map(Number).sort();
+    const entryOf = (link: number) => interfaces.get(link)?.get("knet_link_priority");
+    const priorities = new Map(links.map((link) => [link, this.readNumber(entryOf(link)) ?? 1]));
+    const ordered = links.toSorted((a, b) => (priorities.get(b) ?? 0) - (priorities.get(a) ?? 0));
+    const entry = ordered.map(entryOf).find(Boolean);
+    if (entry && ordered.join() !== links.join()) {
+      const message = `links are renumbered in order of priority: the addresses are those of links ${ordered.join(", ")}`;
+      this.addNote({ kind: "unneeded", at: entry.at, subject: entry.key, message });
+    }
+    return ordered;
+  }
+
+  private readPort(links: readonly number[], interfaces: ReadonlyMap<number, Entries>, totemAt: Position): number {
+    const [first, ...others] = links.flatMap((link) => interfaces.get(link)?.get("mcastport") ?? []);
+    this.importValue(["port"], first);
+    const port = this.readNumber(first) ?? DEFAULT_PORT;
+    for (const { at, key } of others.filter(({ value }) => value !== first?.value))
+      this.addNote({ kind: "unsupported", at, subject: key, message: `all links use one port: ${port}` });
+    const message = `the firewall must allow port ${port} on every link, for TCP as well as UDP`;
+    this.addNote({ kind: "unneeded", at: first?.at ?? totemAt, subject: "port", message });
+    return port;
+  }
+
   // ---- nodes ----
 
-  private readNodes(nodes: readonly Section[], root: Section): MembershipConfig["nodes"] {
-    if (nodes.length === 0) {
+  private readNodes(root: Section, links: readonly number[]): MembershipConfig["nodes"] {
+    const sections = findSections(root, "nodelist", "node");
+    if (sections.length === 0) {
       const [nodelist = root] = findSections(root, "nodelist");
       const remedy = "run `crm cluster init` on the first node and `crm cluster join` on the others";
       this.report(nodelist.at, `the file lists no nodes, and multicast discovery is not supported: ${remedy}`);
     }
     for (const { at } of findSections(root, "nodelist")) this.sourceMap.record(["nodes"], at);
-    return Object.fromEntries(nodes.map((node, index) => this.readNode(node, index)));
+    const nodes = sections.map((section, index) => this.readNode(section, index, links));
+    for (const [index, [name]] of nodes.entries()) {
+      if (nodes.findIndex(([other]) => other === name) < index)
+        this.report(sections[index]?.at ?? root.at, `another node is already named ${quoted(name)}`);
+    }
+    // quorate.yaml lists the nodes by id.
+    const byId = nodes.map(([, { id }], index) => ({ id, index })).sort((a, b) => a.id - b.id);
+    for (const [position, { index }] of byId.entries()) this.sourceMap.record(["nodes", String(position)], sections[index]?.at ?? root.at);
+    return Object.fromEntries(nodes);
   }
 
-  private readNode(section: Section, index: number): readonly [string, MembershipConfig["nodes"][string]] {
-    const entries = this.readEntries([section], "node", /^ring\d+_addr$/);
-    const links = [...entries.keys()].filter((key) => key.startsWith("ring")).sort();
-    const addresses = links.flatMap((key) => this.resolveAddress(entries.get(key)) ?? []);
-    if (links.length === 0) this.report(section.at, "the node has no address: ring0_addr is missing");
-    const firstAddress = entries.get("ring0_addr")?.value ?? "";
-    const id = Number(entries.get("nodeid")?.value ?? index + 1);
-    const name =
-      entries.get("name")?.value ?? (parseIpAddress(firstAddress) || firstAddress === "" ? `node${id}` : firstAddress);
-    this.sourceMap.record(["nodes", String(index)], section.at);
-    return [name, { id, addresses, votes: Number(entries.get("quorum_votes")?.value ?? 1) }];
+  private readNode(section: Section, index: number, links: readonly number[]): readonly [string, MembershipConfig["nodes"][string]] {
+    const entries = entriesOf([section]);
+    const assume = (message: string) => this.addNote({ kind: "assumed", at: section.at, subject: "node", message });
+    const addresses = (links.length > 0 ? links : [0]).flatMap((link) => {
+      const entry = entries.get(`ring${link}_addr`);
+      if (!entry) this.report(section.at, `the node has no address on link ${link}: ring${link}_addr is missing`);
+      return this.resolveAddress(entry, this.families) ?? [];
+    });
+    const id = this.readNumber(entries.get("nodeid")) ?? index + 1;
+    if (!entries.has("nodeid")) assume(`corosync derives its id from its address; using ${id}, which may change tie-breaking`);
+    const host = entries.get("ring0_addr")?.value;
+    const name = entries.get("name")?.value ?? (host === undefined || parseIpAddress(host) ? undefined : host);
+    if (name === undefined)
+      assume(`it has no name, so Pacemaker uses its \`uname -n\`; add that as \`name:\`, or it will be called node${id} and the CIB will not match`);
+    return [name ?? `node${id}`, { id, addresses, votes: this.readNumber(entries.get("quorum_votes")) ?? 1 }];
   }
 
-  private resolveAddress(entry: CorosyncEntry | undefined): string | undefined {
+  private resolveAddress(entry: CorosyncEntry | undefined, families: string): string | undefined {
     if (!entry || parseIpAddress(entry.value)) return entry?.value;
-    const address = this.resolveHost(entry.value);
+    const addresses = this.resolveHost(entry.value);
+    const [address] = families.split("-").flatMap((family) => addresses.filter((each) => each.includes(":") === (family === "6")));
     if (address === undefined)
       this.report(entry.at, `${quoted(entry.value)} is neither an IP address nor a resolvable host name`);
     return address;
@@ -232,33 +236,39 @@ class CorosyncTranslator {
 
   // ---- quorum ----
 
-  private readQuorum(root: Section, nodes: MembershipConfig["nodes"]): MembershipConfig["quorum"] {
-    const options = new Map([
-      ...findSections(root, "quorum").flatMap(({ entries }) => entries.map((entry) => [entry.key, entry] as const)),
-      ...this.readWitness(root),
-    ]);
-    options.delete("provider");
-    for (const { at } of findSections(root, "quorum")) this.sourceMap.record(["quorum"], at);
+  private readQuorum(root: Section, nodes: MembershipConfig["nodes"], tokenMs: number): MembershipConfig["quorum"] {
+    const sections = findSections(root, "quorum");
+    const entries = entriesOf(sections);
+    if (!entries.has("provider")) {
+      const message = "no provider is set, so corosync does not compute quorum, but Quorate always does";
+      this.addNote({ kind: "unsupported", at: (sections[0] ?? root).at, subject: "quorum", message });
+    }
+    const options = new Map([...[...entries].filter(([key]) => key !== "provider" && isTranslated("quorum", key)), ...this.readWitness(root, tokenMs)]);
+    for (const { at } of sections) this.sourceMap.record(["quorum"], at);
     for (const [name, entry] of options) this.importValue(["quorum", name], entry);
     const values: Values = Object.fromEntries([...options].map(([name, { value }]) => [name, value]));
-    const { options: quorumOptions, problems: quorumProblems } = readQuorumOptions(values, nodes);
-    for (const { option, message, hint } of quorumProblems)
-      this.report(options.get(option)?.at ?? START_OF_FILE, message, hint);
-    return quorumOptions;
+    const { options: quorum, problems } = readQuorumOptions(values, nodes);
+    for (const { option, message, hint } of problems) this.report(options.get(option)?.at ?? START_OF_FILE, message, hint);
+    const votes = entriesOf(findSections(root, "quorum", "device")).get("votes");
+    const witnessVotes = maxWitnessVotes({ nodes, quorum });
+    if (votes && quorum.witness && this.readNumber(votes) !== witnessVotes)
+      this.addNote({ kind: "unsupported", at: votes.at, subject: "votes", message: `the algorithm determines the witness's votes: ${witnessVotes}` });
+    return quorum;
   }
 
-  private readWitness(root: Section): ReadonlyMap<string, CorosyncEntry> {
-    this.readEntries(findSections(root, "quorum", "device"), "device");
-    const net = this.readEntries(findSections(root, "quorum", "device", "net"), "net");
+  private readWitness(root: Section, tokenMs: number): Entries {
+    const devices = findSections(root, "quorum", "device");
+    const model = entriesOf(devices).get("model");
+    const net = entriesOf(findSections(root, "quorum", "device", "net"));
     const host = net.get("host");
+    if (model && model.value !== "net") this.report(model.at, `model is ${quoted(model.value)}, but must be net`);
+    else if (model && !host) this.report(model.at, "the quorum device has no address: net.host is missing");
     if (!host) return new Map();
-    this.addNote(
-      "unsupported",
-      host.at,
-      `host: ${host.value}`,
-      "Quorate cannot use corosync-qnetd: run quorate-witness on this host instead",
-    );
-    const value = this.resolveAddress(host) ?? host.value;
+    const lease = tokenMs > TIMING_PROFILES.relaxed ? `, with a longest_lease of at least ${3 * tokenMs}ms` : "";
+    const message = `Quorate cannot use corosync-qnetd: run quorate-witness on this host instead${lease}`;
+    this.addNote({ kind: "unsupported", at: host.at, subject: `host: ${host.value}`, message });
+    const forced = net.get("force_ip_version")?.value ?? "0";
+    const value = this.resolveAddress(host, forced === "0" ? "6-4" : forced) ?? host.value;
     const witnessOptions = [...net].flatMap(([key, entry]) =>
       WITNESS_OPTIONS[key] === undefined ? [] : [[WITNESS_OPTIONS[key], entry] as const],
     );
@@ -267,50 +277,19 @@ class CorosyncTranslator {
 
   // ---- entries ----
 
-  /** Returns the sections' entries by key, and adds a note for each one that is not imported. */
-  private readEntries(
-    sections: readonly Section[],
-    name: string,
-    pattern?: RegExp,
-  ): ReadonlyMap<string, CorosyncEntry> {
-    const importedKeys = IMPORTED_KEYS[name] ?? [];
-    const unneeded = UNNEEDED_KEYS[name] ?? [];
-    const entries = sections.flatMap((section) => section.entries);
-    for (const { key, at } of entries) {
-      const reason = unneeded.find(([keys]) => keys.split(" ").includes(key))?.[1];
-      if (reason !== undefined) this.addNote("unneeded", at, key, reason);
-      else if (!importedKeys.includes(key) && !pattern?.test(key))
-        this.noteUnknown(at, key, [...importedKeys, ...unneeded.flatMap(([keys]) => keys.split(" "))]);
-    }
-    return new Map(entries.map((entry) => [entry.key, entry]));
-  }
-
   private importValue(path: Path, entry: CorosyncEntry | undefined): string | undefined {
     if (entry) this.sourceMap.record(path, entry.at);
     return entry?.value;
   }
 
-  private readNumber(path: Path, entry: CorosyncEntry | undefined): number | undefined {
-    const text = this.importValue(path, entry);
-    if (entry === undefined || text === undefined) return undefined;
-    if (/^\d{1,9}$/.test(text)) return Number(text);
-    this.report(entry.at, `${entry.key} is ${quoted(text)}, but must be a whole number`);
+  private readNumber(entry: CorosyncEntry | undefined): number | undefined {
+    if (entry === undefined) return undefined;
+    if (/^\d{1,10}$/.test(entry.value)) return Number(entry.value);
+    this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be a whole number`);
     return undefined;
   }
 
-  private noteUnknown(at: Position, name: string, validNames: readonly string[]): void {
-    const hint = nearestName(name, validNames);
-    const note = { at: { file: this.file, ...at }, subject: name, message: "not a corosync.conf(5) setting; ignored" };
-    this.notes.push({ kind: "unknown", ...note, ...defined({ hint }) });
+  private addNote({ at, ...note }: KeyNote): void {
+    this.notes.push({ ...note, at: { file: this.file, ...at } });
   }
-
-  private addNote(kind: ImportNote["kind"], at: Position, subject: string, message: string): void {
-    this.notes.push({ kind, at: { file: this.file, ...at }, subject, message });
-  }
-}
-
-function findSections(section: Section, ...names: readonly string[]): readonly Section[] {
-  const [name, ...rest] = names;
-  if (name === undefined) return [section];
-  return section.sections.flatMap((child) => (child.name === name ? findSections(child, ...rest) : []));
 }

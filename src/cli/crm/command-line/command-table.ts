@@ -46,7 +46,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     ),
     delete: ["rm"],
     ...withoutAliases(
-      "show edit verify commit refresh upgrade schema validate-all load save simulate ptest filter graph",
+      "show edit verify commit refresh upgrade schema validate-all load save export simulate ptest filter graph",
     ),
     ...withoutAliases("rsctest template xml plan apply history diff rollback import"),
   },

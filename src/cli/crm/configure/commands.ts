@@ -17,7 +17,7 @@ import { getProperty, type OptionKeyword, runOptionsCommand } from "./options.js
 import { deleteObjects, erase, rename } from "./removal.js";
 import { diff, rollback } from "./revisions.js";
 import { set } from "./set.js";
-import { save, show } from "./show.js";
+import { exportCib, save, show } from "./show.js";
 
 const RESOURCE_SETTINGS_SYNTAX =
   "[params NAME=VALUE...] [meta NAME=VALUE...] [op NAME interval=TIME timeout=TIME...]...";
@@ -133,6 +133,11 @@ export const CONFIGURE: Commands = {
     arguments: "<arguments...>",
     summary: "Save the configuration, including passwords, to a file. Takes the filters of `show`, then FILE.",
     run: save,
+  },
+  export: {
+    arguments: "<file>",
+    summary: "Save the configuration as a CIB for Pacemaker 2.1. Options that only Quorate has are dropped with a warning.",
+    run: exportCib,
   },
   edit: {
     arguments: "[filters...]",

@@ -112,7 +112,7 @@ async function importMembership(call: Invocation, files: readonly InputFile[]): 
   const addresses = await resolveAddresses(
     [...text.matchAll(/^\s*(?:ring\d+_addr|host)\s*:\s*(\S+)/gm)].map(([, name = ""]) => name),
   );
-  const imported = importCorosync(text, file, (name) => addresses.get(name));
+  const imported = importCorosync(text, file, (name) => addresses.get(name) ?? []);
   checkProblems(session, imported.problems);
   printNotes(session, imported.notes);
   if (call.options.apply) {
@@ -125,14 +125,14 @@ async function importMembership(call: Invocation, files: readonly InputFile[]): 
   return ExitCode.ok;
 }
 
-async function resolveAddresses(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+async function resolveAddresses(names: readonly string[]): Promise<ReadonlyMap<string, readonly string[]>> {
   const addressEntries = await Promise.all(
     names.map(async (name) => {
-      const address = await lookup(name).catch(() => undefined);
-      return address ? [[name, address.address] as const] : [];
+      const addresses = await lookup(name, { all: true }).catch(() => []);
+      return [name, addresses.map(({ address }) => address)] as const;
     }),
   );
-  return new Map(addressEntries.flat());
+  return new Map(addressEntries);
 }
 
 // ---- crm syntax and CIB XML ----

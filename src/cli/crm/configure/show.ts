@@ -26,11 +26,25 @@ export async function show({ args, session }: Pick<Invocation, "args" | "session
 export async function save({ args, session }: Invocation): Promise<number> {
   const file = args.at(-1) ?? "";
   if (file === "-") return show({ args: args.slice(0, -1), session });
-  const text = await configurationText(args.slice(0, -1), session, "included");
+  await writePrivateFile(file, await configurationText(args.slice(0, -1), session, "included"));
+  return ExitCode.ok;
+}
+
+export async function exportCib({ args: [file = ""], session }: Invocation): Promise<number> {
+  const { exportForPacemaker } = await import("../../../formats/cib-xml/pacemaker-export.js");
+  const { revision, layout } = await session.pendingChanges.state();
+  const configuration = file === "-" ? obscureSecrets(revision.configuration, isSecretName) : revision.configuration;
+  const { text, warnings } = exportForPacemaker(configuration, { nodeIds: nodeIdsByName(layout) });
+  for (const warning of warnings) session.warn(warning);
+  if (file === "-") session.print(text.trimEnd().split("\n"));
+  else await writePrivateFile(file, text);
+  return ExitCode.ok;
+}
+
+async function writePrivateFile(file: string, text: string): Promise<void> {
   await writeFile(file, text, { mode: 0o600 }).catch((error: Error) => {
     throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${error.message}`);
   });
-  return ExitCode.ok;
 }
 
 /** Formats the configuration. `args` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */

@@ -82,6 +82,7 @@ const COMPLETERS: Readonly<Record<string, (statement: PartialStatement) => Candi
   "default-timeouts": ({ names }) => resourceIdCandidates(names),
   load: ({ words, word, names }) => (words.length === 0 ? ["update", "replace", "push", "xml"] : names.files(word)),
   save: ({ word, names }) => names.files(word),
+  export: ({ word, names }) => names.files(word),
   import: ({ word, names }) => names.files(word),
 };
 

@@ -1,0 +1,71 @@
+/** Prints a configuration for Pacemaker 2.1. What only Quorate has is translated or dropped, with a warning. */
+import { allResources, type Configuration } from "../../core/cib/configuration.js";
+import { findOption } from "../../core/cib/options/option.js";
+import { CLUSTER_PROPERTIES } from "../../core/cib/options/registry.js";
+import { SECRET_PLACEHOLDER } from "../../core/cib/secret-values.js";
+import { element, type XmlElement } from "../xml/element.js";
+import { printXml } from "../xml/printer.js";
+import { CIB_SCHEMA, configurationElement, type PrintContext } from "./printer.js";
+
+const TOLERANCE = "the first failure of the monitor counts";
+
+/** The consequence of dropping each option, by `NAME` or `NAME=VALUE`. */
+const DROPPED: Readonly<Record<string, string>> = {
+  "two-node-mode": "two nodes need two_node in corosync.conf, and a fence device",
+  "two-node-gateway": "the gateway does not decide a network partition",
+  "readiness-check-interval": "Pacemaker has no readiness checks",
+  "failure-retry-max-delay": "a resource that has failed everywhere waits for its failure-timeout",
+  "daemon-restart-timeout": "a node whose daemon exits is fenced",
+  timing: "set totem.token in corosync.conf",
+  "stonith-watchdog-timeout": "Pacemaker needs sbd for watchdog fencing; set it again once sbd runs",
+  "requires=lease": "the resource needs a fence device; remove the option in Quorate too, or the address disappears when quorated stops",
+  trace: "use the parameter trace_ra",
+  "trace-directory": "use the parameter trace_dir",
+  fails: TOLERANCE,
+  timeouts: TOLERANCE,
+};
+
+type Warn = (message: string) => void;
+
+export function exportForPacemaker(configuration: Configuration, context: PrintContext): { readonly text: string; readonly warnings: readonly string[] } {
+  const warnings = agentWarnings(configuration);
+  const section = translate(configurationElement(configuration, context), "", (message) => warnings.push(message));
+  const version = { admin_epoch: 0, epoch: context.version?.epoch ?? 1, num_updates: 0, "validate-with": CIB_SCHEMA };
+  return { text: printXml(element("cib", version, [section, element("status")])), warnings };
+}
+
+function agentWarnings(configuration: Configuration): string[] {
+  const resources = allResources(configuration).flatMap((each) =>
+    each.kind === "primitive" && each.agent.provider === "quorate" ? `${each.id}: the agent ocf:quorate:${each.agent.type}` : [],
+  );
+  const alerts = (configuration.alerts ?? []).flatMap(({ id, path }) => (path.includes("/alert-agents/") ? `${id}: the agent ${path}` : []));
+  return [...resources, ...alerts].map((subject) => `${subject} is removed with Quorate's package: replace it first`);
+}
+
+/** `outerOwner` names the enclosing object in warnings. */
+function translate(parent: XmlElement, outerOwner: string, warn: Warn): XmlElement {
+  const { tag } = parent;
+  const isSet = tag.endsWith("_attributes") || tag === "cluster_property_set";
+  const owner = isSet ? outerOwner : (parent.attributes.id ?? tag);
+  const warnAbout = (message: string) => warn(`${owner}: ${message}`);
+  const attributes = Object.entries(parent.attributes).filter(([name, value]) => tag !== "op" || !isDropped(name, value, warnAbout));
+  const children = parent.children.flatMap((child) => (child.tag === "nvpair" ? translatePair(child, tag, warnAbout) : translate(child, owner, warn)));
+  return { ...parent, attributes: Object.fromEntries(attributes), children };
+}
+
+function translatePair(pair: XmlElement, setTag: string, warn: Warn): XmlElement | [] {
+  const { name = "", value = "" } = pair.attributes;
+  if (value === SECRET_PLACEHOLDER) warn(`${name} is a secret: store its value with Pacemaker's cibsecret`);
+  if (setTag === "meta_attributes") return isDropped(name, value, warn) ? [] : pair;
+  if (setTag !== "cluster_property_set") return pair;
+  // Pacemaker 2.1 ignores the names and values that Pacemaker 3 introduced.
+  const oldName = findOption(CLUSTER_PROPERTIES, name)?.name ?? name;
+  const oldValue = oldName === "no-quorum-policy" && value === "fence" ? "suicide" : value;
+  return isDropped(oldName, value, warn) ? [] : { ...pair, attributes: { ...pair.attributes, name: oldName, value: oldValue } };
+}
+
+function isDropped(name: string, value: string, warn: Warn): boolean {
+  const key = [name, `${name}=${value}`].find((each) => Object.hasOwn(DROPPED, each));
+  if (key !== undefined) warn(`dropped ${name}=${value}: ${DROPPED[key]}`);
+  return key !== undefined;
+}
