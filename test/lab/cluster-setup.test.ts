@@ -86,6 +86,11 @@ await inLab(import.meta.url, () => {
       return `node {\n name: ${name}\n nodeid: ${index + 1}\n ring0_addr: ${address}\n }\n`;
     });
     const text = `totem {\n cluster_name: web\n}\nnodelist {\n ${nodes.join(" ")}}\nquorum {\n provider: corosync_votequorum\n two_node: 1\n}\n`;
+    writeFileSync(join(cs1.disk, "corosync.conf"), `${text}nozzle {\n}\n`);
+    const unconfirmed = await cs1.run(
+      programArgv("crm", "configure", "import", join(cs1.disk, "corosync.conf"), "--apply"),
+    );
+    assert.match(unconfirmed.stderr, /no nozzle device.*confirmation required/s);
     writeFileSync(join(cs1.disk, "corosync.conf"), text);
     await crm(cs1, "configure", "import", join(cs1.disk, "corosync.conf"), "--apply");
     const secondImport = await cs1.run(

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { UNFENCED } from "../../lab/bench/peers/contenders.js";
 import { corosyncConf, MOUNT_SCRIPT, START_DAEMONS } from "../../lab/bench/peers/pacemaker.js";
-import { programArgv } from "../../lab/common/project.js";
+import { agentToolArgv, programArgv } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { overlaySystemDirectories } from "../../lab/namespaces/system-overlay.js";
 import { eventually } from "./support/eventually.js";
@@ -30,15 +30,22 @@ location web-on-pm2 web 50: pm2
 `;
 
 const isInstalled = ["pacemakerd", "corosync", "crm"].every((name) => existsSync(`/usr/sbin/${name}`));
-const skip = (process.getuid?.() !== 0 && "needs root") || (!isInstalled && "Pacemaker is not installed");
+const skip =
+  (process.getuid?.() !== 0 && "needs root") ||
+  (!isInstalled && "optional: Pacemaker is not installed (scripts/setup.sh --peer)");
 
-const crm = (machine: Machine, ...args: string[]) => machine.runOrFail(programArgv("crm", ...args), { timeoutMs: TIMEOUT_MS });
+const crm = (machine: Machine, ...args: string[]) =>
+  machine.runOrFail(programArgv("crm", ...args), { timeoutMs: TIMEOUT_MS });
 const pacemaker = (machine: Machine, line: string) =>
-  machine.runOrFail(["sh", "-c", line], { env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: machine.disk }, timeoutMs: TIMEOUT_MS });
+  machine.runOrFail(["sh", "-c", line], {
+    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", HOME: machine.disk },
+    timeoutMs: TIMEOUT_MS,
+  });
 
 /** Changes if any resource is restarted, moved, promoted or demoted. */
 async function fingerprint(machines: readonly Machine[]): Promise<string> {
-  const script = "pgrep -f '^/bin/sleep 3600'; ip -br address | grep -o 198.18.0.100; cd /run/resource-agents; " +
+  const script =
+    "pgrep -f '^/bin/sleep 3600'; ip -br address | grep -o 198.18.0.100; cd /run/resource-agents; " +
     "stat -c '%n %y' Stateful*; cat Stateful*; true";
   return (await Promise.all(machines.map((machine) => machine.runOrFail(["sh", "-c", script])))).join("--\n");
 }
@@ -61,8 +68,11 @@ await inLab(import.meta.url, () => {
     const [pm1, pm2] = machines;
     assert.ok(pm1 && pm2);
     const onAll = (action: (machine: Machine) => Promise<unknown>) => Promise.all(machines.map(action));
-    const [resources, saved, exported] = ["resources.crm", "cib.xml", "exported.xml"].map((name) => join(pm1.disk, name));
-    const startPacemaker = async (machine: Machine) => machine.spawn(["sh", "-c", START_DAEMONS, machine.disk], "ignore");
+    const [resources, saved, exported] = ["resources.crm", "cib.xml", "exported.xml"].map((name) =>
+      join(pm1.disk, name),
+    );
+    const startPacemaker = async (machine: Machine) =>
+      machine.spawn(["sh", "-c", START_DAEMONS, machine.disk], "ignore");
     const pacemakerStatus = () => pacemaker(pm1, "crm_mon -1r || true");
     const conf = corosyncConf(machines, UNFENCED).replace("corosync_votequorum", "$&\n  two_node: 1");
     writeFileSync("/etc/corosync/corosync.conf", conf);
@@ -78,11 +88,19 @@ await inLab(import.meta.url, () => {
     const before = await fingerprint(machines);
     assert.match(before, /--\n\d+\n198.18.0.100\nStateful/);
 
+    // The agent sets its promotion score only when it changes role, so the administrator has to carry it over.
+    const promoted = /\sPromoted: \[ (\w+)/.exec(await pacemakerStatus())?.[1] ?? "";
+    const scoreArgs = ["-l", "reboot", "-N", promoted, "-n", "master-db", "-v", "10"];
+
     await pacemaker(pm1, `crm_attribute -n maintenance-mode -v true && crm_resource --wait && cibadmin -Q >${saved}`);
     for (const daemon of ["pacemakerd", "corosync"]) {
       await onAll(async (machine) => {
         machine.signalByName(daemon, "SIGTERM");
-        await eventually(`${daemon} has exited`, async () => (await machine.run(["pgrep", "-x", daemon])).code !== 0, TIMEOUT_MS);
+        await eventually(
+          `${daemon} has exited`,
+          async () => (await machine.run(["pgrep", "-x", daemon])).code !== 0,
+          TIMEOUT_MS,
+        );
       });
     }
     await crm(pm1, "configure", "import", "/etc/corosync/corosync.conf", "--apply");
@@ -92,6 +110,7 @@ await inLab(import.meta.url, () => {
     await waitForStatus("Quorate has found the resources", () => crm(pm1, "status"));
     await crm(pm1, "configure", "rsc_defaults", "is-managed=false");
     await crm(pm1, "--wait", "configure", "property", "maintenance-mode=false");
+    await pm1.runOrFail(agentToolArgv("crm_attribute", ...scoreArgs));
     await crm(pm1, "--wait", "configure", "rsc_defaults", "is-managed=true");
     assert.doesNotMatch(await crm(pm1, "status"), /unmanaged|maintenance|FAILED/);
     assert.equal(await fingerprint(machines), before);
@@ -104,9 +123,18 @@ await inLab(import.meta.url, () => {
     await onAll((machine) => crm(machine, "cluster", "stop"));
     await onAll(startPacemaker);
     await waitForStatus("Pacemaker has found the resources", pacemakerStatus);
-    await pacemaker(pm1, `crm_verify -x ${exported} && cibadmin --replace --scope configuration --xml-file ${exported}`);
+    await pacemaker(
+      pm1,
+      `crm_verify -x ${exported} && cibadmin --replace --scope configuration --xml-file ${exported}`,
+    );
     await pacemaker(pm1, "crm_attribute -t rsc_defaults -n is-managed -v false");
     await pacemaker(pm1, "crm_attribute -n maintenance-mode -v false && crm_resource --wait");
+    await pacemaker(pm1, `crm_attribute ${scoreArgs.join(" ")}`);
+    await eventually(
+      "the score is in the CIB",
+      async () => /master-db/.test(await pacemaker(pm1, "crm_mon -1A")),
+      TIMEOUT_MS,
+    );
     await pacemaker(pm1, "crm_attribute -t rsc_defaults -n is-managed -v true && crm_resource --wait");
     assert.doesNotMatch(await pacemakerStatus(), /unmanaged|maintenance|FAILED/);
     assert.match(await pacemaker(pm1, "cibadmin -Q -o status"), /vip_monitor_7000/);

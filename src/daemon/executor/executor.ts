@@ -18,7 +18,6 @@
  * before the operation's result (handover-files.ts).
  */
 
-import { shareAgentState } from "./shared-agent-state.js";
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
@@ -44,6 +43,7 @@ import { toOutcome } from "./outcome.js";
 import { ProcessWatch } from "./process-watch.js";
 import { checkMethod, checkStateDirectory, notInstalled, UNCHECKED } from "./readiness.js";
 import { RunTraces } from "./run-traces.js";
+import { shareAgentState } from "./shared-agent-state.js";
 import { SpareRunSpace } from "./spare-run-space.js";
 import { SystemdExecutor } from "./systemd-unit.js";
 import { AgentThrottle } from "./throttle.js";

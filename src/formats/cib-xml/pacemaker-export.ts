@@ -18,7 +18,8 @@ const DROPPED: Readonly<Record<string, string>> = {
   "daemon-restart-timeout": "a node whose daemon exits is fenced",
   timing: "set totem.token in corosync.conf",
   "stonith-watchdog-timeout": "Pacemaker needs sbd for watchdog fencing; set it again once sbd runs",
-  "requires=lease": "the resource needs a fence device; remove the option in Quorate too, or the address disappears when quorated stops",
+  "requires=lease":
+    "the resource needs a fence device; remove the option in Quorate too, or the address disappears when quorated stops",
   trace: "use the parameter trace_ra",
   "trace-directory": "use the parameter trace_dir",
   fails: TOLERANCE,
@@ -27,7 +28,10 @@ const DROPPED: Readonly<Record<string, string>> = {
 
 type Warn = (message: string) => void;
 
-export function exportForPacemaker(configuration: Configuration, context: PrintContext): { readonly text: string; readonly warnings: readonly string[] } {
+export function exportForPacemaker(
+  configuration: Configuration,
+  context: PrintContext,
+): { readonly text: string; readonly warnings: readonly string[] } {
   const warnings = agentWarnings(configuration);
   const section = translate(configurationElement(configuration, context), "", (message) => warnings.push(message));
   const version = { admin_epoch: 0, epoch: context.version?.epoch ?? 1, num_updates: 0, "validate-with": CIB_SCHEMA };
@@ -36,9 +40,13 @@ export function exportForPacemaker(configuration: Configuration, context: PrintC
 
 function agentWarnings(configuration: Configuration): string[] {
   const resources = allResources(configuration).flatMap((each) =>
-    each.kind === "primitive" && each.agent.provider === "quorate" ? `${each.id}: the agent ocf:quorate:${each.agent.type}` : [],
+    each.kind === "primitive" && each.agent.provider === "quorate"
+      ? `${each.id}: the agent ocf:quorate:${each.agent.type}`
+      : [],
   );
-  const alerts = (configuration.alerts ?? []).flatMap(({ id, path }) => (path.includes("/alert-agents/") ? `${id}: the agent ${path}` : []));
+  const alerts = (configuration.alerts ?? []).flatMap(({ id, path }) =>
+    path.includes("/alert-agents/") ? `${id}: the agent ${path}` : [],
+  );
   return [...resources, ...alerts].map((subject) => `${subject} is removed with Quorate's package: replace it first`);
 }
 
@@ -48,8 +56,12 @@ function translate(parent: XmlElement, outerOwner: string, warn: Warn): XmlEleme
   const isSet = tag.endsWith("_attributes") || tag === "cluster_property_set";
   const owner = isSet ? outerOwner : (parent.attributes.id ?? tag);
   const warnAbout = (message: string) => warn(`${owner}: ${message}`);
-  const attributes = Object.entries(parent.attributes).filter(([name, value]) => tag !== "op" || !isDropped(name, value, warnAbout));
-  const children = parent.children.flatMap((child) => (child.tag === "nvpair" ? translatePair(child, tag, warnAbout) : translate(child, owner, warn)));
+  const attributes = Object.entries(parent.attributes).filter(
+    ([name, value]) => tag !== "op" || !isDropped(name, value, warnAbout),
+  );
+  const children = parent.children.flatMap((child) =>
+    child.tag === "nvpair" ? translatePair(child, tag, warnAbout) : translate(child, owner, warn),
+  );
   return { ...parent, attributes: Object.fromEntries(attributes), children };
 }
 
@@ -61,7 +73,9 @@ function translatePair(pair: XmlElement, setTag: string, warn: Warn): XmlElement
   // Pacemaker 2.1 ignores the names and values that Pacemaker 3 introduced.
   const oldName = findOption(CLUSTER_PROPERTIES, name)?.name ?? name;
   const oldValue = oldName === "no-quorum-policy" && value === "fence" ? "suicide" : value;
-  return isDropped(oldName, value, warn) ? [] : { ...pair, attributes: { ...pair.attributes, name: oldName, value: oldValue } };
+  return isDropped(oldName, value, warn)
+    ? []
+    : { ...pair, attributes: { ...pair.attributes, name: oldName, value: oldValue } };
 }
 
 function isDropped(name: string, value: string, warn: Warn): boolean {

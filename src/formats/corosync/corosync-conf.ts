@@ -40,11 +40,7 @@ export interface ImportedMembership {
 /** All addresses of a host name; none if it is unknown. */
 export type ResolveHost = (name: string) => readonly string[];
 
-export function importCorosync(
-  text: string,
-  file: string,
-  resolveHost: ResolveHost,
-): ImportedMembership {
+export function importCorosync(text: string, file: string, resolveHost: ResolveHost): ImportedMembership {
   const { problems, report } = createProblemList(file);
   const translator = new CorosyncTranslator(file, report, resolveHost);
   const yamlText = translator.print(readSections(text, report));
@@ -107,7 +103,8 @@ class CorosyncTranslator {
     const totemSections = findSections(root, "totem");
     const totem = entriesOf(totemSections);
     const { at } = totemSections[0] ?? root;
-    this.families = totem.get("ip_version")?.value.replace("ipv", "") ?? (totem.get("transport")?.value === "udp" ? "4" : "6-4");
+    this.families =
+      totem.get("ip_version")?.value.replace("ipv", "") ?? (totem.get("transport")?.value === "udp" ? "4" : "6-4");
     const linkMode = this.readLinkMode(totem.get("link_mode") ?? totem.get("rrp_mode"));
     const interfaces = this.readInterfaces(root);
     const links = this.orderLinks(root, linkMode === "passive" ? interfaces : new Map());
@@ -140,9 +137,19 @@ class CorosyncTranslator {
     const tokenMs = Math.min(MAX_TOKEN_MS, Math.max(MIN_TOKEN_MS, effectiveMs));
     const waits = `corosync waits ${effectiveMs} ms with ${nodeCount} nodes`;
     if (tokenMs !== effectiveMs)
-      this.addNote({ kind: "unsupported", at, subject: "token", message: `${waits}, but Quorate's limit is ${tokenMs} ms` });
+      this.addNote({
+        kind: "unsupported",
+        at,
+        subject: "token",
+        message: `${waits}, but Quorate's limit is ${tokenMs} ms`,
+      });
     else if (tokenMs !== configuredMs)
-      this.addNote({ kind: "unneeded", at, subject: "token", message: `${waits}, and so will Quorate; \`crm cluster timing\` changes that` });
+      this.addNote({
+        kind: "unneeded",
+        at,
+        subject: "token",
+        message: `${waits}, and so will Quorate; \`crm cluster timing\` changes that`,
+      });
     return tokenMs;
   }
 
@@ -150,21 +157,32 @@ class CorosyncTranslator {
     const mode = this.importValue(["link_mode"], entry);
     if (!entry || mode === "passive" || mode === "none") return "passive";
     if (mode === "rr")
-      this.addNote({ kind: "unsupported", at: entry.at, subject: entry.key, message: "Quorate does not alternate between links: using active" });
-    else if (mode !== "active") this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be passive, active or rr`);
+      this.addNote({
+        kind: "unsupported",
+        at: entry.at,
+        subject: entry.key,
+        message: "Quorate does not alternate between links: using active",
+      });
+    else if (mode !== "active")
+      this.report(entry.at, `${entry.key} is ${quoted(entry.value)}, but must be passive, active or rr`);
     return "active";
   }
 
   /** The `interface` sections by link number. */
   private readInterfaces(root: Section): ReadonlyMap<number, Entries> {
     const interfaces = findSections(root, "totem", "interface").map((section) => entriesOf([section]));
-    return new Map(interfaces.map((each) => [this.readNumber(each.get("linknumber") ?? each.get("ringnumber")) ?? 0, each]));
+    return new Map(
+      interfaces.map((each) => [this.readNumber(each.get("linknumber") ?? each.get("ringnumber")) ?? 0, each]),
+    );
   }
 
   /** The link numbers in use. Quorate prefers the first link, and knet the one with the highest priority. */
   private orderLinks(root: Section, interfaces: ReadonlyMap<number, Entries>): readonly number[] {
     const keys = [...entriesOf(findSections(root, "nodelist", "node")).keys()];
-    const links = keys.flatMap((key) => /^ring(\d)_addr$/.exec(key)?.[1] ?? []).map(Number).sort();
+    const links = keys
+      .flatMap((key) => /^ring(\d)_addr$/.exec(key)?.[1] ?? [])
+      .map(Number)
+      .sort();
     const entryOf = (link: number) => interfaces.get(link)?.get("knet_link_priority");
     const priorities = new Map(links.map((link) => [link, this.readNumber(entryOf(link)) ?? 1]));
     const ordered = links.toSorted((a, b) => (priorities.get(b) ?? 0) - (priorities.get(a) ?? 0));
@@ -204,11 +222,16 @@ class CorosyncTranslator {
     }
     // quorate.yaml lists the nodes by id.
     const byId = nodes.map(([, { id }], index) => ({ id, index })).sort((a, b) => a.id - b.id);
-    for (const [position, { index }] of byId.entries()) this.sourceMap.record(["nodes", String(position)], sections[index]?.at ?? root.at);
+    for (const [position, { index }] of byId.entries())
+      this.sourceMap.record(["nodes", String(position)], sections[index]?.at ?? root.at);
     return Object.fromEntries(nodes);
   }
 
-  private readNode(section: Section, index: number, links: readonly number[]): readonly [string, MembershipConfig["nodes"][string]] {
+  private readNode(
+    section: Section,
+    index: number,
+    links: readonly number[],
+  ): readonly [string, MembershipConfig["nodes"][string]] {
     const entries = entriesOf([section]);
     const assume = (message: string) => this.addNote({ kind: "assumed", at: section.at, subject: "node", message });
     const addresses = (links.length > 0 ? links : [0]).flatMap((link) => {
@@ -217,18 +240,23 @@ class CorosyncTranslator {
       return this.resolveAddress(entry, this.families) ?? [];
     });
     const id = this.readNumber(entries.get("nodeid")) ?? index + 1;
-    if (!entries.has("nodeid")) assume(`corosync derives its id from its address; using ${id}, which may change tie-breaking`);
+    if (!entries.has("nodeid"))
+      assume(`corosync derives its id from its address; using ${id}, which may change tie-breaking`);
     const host = entries.get("ring0_addr")?.value;
     const name = entries.get("name")?.value ?? (host === undefined || parseIpAddress(host) ? undefined : host);
     if (name === undefined)
-      assume(`it has no name, so Pacemaker uses its \`uname -n\`; add that as \`name:\`, or it will be called node${id} and the CIB will not match`);
+      assume(
+        `it has no name, so Pacemaker uses its \`uname -n\`; add that as \`name:\`, or it will be called node${id} and the CIB will not match`,
+      );
     return [name ?? `node${id}`, { id, addresses, votes: this.readNumber(entries.get("quorum_votes")) ?? 1 }];
   }
 
   private resolveAddress(entry: CorosyncEntry | undefined, families: string): string | undefined {
     if (!entry || parseIpAddress(entry.value)) return entry?.value;
     const addresses = this.resolveHost(entry.value);
-    const [address] = families.split("-").flatMap((family) => addresses.filter((each) => each.includes(":") === (family === "6")));
+    const [address] = families
+      .split("-")
+      .flatMap((family) => addresses.filter((each) => each.includes(":") === (family === "6")));
     if (address === undefined)
       this.report(entry.at, `${quoted(entry.value)} is neither an IP address nor a resolvable host name`);
     return address;
@@ -243,16 +271,25 @@ class CorosyncTranslator {
       const message = "no provider is set, so corosync does not compute quorum, but Quorate always does";
       this.addNote({ kind: "unsupported", at: (sections[0] ?? root).at, subject: "quorum", message });
     }
-    const options = new Map([...[...entries].filter(([key]) => key !== "provider" && isTranslated("quorum", key)), ...this.readWitness(root, tokenMs)]);
+    const options = new Map([
+      ...[...entries].filter(([key]) => key !== "provider" && isTranslated("quorum", key)),
+      ...this.readWitness(root, tokenMs),
+    ]);
     for (const { at } of sections) this.sourceMap.record(["quorum"], at);
     for (const [name, entry] of options) this.importValue(["quorum", name], entry);
     const values: Values = Object.fromEntries([...options].map(([name, { value }]) => [name, value]));
     const { options: quorum, problems } = readQuorumOptions(values, nodes);
-    for (const { option, message, hint } of problems) this.report(options.get(option)?.at ?? START_OF_FILE, message, hint);
+    for (const { option, message, hint } of problems)
+      this.report(options.get(option)?.at ?? START_OF_FILE, message, hint);
     const votes = entriesOf(findSections(root, "quorum", "device")).get("votes");
     const witnessVotes = maxWitnessVotes({ nodes, quorum });
     if (votes && quorum.witness && this.readNumber(votes) !== witnessVotes)
-      this.addNote({ kind: "unsupported", at: votes.at, subject: "votes", message: `the algorithm determines the witness's votes: ${witnessVotes}` });
+      this.addNote({
+        kind: "unsupported",
+        at: votes.at,
+        subject: "votes",
+        message: `the algorithm determines the witness's votes: ${witnessVotes}`,
+      });
     return quorum;
   }
 

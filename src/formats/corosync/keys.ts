@@ -17,17 +17,34 @@ interface KeyRule {
 }
 
 const translated = (keys: string): KeyRule => ({ keys });
-const unneeded = (keys: string, reason: string): KeyRule => ({ keys, note: { kind: "unneeded", message: `not needed: ${reason}` } });
-const differs = (keys: string, message: string, same?: RegExp): KeyRule => ({ keys, note: { kind: "unsupported", message }, ...defined({ same }) });
+const unneeded = (keys: string, reason: string): KeyRule => ({
+  keys,
+  note: { kind: "unneeded", message: `not needed: ${reason}` },
+});
+const differs = (keys: string, message: string, same?: RegExp): KeyRule => ({
+  keys,
+  note: { kind: "unsupported", message },
+  ...defined({ same }),
+});
 
 /** By the path of the section. The first matching rule applies. */
 const RULES: Readonly<Record<string, readonly KeyRule[]>> = {
   "": [unneeded("compatibility", "it concerns corosync 1")],
   totem: [
     translated("cluster_name token token_coefficient link_mode rrp_mode ip_version"),
-    unneeded("version config_version transport clear_node_high_bit nodeid threads vsftype", "Quorate has one transport and numbers its revisions automatically"),
-    unneeded("secauth crypto_model crypto_hash crypto_cipher keyfile key", "messages are always encrypted with the key in /etc/quorate/key"),
-    differs("heartbeat_failures_allowed", "failures are detected only after `token`: lower it with `crm cluster timing`", /^0$/),
+    unneeded(
+      "version config_version transport clear_node_high_bit nodeid threads vsftype",
+      "Quorate has one transport and numbers its revisions automatically",
+    ),
+    unneeded(
+      "secauth crypto_model crypto_hash crypto_cipher keyfile key",
+      "messages are always encrypted with the key in /etc/quorate/key",
+    ),
+    differs(
+      "heartbeat_failures_allowed",
+      "failures are detected only after `token`: lower it with `crm cluster timing`",
+      /^0$/,
+    ),
     differs("block_unlisted_ips", "only nodes in the node list can join: add one with `crm cluster join`", /^yes$/),
     differs("ip_dscp", "Quorate does not set this DSCP value on its packets", /^0$/),
     unneeded(
@@ -42,33 +59,53 @@ const RULES: Readonly<Record<string, readonly KeyRule[]>> = {
   "totem.interface": [
     translated("linknumber ringnumber knet_link_priority mcastport"),
     unneeded("bindnetaddr broadcast mcastaddr ttl knet_ping_precision", "links are defined by the nodes' addresses"),
-    differs("knet_ping_interval knet_ping_timeout knet_pong_count", "link failures are detected with timeouts derived from `token`"),
+    differs(
+      "knet_ping_interval knet_ping_timeout knet_pong_count",
+      "link failures are detected with timeouts derived from `token`",
+    ),
     differs("knet_transport", "Quorate uses UDP and TCP on every link", /^udp$/),
   ],
   nodelist: [],
   "nodelist.node": [translated("name nodeid quorum_votes ring*_addr")],
   quorum: [
-    differs("allow_downscale", "a node that shuts down still counts for quorum: remove it with `crm node delete NODE`", /^0$/),
+    differs(
+      "allow_downscale",
+      "a node that shuts down still counts for quorum: remove it with `crm node delete NODE`",
+      /^0$/,
+    ),
     unneeded("expected_votes_tracking", "the expected votes are always stored on disk"),
     // readQuorumOptions refuses the names that it does not know.
     translated("*"),
   ],
-  "quorum.device": [translated("model votes"), unneeded("timeout sync_timeout", "the witness's timeouts are derived from `token`")],
+  "quorum.device": [
+    translated("model votes"),
+    unneeded("timeout sync_timeout", "the witness's timeouts are derived from `token`"),
+  ],
   "quorum.device.net": [
     translated("host port algorithm tie_breaker force_ip_version"),
     unneeded("tls connect_timeout", "the connection to the witness is always encrypted, and retried automatically"),
-    differs("keep_active_partition_tie_breaker", "in a tie, the partition that has the witness's vote always keeps it", /^on$/),
+    differs(
+      "keep_active_partition_tie_breaker",
+      "in a tie, the partition that has the witness's vote always keeps it",
+      /^on$/,
+    ),
   ],
   "quorum.device.heuristics": [
     differs("mode", "the witness runs no heuristics, so they do not influence which partition gets its vote", /^off$/),
     unneeded("timeout sync_timeout interval exec_*", "it only configures heuristics"),
   ],
-  resources: [differs("watchdog_device", "no watchdog is enabled: set `watchdog` in quorate.yaml", /^(off)?$/), differs("*", "Quorate does not monitor this")],
+  resources: [
+    differs("watchdog_device", "no watchdog is enabled: set `watchdog` in quorate.yaml", /^(off)?$/),
+    differs("*", "Quorate does not monitor this"),
+  ],
 };
 
 /** Sections that are dropped as a whole. */
 const DROPPED_SECTIONS: Readonly<Record<string, KeyRule>> = {
-  logging: unneeded("", "quorated logs to the systemd journal or standard error; set the level with `log` in quorate.yaml"),
+  logging: unneeded(
+    "",
+    "quorated logs to the systemd journal or standard error; set the level with `log` in quorate.yaml",
+  ),
   system: unneeded("", "quorated configures its own process"),
   qb: unneeded("", "quorated configures its own process"),
   aisexec: unneeded("", "quorated configures its own process"),
@@ -85,7 +122,12 @@ export function untranslatedKeys(section: Section, path = ""): readonly KeyNote[
   const rules = RULES[path] ?? [];
   const keyNotes = section.entries.flatMap(({ key, value, at }): KeyNote | [] => {
     const rule = findRule(path, key);
-    if (!rule) return unknown(at, key, rules.flatMap(({ keys }) => keys.split(" ")));
+    if (!rule)
+      return unknown(
+        at,
+        key,
+        rules.flatMap(({ keys }) => keys.split(" ")),
+      );
     return rule.note && !rule.same?.test(value) ? { ...rule.note, at, subject: key } : [];
   });
   const sectionNotes = section.sections.flatMap((child) => {
@@ -104,10 +146,18 @@ export function isTranslated(path: string, key: string): boolean {
 }
 
 function findRule(path: string, key: string): KeyRule | undefined {
-  return RULES[path]?.find(({ keys }) => new RegExp(`^(${keys.replaceAll(" ", "|").replaceAll("*", ".*")})$`).test(key));
+  return RULES[path]?.find(({ keys }) =>
+    new RegExp(`^(${keys.replaceAll(" ", "|").replaceAll("*", ".*")})$`).test(key),
+  );
 }
 
 function unknown(at: Position, name: string, validNames: readonly string[]): KeyNote {
   const hint = nearestName(name, validNames);
-  return { kind: "unknown", at, subject: name, message: "not a corosync.conf(5) setting; ignored", ...defined({ hint }) };
+  return {
+    kind: "unknown",
+    at,
+    subject: name,
+    message: "not a corosync.conf(5) setting; ignored",
+    ...defined({ hint }),
+  };
 }

@@ -136,7 +136,8 @@ export const CONFIGURE: Commands = {
   },
   export: {
     arguments: "<file>",
-    summary: "Save the configuration as a CIB for Pacemaker 2.1. Options that only Quorate has are dropped with a warning.",
+    summary:
+      "Save the configuration as a CIB for Pacemaker 2.1. Options that only Quorate has are dropped with a warning.",
     run: exportCib,
   },
   edit: {

@@ -116,6 +116,7 @@ async function importMembership(call: Invocation, files: readonly InputFile[]): 
   checkProblems(session, imported.problems);
   printNotes(session, imported.notes);
   if (call.options.apply) {
+    if (!(await confirmDifferences(session, imported.notes))) return reportDeclined(session);
     const { createNodeFiles } = await import("../cluster/node-files.js");
     await createNodeFiles(imported.text);
     session.print([COROSYNC_APPLIED_MESSAGE]);

@@ -47,7 +47,10 @@ test("settings that change the behaviour are differences, unless they have a har
     [{ totem: "interface {;knet_transport: sctp;}" }, ["knet_transport"]],
     [{ totem: "interface {;mcastport: 6000;};interface {;linknumber: 1;mcastport: 6002;}" }, ["mcastport"]],
     [{ totem: "heartbeat_failures_allowed: 0;interface {;knet_transport: udp;}", quorum: "allow_downscale: 0" }, []],
-    [{ totem: "heartbeat_failures_allowed: 3", quorum: "allow_downscale: 1" }, ["heartbeat_failures_allowed", "allow_downscale"]],
+    [
+      { totem: "heartbeat_failures_allowed: 3", quorum: "allow_downscale: 1" },
+      ["heartbeat_failures_allowed", "allow_downscale"],
+    ],
     [{ totem: "interfaces {;}" }, ["interfaces"]],
     [{ more: "resources {;watchdog_device: /dev/watchdog;};nozzle {;}" }, ["watchdog_device", "nozzle"]],
     [device("votes: 1"), [host]],
