@@ -113,6 +113,11 @@ test("a caller that holds the file open, as pcs does, reads the edit through its
   assert.equal(text, content());
 });
 
+test("loading another CIB keeps the node ids, to which the status refers", async () => {
+  await output("crm -F configure load replace -", undefined, CIB.replace(/<nodes>.*<\/nodes>/s, "<nodes/>"));
+  assert.match(content(), /<node id="7" uname="b"\/>/);
+});
+
 test("transient attributes go into the status, and permanent ones into the configuration", async () => {
   await output("crm_attribute -N a -l reboot -n x -v 1");
   assert.match(content(), /epoch="5" num_updates="4".*<nvpair id="status-1-x" name="x" value="1"\/>/s);

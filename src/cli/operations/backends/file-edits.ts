@@ -21,11 +21,24 @@ export function withConfiguration(cib: XmlElement, document: CibDocument, config
   const printed = applyNotes(canonical, configuration.xmlNotes ?? document.configuration.xmlNotes ?? []);
   const isNeeded = ({ tag, children }: XmlElement) =>
     children.length > 0 || childOf(childOf(cib, "configuration"), tag);
-  const section = { ...printed, children: printed.children.filter(isNeeded) };
+  const section = {
+    ...printed,
+    children: printed.children.filter(isNeeded).map((child) => withNodeIds(child, document)),
+  };
   // The model has only the current syntax, which an old schema would reject.
   const isUpgraded = /^pacemaker-[012]\./.test(cib.attributes["validate-with"] ?? "") && upgradeCib(cib) !== cib;
   const attributes = { ...cib.attributes, ...(isUpgraded ? { "validate-with": CIB_SCHEMA } : {}) };
   return withChild({ ...cib, attributes }, section, () => section);
+}
+
+/** The status refers to nodes by id, so they keep it even if the configuration came with another document's notes. */
+function withNodeIds(section: XmlElement, { nodes }: CibDocument): XmlElement {
+  if (section.tag !== "nodes") return section;
+  const children = section.children.map((node) => {
+    const id = nodes.find(({ name }) => name === node.attributes.uname)?.id;
+    return id === undefined ? node : { ...node, attributes: { ...node.attributes, id } };
+  });
+  return { ...section, children };
 }
 
 /** Changes a node's transient attributes. Like Pacemaker, adds the node's `<node_state>` if there is none. */
