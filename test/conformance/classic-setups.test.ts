@@ -33,8 +33,10 @@ describe("imported keepalived setups fail over as keepalived does", { skip: skip
 
   test("MySQL proxy: the notify scripts control haproxy, and the address does not fail back when a node returns", () => {
     const configuration = importSetup(mysqlProxy());
+    // Only notify_master starts haproxy, so the check fails on a node that has just booted.
+    const boot = (node: string) => `boot ${node}\nrun for=10s\nattribute ${node} chk_haproxy 0`;
     assert.equal(
-      simulateHolders(configuration, "VI_1", "crash lb2", "boot lb2", "crash lb1", "boot lb1"),
+      simulateHolders(configuration, "VI_1", "crash lb2", boot("lb2"), "crash lb1", boot("lb1")),
       "lb2 lb1 lb1 lb2 lb2",
     );
     const ids = configuration.resources.map(({ id }) => id);

@@ -30,7 +30,7 @@ export function addressMembers(
   for (const address of addresses) {
     const owner = owners.get(address.canonical);
     if (owner !== undefined) {
-      builder.addDifference(address.from, `adds the address for both ${owner} and ${name}`, `only for ${owner}`);
+      builder.addDifference(address.from, "adds this address a second time", `adds it only once, for ${owner}`);
       continue;
     }
     owners.set(address.canonical, name);
@@ -72,7 +72,7 @@ function noteUnequalAddresses([first, ...others]: VirtualRouter, builder: Import
 
 function addressParams({ ip, prefix, nic, label, from }: Address, builder: ImportBuilder): Values {
   const isIpv6 = ip.includes(":");
-  const hasValidLabel = label !== undefined && label.startsWith(nic) && /^[\w.:-]{1,15}$/.test(label);
+  const hasValidLabel = label?.startsWith(nic) && /^[\w.:-]{1,15}$/.test(label);
   // The kernel ignores the label of an IPv6 address.
   const translated = hasValidLabel || isIpv6 ? /\b(dev|label) \S+|\bscope global\b/g : /\bdev \S+|\bscope global\b/g;
   const options = from.values.join(" ").replace(translated, "").trim().replace(/ +/g, " ");

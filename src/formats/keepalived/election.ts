@@ -179,5 +179,5 @@ function totalScore(
 }
 
 function subsets(names: readonly string[]): readonly (readonly string[])[] {
-  return names.reduce<string[][]>((all, name) => [...all, ...all.map((subset) => [...subset, name])], [[]]);
+  return names.reduce<string[][]>((all, name) => all.flatMap((subset) => [subset, [...subset, name]]), [[]]);
 }

@@ -24,7 +24,8 @@ export function addManagedProxy(nodes: readonly NodeSettings[], builder: ImportB
     trackedOn(settings).find(({ check, reverse }) => !reverse && watchedProgram(check) === PROGRAM),
   );
   const check = watchers[0]?.check;
-  if (!check || watchers.includes(undefined)) return;
+  // A check of the systemd unit or its pid file would not see a proxy that the cluster has started.
+  if (!check || watchers.some((watcher) => !watcher || /systemctl|\.pid/.test(watcher.check.probe.target))) return;
   // A script that may start or stop the proxy would compete with the cluster.
   const scripts = [
     ...nodes.flatMap(owners).flatMap(({ notify }) => notify),

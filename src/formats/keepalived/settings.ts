@@ -313,6 +313,12 @@ class SettingsReader {
 
   private readTrackedCheck(check: Check, from: Statement): TrackedCheck {
     const weightText = wordAfter(from, "weight");
+    if (from.values.length > 0 && from.values[0] !== "weight")
+      this.addNote(
+        "unknown",
+        from,
+        "keepalived 2.2.7 rejects options that do not begin with `weight`; Quorate tracks it",
+      );
     const weight =
       weightText === undefined
         ? check.weight

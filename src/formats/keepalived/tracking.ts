@@ -43,6 +43,8 @@ function memberChecks(
   builder: ImportBuilder,
 ): readonly TrackedCheck[] {
   return instance.tracked.filter(({ check, weight, from }) => {
+    // keepalived ignores this entry and its weight, because it tracks its own interface anyway.
+    if (check.probe.kind === "interface" && check.probe.target === instance.trackedInterface?.values[0]) return false;
     if (!group || weight === 0) return true;
     if (check.probe.kind === "command" && !group.allowsWeights) {
       const message = "ignored, as in keepalived: the script has a weight and the instance is in a sync group";

@@ -60,6 +60,10 @@ test("a command that times out counts as failed", async () => {
   assert.equal(await publishedValues("1", { command: "sleep 60", patience: "100ms" }), "0");
 });
 
+test("a command does not find itself in the process list", async () => {
+  assert.equal(await publishedValues("1", { command: `pgrep -f no-such-program-${process.pid}` }), "0");
+});
+
 const needsRoot = { skip: process.getuid?.() === 0 ? false : "needs root" };
 
 test("the command runs as the first user that exists", needsRoot, async () => {

@@ -47,6 +47,18 @@ describe("translated without a difference", () => {
     ],
     ["process quorums", trackedProcess("process appd\nquorum 2\nquorum_max 3"), /pgrep -c -x appd.*-ge 2.*-le 3/],
     ["a script is never replaced", tracked("/srv/ready.sh"), /command: \/srv\/ready.sh/, /quorate:haproxy/],
+    [
+      "a proxy whose unit is checked stays with systemd",
+      tracked("systemctl is-active haproxy"),
+      /is-active/,
+      /quorate:haproxy/,
+    ],
+    [
+      "tracking the own interface adds nothing",
+      instance("track_interface {\neth0 weight 5\n}"),
+      /VI-on-lb1/,
+      /link-eth0/,
+    ],
     ["the timeout defaults to the interval", tracked("/srv/ok.sh", "interval 3"), /patience: 3\b/],
     ["a long timeout extends the operation's", tracked("/srv/ok.sh", "timeout 30"), /patience: 30.*timeout: 40s/],
     ["the default script user", tracked("/srv/ok.sh"), /user: "keepalived_script root"/],
@@ -126,7 +138,7 @@ describe("reported as a difference", () => {
     [instance("", "198.18.0.1/24 brd 198.18.0.255 noprefixroute"), /with `brd 198.18.0.255 noprefixroute`/],
     [instance("", "fd00::1/64"), /marks it as deprecated/],
     [instance("", "198.18.0.1\n@lb2 198.18.0.2"), /uses other addresses on this node/],
-    [instance() + instance("", "198.18.0.100", "VJ", 2), /for both VI and VJ/],
+    [instance() + instance("", "198.18.0.100", "VJ", 2), /only once, for VI/],
     [instance("@lb2 virtual_router_id 2"), /virtual_router_id differs/],
     [instance("@main priority 200"), /pass main=FILE/],
     [`include conf.d/*.conf\n${instance()}`, /matches no file/],
@@ -137,6 +149,9 @@ describe("reported as a difference", () => {
     test(difference.source, () => assert.match(importText(text).differences, difference));
 
   test("the last of three nodes has no quorum", () => {
-    assert.match(importText(instance(), ["lb1", "lb2", "lb3"]).differences, /as long as any one node is up.*no quorum/);
+    assert.match(
+      importText(instance(), ["lb1", "lb2", "lb3"]).differences,
+      /as long as any one node is up.*without quorum/,
+    );
   });
 });
