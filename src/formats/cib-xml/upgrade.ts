@@ -11,7 +11,7 @@ import { type Destination, translateOption } from "../../core/cib/legacy/options
 import { parseScore } from "../../core/model/score.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 
-/** With `keepProperties`, legacy cluster properties are left to `translateLegacy`, which reports each of them. */
+/** With `keepProperties`, legacy cluster properties are left to `translateChange`, which reports each of them. */
 export function upgradeCib(cib: XmlElement, keepProperties = false): XmlElement {
   const isOld = predatesPacemaker2(cib.attributes);
   const upgrade = (xmlElement: XmlElement): XmlElement =>

@@ -38,7 +38,7 @@ export interface Translated {
 }
 
 /** Returns the same configuration object if there is nothing to translate. */
-export function translateLegacy(configuration: Configuration, context: LegacyContext): Translated {
+function translateLegacy(configuration: Configuration, context: LegacyContext): Translated {
   const translator = new Translator(context);
   const translated = translator.configuration(configuration);
   const notes = translator.issues.list;

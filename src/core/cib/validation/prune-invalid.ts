@@ -18,7 +18,7 @@ import { formatPath, type Path } from "../path.js";
 import type { Issue } from "./issue.js";
 import { type ValidationContext, validateConfiguration } from "./validate.js";
 
-export interface Removal extends Issue {
+interface Removal extends Issue {
   /** Everything that was removed because of the error, such as `clone c, primitive db`. */
   readonly lost: string;
 }
