@@ -308,8 +308,8 @@ test("an option that does not apply to the command is refused", async () => {
   await checkTranscript(
     { daemon },
     `
-$ crm_resource --wait -T 5s
-! crm_resource: --timeout cannot be used with --wait
+$ crm_resource --list -T 5s
+! crm_resource: --timeout cannot be used with --list
 exit 64
 $ crm_resource -W -r vip -u PT1H
 ! crm_resource: --lifetime cannot be used with --locate

@@ -1,5 +1,6 @@
 /** The commands of `crm_resource`. */
 
+import { parseDuration } from "../../core/model/duration.js";
 import { usageError } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -62,9 +63,10 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
     invocation.runCrm("clear", [invocation.resource, invocation.text("node")], {
       expired: invocation.options.has("expired"),
     }),
-  restart: (invocation) => invocation.runCrm("restart", [invocation.resource]),
-  wait: async ({ session }) => {
-    await (await import("../operations/wait-idle.js")).waitUntilIdle(session);
+  restart: (invocation) =>
+    invocation.runCrm("restart", [invocation.resource], { timeoutMs: waitTimeoutMs(invocation) }),
+  wait: async (invocation) => {
+    await (await import("../operations/wait-idle.js")).waitUntilIdle(invocation.session, waitTimeoutMs(invocation));
     return ExitCode.ok;
   },
   fail: async ({ session, options, resource }) => {
@@ -84,6 +86,14 @@ export const COMMANDS: Readonly<Record<CommandName, Handler>> = {
   "force-promote": (invocation) => forceOperation(invocation, "promote"),
   "force-demote": (invocation) => forceOperation(invocation, "demote"),
 };
+
+/** Undefined for the default, which 0 also selects. */
+function waitTimeoutMs({ options }: ResourceInvocation): number | undefined {
+  const text = options.get("timeout") ?? "0";
+  const timeoutMs = parseDuration(text);
+  if (timeoutMs === undefined) throw usageError(`invalid --timeout '${text}': use seconds, or a duration such as 2min`);
+  return timeoutMs || undefined;
+}
 
 async function forceOperation(
   invocation: ResourceInvocation,

@@ -37,20 +37,21 @@ function pendingOperation(state: ClusterState): string | undefined {
   return undefined;
 }
 
-export async function waitUntilIdle(session: Session): Promise<void> {
-  await waitUntilQuiet(session, describeActivity);
+export async function waitUntilIdle(session: Session, timeoutMs?: number): Promise<void> {
+  await waitUntilQuiet(session, describeActivity, timeoutMs);
 }
 
 /**
  * Watches the cluster until `describeWork` has returned undefined for QUIET_MS, and returns the last state.
- * `describeWork` is called once per state, in order. Throws CommandError (exit code 124) after five minutes.
+ * `describeWork` is called once per state, in order. Throws CommandError (exit code 124) after `timeoutMs`.
  */
 export async function waitUntilQuiet(
   session: Session,
   describeWork: (state: ClusterState) => string | undefined,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<ClusterState> {
   const states = session.states()[Symbol.asyncIterator]();
-  const deadline = performance.now() + TIMEOUT_MS;
+  const deadline = performance.now() + timeoutMs;
   let nextState = states.next();
   let lastState: ClusterState | undefined;
   let idleSinceMs: number | undefined;
@@ -60,7 +61,7 @@ export async function waitUntilQuiet(
     const result = await withTimeout(nextState, wakeAtMs - performance.now());
     if (result === "timed-out" && lastState && idleSinceMs !== undefined) return lastState;
     if (result === "timed-out")
-      throw new CommandError(ExitCode.timeout, `timed out after ${TIMEOUT_MS / 1000}s: ${activity}`);
+      throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${activity}`);
     if (result.done)
       throw new CommandError(
         ExitCode.disconnected,

@@ -252,11 +252,11 @@ function childResources(resource: Resource): readonly Resource[] {
   }
 }
 
-async function restart({ args, session }: Invocation): Promise<number> {
+async function restart({ args, options, session }: Invocation): Promise<number> {
   const { restartResource } = await import("./restart.js");
   for (const word of args) {
     const state = await session.state();
-    await restartResource(requireResource(state, word), state, session);
+    await restartResource(requireResource(state, word), state, session, options.timeoutMs as number | undefined);
   }
   return ExitCode.ok;
 }

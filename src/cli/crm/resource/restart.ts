@@ -10,16 +10,25 @@ import type { Session } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 
 /** Throws CommandError if the resource is not running in `before`, or does not start again. */
-export async function restartResource(id: string, before: ClusterState, session: Session): Promise<void> {
+export async function restartResource(
+  id: string,
+  before: ClusterState,
+  session: Session,
+  timeoutMs?: number,
+): Promise<void> {
   if (findActiveNodes(id, before, Date.now()).length === 0) {
     throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
   const progress = new RestartProgress(id, before);
-  const after = await waitUntilQuiet(session, (state) => {
-    for (const step of progress.newSteps(state)) session.info(step);
-    return describePendingRestart(id, state) ?? describeActivity(state);
-  });
+  const after = await waitUntilQuiet(
+    session,
+    (state) => {
+      for (const step of progress.newSteps(state)) session.info(step);
+      return describePendingRestart(id, state) ?? describeActivity(state);
+    },
+    timeoutMs,
+  );
   const nodes = findActiveNodes(id, after, Date.now());
   if (nodes.length === 0)
     throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
