@@ -17,7 +17,7 @@ export function createElement(cib: XmlElement, scope: Address, input: XmlElement
   );
 }
 
-/** Merges `input` into the element with the same tag and id. With `allowCreate`, a missing one is added to the scope. */
+/** Merges `input` into the element with the same tag and id. `allowCreate` adds a missing one to the scope. */
 export function modifyElement(cib: XmlElement, scope: Address, input: XmlElement, allowCreate: boolean): XmlElement {
   const address = findTarget(cib, scope, input);
   if (address) return updateAt(cib, address, (target) => merge(target, input));

@@ -26,7 +26,8 @@ export function requireNotOlder(update: XmlElement | undefined, cib: XmlElement)
   const [given, current] = [update, cib].map((each) => versionOf(each).join("."));
   throw new CommandError(
     ExitCode.outdated,
-    `Update was older than existing configuration (${given}, but the CIB is at ${current}); query the CIB again and repeat the change`,
+    `Update was older than existing configuration (${given}, but the CIB is at ${current}); ` +
+      "query the CIB again and repeat the change",
   );
 }
 
