@@ -42,7 +42,7 @@ const NODE = [
 /** The other folders and the packages that each folder of src may import. */
 const SRC = {
   core: { folders: [], packages: ["re2js"] },
-  formats: { folders: ["core"], packages: ["yaml", "zod"] },
+  formats: { folders: ["core"], packages: ["@xmldom/xmldom", "xpath", "yaml", "zod"] },
   wire: { folders: ["core"], packages: ["protobufjs"] },
   agents: { folders: ["core", "formats"], packages: ["dbus-native"] },
   client: { folders: ["core", "formats", "wire"], packages: ["zod"] },
