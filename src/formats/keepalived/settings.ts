@@ -59,7 +59,7 @@ export interface NotifyScript {
   readonly from: Statement;
 }
 
-export interface Notifications {
+interface Notifications {
   readonly notify: readonly NotifyScript[];
   readonly smtpAlert?: Statement;
 }
@@ -115,7 +115,7 @@ interface MailSettings {
   readonly alert?: Statement;
 }
 
-export const DEFAULT_SCRIPT_USERS = "keepalived_script root";
+const DEFAULT_SCRIPT_USERS = "keepalived_script root";
 /** The priority of the address owner (RFC 5798), which always preempts and ignores weights. */
 export const OWNER_PRIORITY = 255;
 
