@@ -66,7 +66,7 @@ export class AttributeSetReader {
     };
   }
 
-  /** If a name occurs more than once, the first value wins. */
+  /** If a name occurs more than once, the first value wins. A pair without a value has no effect. */
   private readPairs(set: XmlElement): Values {
     const values: Record<string, string> = {};
     for (const original of set.children) {
@@ -78,8 +78,9 @@ export class AttributeSetReader {
   private readPair(original: XmlElement, values: Record<string, string>): void {
     const pair = this.resolve(original);
     const name = original.attributes.name ?? this.attributeReader.required(pair, "name");
+    const { value } = pair.attributes;
     if (name === "__proto__") this.problems.error(pair, "the name __proto__ is not allowed", "name");
-    else if (!Object.hasOwn(values, name)) values[name] = pair.attributes.value ?? "";
+    else if (value !== undefined && !Object.hasOwn(values, name)) values[name] = value;
   }
 
   readRule(original: XmlElement): Rule {

@@ -6,34 +6,63 @@
  */
 import { PERMISSION_KINDS } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
-import type { Position, ReportProblem } from "../common/problem.js";
+import type { Position } from "../common/problem.js";
 import { quoteValue, type Word } from "./lexer.js";
-import { expectWord, isWord } from "./pairs.js";
+import { expectWord, type Reporter, readSections, type Section, skipDescription } from "./pairs.js";
 
-/** Parses `ID PERMISSION...` after the keyword. Also returns the source position of each permission. */
-export function readRole(
-  keyword: Word,
-  words: readonly Word[],
-  report: ReportProblem,
-): { readonly role: AclRole; readonly positions: readonly Position[] } | undefined {
-  const [id, ...rest] = words;
+export interface ParsedRole {
+  readonly role: AclRole;
+  /** The source position of each permission. */
+  readonly positions: readonly Position[];
+}
+
+/** Parses `ID [description=T] PERMISSION...` after the keyword. */
+export function readRole(keyword: Word, words: readonly Word[], report: Reporter): ParsedRole | undefined {
+  const [id, ...afterId] = words;
+  const rest = skipDescription(afterId, report);
   if (!expectWord(id, keyword, "an id", report) || !expectWord(rest[0], id, "read, write or deny", report))
     return undefined;
-  const permissions: { at: Position; words: string[] }[] = [];
-  for (const word of rest) {
-    const startsPermission = PERMISSION_KINDS.some((kind) => isWord(word, kind));
-    if (startsPermission || permissions.length === 0) permissions.push({ at: word.at, words: [] });
-    permissions.at(-1)?.words.push(word.text);
-  }
-  const role = { id: id.text, permissions: permissions.map((permission) => permission.words.join(" ")) };
+  const permissions = readSections(rest, "", PERMISSION_KINDS).flatMap((section) =>
+    readPermissions(section, report).map((text) => ({ text, at: section.at })),
+  );
+  const role = { id: id.text, permissions: permissions.map(({ text }) => text) };
   return { role, positions: permissions.map(({ at }) => at) };
+}
+
+/** As in crmsh, each subject becomes a permission of its own. `attribute:` narrows the `type:` among them. */
+function readPermissions({ keyword, words }: Section, report: Reporter): readonly string[] {
+  const specs = skipDescription(words, report).map(({ text }) =>
+    text.replace(/^attr:/, "attribute:").replace(/^reference:/, "ref:").replace(/^(tag|object-type):/, "type:"),
+  );
+  const attributes = specs.filter((spec) => spec.startsWith("attribute:"));
+  const subjects = specs.filter((spec) => !attributes.includes(spec));
+  // Validation explains what is wrong with any other combination.
+  const isValid = keyword !== "" && subjects.length > 1 && attributes.length === 0;
+  const permissions = isValid ? subjects.map((subject) => [subject]) : [[...subjects, ...attributes]];
+  return permissions.map((parts) => [keyword, ...parts].join(" ").trim());
+}
+
+/**
+ * Parses `USER role:ROLE...` or `USER PERMISSION...`, the form before `acl_target`. Permissions become a role named
+ * `auto-USER`, as they do when Pacemaker upgrades a CIB.
+ */
+export function readUser(
+  keyword: Word,
+  [id, ...rest]: readonly Word[],
+  report: Reporter,
+): { readonly target: AclTarget; readonly ownRole?: ParsedRole } | undefined {
+  if (!expectWord(id, keyword, "the name of a user", report)) return undefined;
+  const roles = rest.flatMap(({ text }) => /^role:(.+)$/.exec(text)?.[1] ?? []);
+  if (roles.length === rest.length) return { target: { id: id.text, roles } };
+  const ownRole = readRole(keyword, [{ ...id, text: `auto-${id.text}` }, ...rest], report);
+  return ownRole && { target: { id: id.text, roles: [ownRole.role.id] }, ownRole };
 }
 
 /** Parses `USER ROLE...` after the keyword. Reports a problem and returns undefined if USER is missing. */
 export function readTarget(
   keyword: Word,
   [id, ...roles]: readonly Word[],
-  report: ReportProblem,
+  report: Reporter,
 ): AclTarget | undefined {
   if (!expectWord(id, keyword, "the name of a user", report)) return undefined;
   return { id: id.text, roles: roles.map(({ text }) => text) };

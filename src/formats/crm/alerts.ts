@@ -5,17 +5,17 @@
  *       [select nodes fencing resources attributes { NAME... }]
  *       [to RECIPIENT | to { RECIPIENT [description=T] [attributes NAME=VALUE...] [meta NAME=VALUE...] }]...
  *
- * The keyword `attributes` normally starts a section, but after `select` it is an event type.
+ * The keyword `attributes` normally starts a section, but after `select` it is an event type, unless a pair follows.
  */
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type AlertSubject } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
-import { quoted, type ReportProblem } from "../common/problem.js";
+import { quoted } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
 import { quoteValue, type Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
-import { expectWord, findSections, isWord, type Pair, readPairs, readSections, readValues } from "./pairs.js";
+import { expectWord, findSections, isWord, type Pair, type Reporter, readPairs, readSections, readValues } from "./pairs.js";
 import { printPairs } from "./print-options.js";
 
 export interface ParsedAlert {
@@ -25,11 +25,11 @@ export interface ParsedAlert {
 }
 
 /** Parses the words after the keyword. Reports a problem and returns undefined if the id or path is missing. */
-export function readAlert(alertKeyword: Word, words: readonly Word[], report: ReportProblem): ParsedAlert | undefined {
+export function readAlert(alertKeyword: Word, words: readonly Word[], report: Reporter): ParsedAlert | undefined {
   const [id, program, ...rest] = words;
   if (!expectWord(id, alertKeyword, "an id", report) || !expectWord(program, id, "the path of a program", report))
     return undefined;
-  const [alertWords = [], ...recipientClauses] = splitAt(rest, "to");
+  const { alertWords, recipientClauses } = splitRecipients(rest);
   const selection = readSelection(alertWords, report);
   const options = readAlertOptions(selection.others, [], report);
   const recipients = recipientClauses.map((clause, index) =>
@@ -46,17 +46,22 @@ export function readAlert(alertKeyword: Word, words: readonly Word[], report: Re
   return { alert, positions: [...positions, ...recipients.flatMap((clause) => clause?.positions ?? [])] };
 }
 
-/** Splits the words at each occurrence of the keyword. */
-function splitAt(words: readonly Word[], keyword: string): readonly Word[][] {
-  const clauses: Word[][] = [[]];
+/** Each `to` starts a recipient. The words after a recipient's closing brace belong to the alert again. */
+function splitRecipients(words: readonly Word[]) {
+  const alertWords: Word[] = [];
+  const recipientClauses: Word[][] = [];
+  let clause = alertWords;
   for (const word of words) {
-    if (isWord(word, keyword)) clauses.push([]);
-    else clauses.at(-1)?.push(word);
+    if (isWord(word, "to")) {
+      clause = [];
+      recipientClauses.push(clause);
+    } else clause.push(word);
+    if (isWord(word, "}")) clause = alertWords;
   }
-  return clauses;
+  return { alertWords, recipientClauses };
 }
 
-function readRecipient(alertKeyword: Word, words: readonly Word[], path: Path, report: ReportProblem) {
+function readRecipient(alertKeyword: Word, words: readonly Word[], path: Path, report: Reporter) {
   const hasOpeningBrace = isWord(words[0], "{");
   const hasClosingBrace = hasOpeningBrace && isWord(words.at(-1), "}");
   const [value, ...rest] = hasOpeningBrace ? words.slice(1, hasClosingBrace ? -1 : undefined) : words;
@@ -67,7 +72,7 @@ function readRecipient(alertKeyword: Word, words: readonly Word[], path: Path, r
   return { recipient, positions: [{ path, key: value.at, value: value.at }, ...positions] };
 }
 
-function readSelection(words: readonly Word[], report: ReportProblem) {
+function readSelection(words: readonly Word[], report: Reporter) {
   const start = words.findIndex((word) => isWord(word, "select"));
   if (start < 0) return { parts: {}, others: words };
   const select: AlertSubject[] = [];
@@ -75,7 +80,7 @@ function readSelection(words: readonly Word[], report: ReportProblem) {
   let index = start + 1;
   for (; index < words.length; index++) {
     const subject = ALERT_SUBJECTS.find((name) => isWord(words[index], name));
-    if (!subject) break;
+    if (!subject || (subject === "attributes" && (words[index + 1]?.equals ?? -1) > 0)) break;
     select.push(subject);
     if (subject !== "attributes" || !isWord(words[index + 1], "{")) continue;
     const length = words.slice(index + 2).findIndex((word) => isWord(word, "}"));
@@ -87,7 +92,7 @@ function readSelection(words: readonly Word[], report: ReportProblem) {
   const next = words[index];
   const wordsBeforeSelect = words.slice(0, start);
   const fields = { select, ...defined({ selectAttributes: attributeNames }) };
-  if (select.length > 0 && (!next || isWord(next, "meta")))
+  if (select.length > 0 && (!next || isWord(next, "meta") || isWord(next, "attributes")))
     return { parts: fields, others: [...wordsBeforeSelect, ...words.slice(index)] };
   const { text, at: position } = next ?? (words[start] as Word);
   const message = `unexpected ${quoted(text)}: select must be followed by one or more of ${ALERT_SUBJECTS.join(", ")}`;
@@ -95,10 +100,10 @@ function readSelection(words: readonly Word[], report: ReportProblem) {
   return { parts: fields, others: wordsBeforeSelect };
 }
 
-function readAlertOptions(words: readonly Word[], path: Path, report: ReportProblem) {
+function readAlertOptions(words: readonly Word[], path: Path, report: Reporter) {
   const sections = readSections(words, "description", ["attributes", "meta"]);
   const pairsUnder = (keyword: string): readonly Pair[] =>
-    findSections(sections, keyword).flatMap((section) => readPairs(section.words, report));
+    findSections(sections, keyword).flatMap((section) => readPairs(section.words, report).filter(({ name }) => name !== "$id"));
   const [attributes, meta, descriptionPairs] = [
     pairsUnder("attributes"),
     pairsUnder("meta"),
@@ -137,7 +142,7 @@ function selectionLines({ select, selectAttributes }: Alert): string[] {
 
 function recipientLine(recipient: AlertRecipient): string {
   const { value } = recipient;
-  const name = ["to", "attributes", "meta"].includes(value) ? `"${value}"` : quoteValue(value);
+  const name = ["to", "attributes", "meta"].includes(value.toLowerCase()) ? `"${value}"` : quoteValue(value);
   const options = printAlertOptions(recipient).flat();
   return ["to", ...(options.length > 0 ? ["{", name, ...options, "}"] : [name])].join(" ");
 }

@@ -45,26 +45,38 @@ export class CrmBuilder {
     private readonly sourceMap: SourceMap,
     private readonly report: ReportProblem,
   ) {
-    for (const resource of base.resources) this.addExisting(resource);
+    for (const resource of base.resources) this.addTree(resource);
     for (const constraint of base.constraints) this.constraints.set(constraint.id, constraint);
   }
 
-  private addExisting(resource: Resource): void {
+  /** Adds a complete resource and its members. `at` is absent for a resource of the base configuration. */
+  addTree(resource: Resource, at?: Position): void {
+    const position = at ?? START_OF_FILE;
     const define = (unresolved: UnresolvedResource) =>
-      this.definitions.set(unresolved.id, { resource: unresolved, at: START_OF_FILE, positions: [] });
+      this.definitions.set(unresolved.id, { resource: unresolved, at: position, positions: [] });
+    if (at && !this.reserveId(resource.id, at)) return;
     switch (resource.kind) {
       case "primitive":
         define(resource);
         break;
       case "group":
-        define({ ...resource, members: resource.members.map(({ id }) => ({ id, at: START_OF_FILE })) });
-        for (const member of resource.members) this.addExisting(member);
+        define({ ...resource, members: resource.members.map(({ id }) => ({ id, at: position })) });
+        for (const member of resource.members) this.addTree(member, at);
         break;
       case "clone":
-        define({ ...resource, child: { id: resource.child.id, at: START_OF_FILE } });
-        this.addExisting(resource.child);
+        define({ ...resource, child: { id: resource.child.id, at: position } });
+        this.addTree(resource.child, at);
         break;
     }
+  }
+
+  /** Returns false if there is no primitive with this id. */
+  changeOperations(id: string, change: (operations: Primitive["operations"]) => Primitive["operations"]): boolean {
+    const definition = this.definitions.get(id);
+    if (definition?.resource.kind !== "primitive") return false;
+    const resource = { ...definition.resource, operations: change(definition.resource.operations) };
+    this.definitions.set(id, { ...definition, resource });
+    return true;
   }
 
   addResource(unresolved: UnresolvedResource, at: Position, positions: readonly RelativePosition[]): void {

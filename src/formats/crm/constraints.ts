@@ -14,7 +14,7 @@ import type { Path } from "../../core/cib/path.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
-import { parseScore, type Score } from "../../core/model/score.js";
+import { INFINITY, type Score } from "../../core/model/score.js";
 import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
@@ -22,8 +22,8 @@ import { type Position, quoted, type ReportProblem } from "../common/problem.js"
 import type { SourceMap } from "../common/source-map.js";
 import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { expectWord, isPair, isWord, type Pair, readPair } from "./pairs.js";
-import { detachBrackets, readSets } from "./resource-sets.js";
+import { expectWord, isPair, isWord, keywordOf, type Pair, parseScoreWord, readPair } from "./pairs.js";
+import { detachBrackets, readSets, SET_MARKER } from "./resource-sets.js";
 import { readRule } from "./rules.js";
 
 export class ConstraintReader {
@@ -41,8 +41,12 @@ export class ConstraintReader {
     const path = ["constraints", id.text];
     const { of: subject, rest } = this.readSubject(words.slice(1), path);
     const optionsEnd = rest.findIndex((word) => !isPair(word));
-    const options = this.readLocationOptions(optionsEnd < 0 ? rest : rest.slice(0, optionsEnd), path);
-    const target = this.readLocationTarget(resource, optionsEnd < 0 ? [] : rest.slice(optionsEnd), path);
+    const targetWords = optionsEnd < 0 ? [] : rest.slice(optionsEnd);
+    // Options may also follow `SCORE: NODE`.
+    const trailingOptions = targetWords.slice(2).every(isPair) ? targetWords.slice(2) : [];
+    const optionWords = [...rest.slice(0, rest.length - targetWords.length), ...trailingOptions];
+    const options = this.readLocationOptions(optionWords, path);
+    const target = this.readLocationTarget(resource, targetWords.slice(0, targetWords.length - trailingOptions.length), path);
     if (!target) return;
     this.recordPositions(path, id.at, subject.kind === "resource" ? { location: resource.at } : {});
     const { node, score, rules, lifetime } = target;
@@ -73,7 +77,10 @@ export class ConstraintReader {
     if (pattern !== undefined) return { of: { kind: "pattern", pattern }, rest };
     if (first.quoted || !/^[({[]$/.test(first.text)) return { of: { kind: "resource", id: first.text }, rest };
     const end = endOfSets(words);
-    const sets = this.readResourceSets(words.slice(0, end), "role", [...path, "location"]);
+    const setWords = words.slice(0, end).flatMap(detachBrackets);
+    // One pair of braces encloses all sets.
+    const isEnclosed = setWords.findIndex((word) => isWord(word, "}")) === setWords.length - 1 && isWord(first, "{");
+    const sets = this.readResourceSets(isEnclosed ? setWords.slice(1, -1) : setWords, "role", [...path, "location"]);
     return { of: { kind: "sets", sets }, rest: words.slice(end) };
   }
 
@@ -109,12 +116,12 @@ export class ConstraintReader {
       }
       const parsed = readRule(words, next + 1, word, this.report);
       if (!parsed) return undefined;
-      const isLocationRule = word.text === "rule";
+      const isLocationRule = isWord(word, "rule");
       this.sourceMap.record(
         [...path, ...(isLocationRule ? ["rules", String(target.rules.length)] : ["lifetime"])],
         word.at,
       );
-      if (isLocationRule) target.rules.push(parsed.rule);
+      if (isLocationRule) target.rules.push(withDefaultScore(parsed.rule));
       else target.lifetime = parsed.rule;
       next = parsed.next;
     }
@@ -161,7 +168,7 @@ export class ConstraintReader {
     return defined({ nodeAttribute, influence: influence && this.readFlag(influence) });
   }
 
-  /** `ID [KIND:] FIRST[:ACTION] THEN[:ACTION]` or `ID [KIND:] SET...`, with `symmetrical=` and `require-all=`. */
+  /** `ID [KIND:] FIRST[:ACTION] THEN[:ACTION]` or `ID [KIND:] SET...`, with `symmetrical=`. */
   readOrder(keyword: Word, words: readonly Word[]): void {
     const [id, ...afterId] = words;
     if (!expectWord(id, keyword, "an id", this.report)) return;
@@ -171,13 +178,7 @@ export class ConstraintReader {
     const [firstWord, thenWord] = members;
     if (!expectWord(firstWord, keyword, "a resource", this.report)) return;
     if (!expectWord(thenWord, keyword, "the second resource", this.report)) return;
-    const pairs = this.readOptions(
-      optionWords,
-      hasResourceSets(members) ? ["symmetrical"] : ["symmetrical", "require-all"],
-    );
-    const [symmetricalPair, requireAllPair] = ["symmetrical", "require-all"].map((name) =>
-      pairs.find((pair) => pair.name === name),
-    );
+    const [symmetricalPair] = this.readOptions(optionWords, ["symmetrical"]);
     const symmetrical = (symmetricalPair && this.readFlag(symmetricalPair)) ?? orderKind !== "Serialize";
     const path = ["constraints", id.text];
     this.recordPositions(path, id.at, { kind: kindWord?.at ?? id.at, symmetrical: symmetricalPair?.at ?? id.at });
@@ -188,12 +189,8 @@ export class ConstraintReader {
       return;
     }
     const firstAndThen = this.readFirstAndThen(firstWord, thenWord, path);
-    const requireAll = defined({ requireAll: requireAllPair && this.readFlag(requireAllPair) });
     if (firstAndThen)
-      this.builder.addConstraint(
-        { kind: "order", id: id.text, orderKind, ...firstAndThen, symmetrical, ...requireAll },
-        id.at,
-      );
+      this.builder.addConstraint({ kind: "order", id: id.text, orderKind, ...firstAndThen, symmetrical }, id.at);
   }
 
   private readFirstAndThen(firstWord: Word, thenWord: Word, path: Path) {
@@ -286,13 +283,13 @@ export class ConstraintReader {
     return choice;
   }
 
-  /** Older configurations use a score instead of a kind: positive for Mandatory, zero for Optional. */
+  /** Older configurations use a score instead of a kind: zero for Optional, any other for Mandatory. */
   private readOrderKind(word: Word): OrderConstraint["orderKind"] | undefined {
     const text = word.text.slice(0, -1);
     const kind = ORDER_KINDS.find((name) => name.toLowerCase() === text.toLowerCase());
-    const score = parseScore(text);
+    const score = parseScoreWord(word);
     if (kind) return kind;
-    if (score !== undefined && score >= 0) return score > 0 ? "Mandatory" : "Optional";
+    if (score !== undefined) return score === 0 ? "Optional" : "Mandatory";
     const message = `the kind of an order is ${quoted(text)}, but must be one of ${ORDER_KINDS.join(", ")}`;
     this.report(word.at, message, nearestName(text, ORDER_KINDS));
     return undefined;
@@ -324,7 +321,7 @@ export class ConstraintReader {
   }
 
   private readScore(word: Word): Score | undefined {
-    const score = word.text.endsWith(":") ? parseScore(word.text.slice(0, -1)) : undefined;
+    const score = parseScoreWord(word);
     if (score === undefined)
       this.report(word.at, `${quoted(word.text)} must be a score followed by a colon, such as 100: or -inf:`);
     return score;
@@ -340,9 +337,14 @@ export class ConstraintReader {
   }
 }
 
+/** crmsh omits the score of a location rule if it is infinite. */
+function withDefaultScore(rule: Rule): Rule {
+  return rule.score === undefined && rule.scoreAttribute === undefined ? { ...rule, score: INFINITY } : rule;
+}
+
 /** True unless the words are exactly two resources without brackets. */
 function hasResourceSets(members: readonly Word[]): boolean {
-  return members.length !== 2 || members.some((word) => !word.quoted && /^[()[\]{}]$/.test(word.text));
+  return members.length !== 2 || members.some((word) => /^[()[\]{}]$/.test(keywordOf(word)) || isPair(word) || isWord(word, SET_MARKER));
 }
 
 /** The index of the first word after the leading bracketed sets. */
@@ -362,12 +364,7 @@ function firstOptionIndex(words: readonly Word[]): number {
   for (const [index, word] of words.entries()) {
     if (!word.quoted && /^[([{]$/.test(word.text)) depth++;
     else if (!word.quoted && /^[)\]}]$/.test(word.text)) depth--;
-    else if (depth <= 0 && isPair(word) && !isSetOption(word, index)) return index;
+    else if (depth <= 0 && isPair(word) && !/^(sequential|require-all)=/.test(word.text)) return index;
   }
   return words.length;
-}
-
-/** After exactly two resources, `require-all` is an option of the order constraint itself. */
-function isSetOption({ text }: Word, index: number): boolean {
-  return text.startsWith("sequential=") || (text.startsWith("require-all=") && index > 2);
 }

@@ -1,10 +1,13 @@
 /**
  * Splits crm text into statements and words, with source positions.
  *
- * A statement ends at the end of the line, unless the line ends in `\`. A line that starts with `#` is a comment, even
- * between continuation lines. Quoting works as in a shell: inside "..." a backslash escapes `"` and `\`, and inside
- * '...' nothing is special. A quote must be closed on the same line, so that a missing one cannot swallow the rest of
- * the file.
+ * A statement ends at the end of the line, unless the line ends in `\`. As in crmsh, the backslash, the line break and
+ * the indentation of the next line are then removed, even within a word or quotes. A line that starts with `#` is a
+ * comment, even between continuation lines. Quoting works as in a shell: inside "..." a backslash escapes `"` and `\`,
+ * and inside '...' nothing is special. A quote must be closed within its statement, so that a missing one cannot swallow
+ * the rest of the file.
+ *
+ * In `xml <...>`, everything after the keyword is one word, and its quotes are kept.
  */
 import type { Position, ReportProblem } from "../common/problem.js";
 import { START_OF_FILE } from "../common/problem.js";
@@ -12,7 +15,7 @@ import { START_OF_FILE } from "../common/problem.js";
 export interface Word {
   readonly text: string;
   readonly at: Position;
-  /** The index of the `=` in NAME=VALUE; -1 if there is no unquoted `=` after a name. */
+  /** The index of the `=` in NAME=VALUE; -1 if the word is not a pair. */
   readonly equals: number;
   /** True if any part of the word was quoted. A quoted word is never a keyword. */
   readonly quoted: boolean;
@@ -27,20 +30,41 @@ export function splitStatements(text: string, report: ReportProblem): readonly S
     report(START_OF_FILE, `the file is larger than ${MAX_FILE_LENGTH / 1024 / 1024} MiB`);
     return [];
   }
-  const statements: Statement[] = [];
-  let words: Word[] = [];
-  let continued = false;
+  return joinLines(text).flatMap((line): Statement[] => {
+    const [first, ...rest] = scanLine(line, report);
+    return first ? [[first, ...rest]] : [];
+  });
+}
+
+/** The text of one statement. Each piece says where the part that starts at `offset` is in the file. */
+interface JoinedLine {
+  text: string;
+  readonly pieces: { readonly offset: number; readonly at: Position }[];
+}
+
+function joinLines(text: string): readonly JoinedLine[] {
+  const lines: JoinedLine[] = [];
+  let unfinished: JoinedLine | undefined;
   for (const [index, line] of text.split("\n").entries()) {
     if (/^\s*#/.test(line)) continue;
-    const scanned = scanLine(line, index + 1, report);
-    words = continued ? [...words, ...scanned.words] : scanned.words;
-    continued = scanned.continued;
-    const [first, ...rest] = words;
-    if (!continued && first) statements.push([first, ...rest]);
+    const joined = unfinished ?? { text: "", pieces: [] };
+    if (!unfinished) lines.push(joined);
+    const column = line.length - line.trimStart().length + 1;
+    joined.pieces.push({ offset: joined.text.length, at: { line: index + 1, column } });
+    unfinished = isContinued(line) ? joined : undefined;
+    joined.text += unfinished ? line.trim().slice(0, -1) : line.trimStart();
   }
-  const [first, ...rest] = words;
-  if (continued && first) statements.push([first, ...rest]);
-  return statements;
+  return lines;
+}
+
+/** Returns a function that finds the position of an offset in the line. Offsets must not decrease between calls. */
+function positionFinder({ pieces }: JoinedLine): (offset: number) => Position {
+  let index = 0;
+  return (offset) => {
+    while ((pieces[index + 1]?.offset ?? Number.POSITIVE_INFINITY) <= offset) index++;
+    const { at, offset: start } = pieces[index] ?? { at: START_OF_FILE, offset: 0 };
+    return { line: at.line, column: at.column + offset - start };
+  };
 }
 
 /**
@@ -59,28 +83,32 @@ function isContinued(line: string): boolean {
   return backslashes % 2 === 1;
 }
 
-function scanLine(line: string, lineNumber: number, report: ReportProblem): { words: Word[]; continued: boolean } {
-  const continued = isContinued(line);
-  const content = continued ? line.trimEnd().slice(0, -1) : line;
+function scanLine(line: JoinedLine, report: ReportProblem): readonly Word[] {
+  const { text } = line;
+  const positionOf = positionFinder(line);
+  const xmlStart = /^xml\s+(?=<)/i.exec(text)?.[0].length;
   const words: Word[] = [];
   let offset = 0;
-  while (offset < content.length) {
-    if (/\s/.test(content[offset] ?? "")) offset++;
+  while (offset < text.length) {
+    if (offset === xmlStart)
+      return [...words, { text: text.slice(offset).trimEnd(), at: positionOf(offset), equals: -1, quoted: true }];
+    if (/\s/.test(text[offset] ?? "")) offset++;
     else {
-      const { word, next } = scanWord(content, offset, lineNumber, report);
+      const { word, next } = scanWord(text, offset, positionOf, report);
       words.push(word);
       offset = next;
     }
   }
-  return { words, continued };
+  return words;
 }
 
 function scanWord(
   line: string,
   start: number,
-  lineNumber: number,
+  positionOf: (offset: number) => Position,
   report: ReportProblem,
 ): { word: Word; next: number } {
+  const at = positionOf(start);
   let text = "";
   let equals = -1;
   let quoted = false;
@@ -89,8 +117,7 @@ function scanWord(
     const character = line[offset] ?? "";
     if (character === '"' || character === "'") {
       const quotedText = scanQuoted(line, offset, character);
-      if (!quotedText.closed)
-        report({ line: lineNumber, column: offset + 1 }, `this ${character} is not closed on its line`);
+      if (!quotedText.closed) report(positionOf(offset), `this ${character} is not closed on its line`);
       text += quotedText.text;
       offset = quotedText.next;
       quoted = true;
@@ -101,7 +128,9 @@ function scanWord(
     text += line[offset];
     offset++;
   }
-  return { word: { text, at: { line: lineNumber, column: start + 1 }, equals, quoted }, next: offset };
+  // The quotes may enclose the whole pair, as in "name=some value".
+  if (equals < 0 && /^[\w$][\w.-]*=/.test(text)) equals = text.indexOf("=");
+  return { word: { text, at, equals, quoted }, next: offset };
 }
 
 function scanQuoted(line: string, start: number, quote: string): { text: string; next: number; closed: boolean } {

@@ -1,17 +1,16 @@
 /**
  * Parses attribute sets in crm syntax: `params [$id=ID] [SCORE:] [rule ...] NAME=VALUE...`.
  *
- * Repeated sections with the same keyword are merged, unless one of them has an id, a score or a rule. In that case
- * each section is a separate set.
+ * Repeated sections with the same keyword are merged, unless one of them has an id, a score or a rule, or they
+ * share a name. In that case each section is a separate set.
  */
 import type { AttributeSet, Rule, Values } from "../../core/cib/configuration.js";
+import { BOOTSTRAP_SET } from "../../core/cib/options/plain-values.js";
 import type { Path } from "../../core/cib/path.js";
-import { parseScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
-import type { ReportProblem } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { findSections, isWord, type Pair, readPair, readValues, type Section } from "./pairs.js";
+import { findSections, isWord, type Pair, parseScoreWord, type Reporter, readAttribute, readValues, type Section } from "./pairs.js";
 import { readRule } from "./rules.js";
 
 export interface ParsedAttributes {
@@ -28,9 +27,9 @@ interface ParsedSet {
 }
 
 /** `path` is relative to the object that owns the options, and prefixes the returned source positions. */
-export function readOptions(sections: readonly Section[], path: Path, report: ReportProblem): ParsedAttributes {
+export function readOptions(sections: readonly Section[], path: Path, report: Reporter): ParsedAttributes {
   const parsedSets = sections.map(({ words }) => readSet(words, report));
-  if (!parsedSets.some(needsOwnSet)) {
+  if (!parsedSets.some(needsOwnSet) && !shareNames(parsedSets)) {
     const pairs = parsedSets.flatMap((parsedSet) => parsedSet.pairs);
     return { plain: readValues(pairs, report), positions: pairPositions(path, pairs) };
   }
@@ -43,21 +42,22 @@ export function readOptions(sections: readonly Section[], path: Path, report: Re
 }
 
 /** Parses the words of one section: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE...`. */
-export function readSet(words: readonly Word[], report: ReportProblem): ParsedSet {
+export function readSet(words: readonly Word[], report: Reporter): ParsedSet {
   const set: { id?: string; score?: number; rule?: Rule } = {};
   const pairs: Pair[] = [];
   for (let index = 0; index < words.length; index++) {
     const word = words[index] as Word;
-    const score = word.quoted || !word.text.endsWith(":") ? undefined : parseScore(word.text.slice(0, -1));
+    const score = word.quoted ? undefined : parseScoreWord(word);
     if (score !== undefined) set.score = score;
     else if (isWord(word, "rule")) {
-      const parsed = readRule(words, index + 1, word, report);
+      if (set.rule) report(word.at, "a set of options can have only one rule: join the expressions with `or`");
+      const parsed = readRule(words, index + 1, word, report, { pairsFollow: pairs.length === 0 });
       // After an invalid rule, the remaining words would only cause misleading errors.
       if (!parsed) return { ...set, pairs };
       set.rule = parsed.rule;
       index = parsed.next - 1;
     } else {
-      const pair = readPair(word, report);
+      const pair = readAttribute(word, report);
       if (pair?.name === "$id") set.id = pair.value;
       else if (pair) pairs.push(pair);
     }
@@ -69,7 +69,12 @@ function needsOwnSet({ id, score, rule }: ParsedSet): boolean {
   return id !== undefined || score !== undefined || rule !== undefined;
 }
 
-export function toAttributeSet({ id = "", score = 0, rule, pairs }: ParsedSet, report: ReportProblem): AttributeSet {
+function shareNames(sets: readonly ParsedSet[]): boolean {
+  const names = sets.flatMap(({ pairs }) => [...new Set(pairs.map(({ name }) => name))]);
+  return new Set(names).size < names.length;
+}
+
+export function toAttributeSet({ id = "", score = 0, rule, pairs }: ParsedSet, report: Reporter): AttributeSet {
   return { id, score, ...defined({ rule }), values: readValues(pairs, report) };
 }
 
@@ -104,13 +109,15 @@ export class OptionStatements {
   finish(): { readonly plain: Values; readonly sets?: readonly AttributeSet[] } {
     const [firstSet] = this.sets;
     if (!firstSet) return { plain: {} };
-    const isPlain = this.sets.length === 1 && !firstSet.rule && firstSet.score === 0;
+    // Agents look up their own property sets by id, such as `SAPHanaSR`.
+    const needsId = this.defaultId === BOOTSTRAP_SET && firstSet.id !== BOOTSTRAP_SET;
+    const isPlain = this.sets.length === 1 && !firstSet.rule && firstSet.score === 0 && !needsId;
     return isPlain ? { plain: firstSet.values } : { plain: {}, sets: this.sets };
   }
 }
 
 /** Parses the capacity of a node or the requirements of a resource. */
-export function readUtilization(sections: readonly Section[], report: ReportProblem) {
+export function readUtilization(sections: readonly Section[], report: Reporter) {
   const utilizationSections = findSections(sections, "utilization");
   const { plain, sets, positions } = readOptions(utilizationSections, ["utilization"], report);
   return {

@@ -1,7 +1,14 @@
 /** NAME=VALUE pairs in crm syntax, and the sections that contain them: `params a=1 b=2 meta c=3`. */
 import type { Values } from "../../core/cib/configuration.js";
+import { nearestName } from "../../core/model/nearest-name.js";
+import { INFINITY, parseScore, type Score } from "../../core/model/score.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
+
+/** Reports errors when called. `warning` reports input that is accepted but has no effect. */
+export interface Reporter extends ReportProblem {
+  readonly warning: ReportProblem;
+}
 
 export interface Section {
   readonly keyword: string;
@@ -21,9 +28,18 @@ export function isKeyword(word: Word): boolean {
   return !word.quoted && word.equals < 0;
 }
 
+/** The word in lower case, because crmsh ignores the case of keywords. Empty if the word cannot be a keyword. */
+export function keywordOf(word: Word | undefined): string {
+  return word && isKeyword(word) ? word.text.toLowerCase() : "";
+}
+
 /** True if the word is the keyword `text`. */
 export function isWord(word: Word | undefined, text: string): boolean {
-  return word !== undefined && isKeyword(word) && word.text === text;
+  return keywordOf(word) === text;
+}
+
+export function isPairNamed(word: Word | undefined, name: string): boolean {
+  return word !== undefined && isPair(word) && word.text.slice(0, word.equals) === name;
 }
 
 export function isPair(word: Word): boolean {
@@ -38,17 +54,54 @@ export function readPair(word: Word, report: ReportProblem): Pair | undefined {
   return undefined;
 }
 
-export function readPairs(words: readonly Word[], report: ReportProblem): readonly Pair[] {
-  return words.flatMap((word) => readPair(word, report) ?? []);
+const SECTION_KEYWORDS = ["params", "meta", "utilization", "attributes", "operations", "op_params", "op_meta"];
+
+/**
+ * Like `readPair`, for attribute sets, where crmsh also accepts a name without a value. Pacemaker ignores such a name.
+ * A misspelled keyword is an error, because the pairs after it would end up in the wrong section.
+ */
+export function readAttribute(word: Word, report: Reporter): Pair | undefined {
+  if (!/^[a-z_][\w.-]*$/.test(keywordOf(word))) return readPair(word, report);
+  const keyword = nearestName(word.text, SECTION_KEYWORDS);
+  if (keyword) report(word.at, `${quoted(word.text)} must be NAME=VALUE`, keyword);
+  else report.warning(word.at, `${word.text} has no value and therefore no effect; write ${word.text}=VALUE`);
+  return undefined;
 }
 
-export function readValues(pairs: readonly Pair[], report: ReportProblem): Values {
-  const seen = new Set<string>();
-  for (const { name, at } of pairs) {
-    if (seen.has(name)) report(at, `${name} is set twice`);
-    seen.add(name);
+export function readPairs(words: readonly Word[], report: Reporter): readonly Pair[] {
+  return words.flatMap((word) => readAttribute(word, report) ?? []);
+}
+
+/** If a name is repeated, Pacemaker uses the first value. */
+export function readValues(pairs: readonly Pair[], report: Reporter): Values {
+  const values = new Map<string, string>();
+  for (const { name, value, at } of pairs) {
+    if (!values.has(name)) values.set(name, value);
+    else if (values.get(name) !== value) report.warning(at, `${name} is set twice; this value has no effect`);
   }
-  return Object.fromEntries(pairs.map(({ name, value }) => [name, value]));
+  return Object.fromEntries(values);
+}
+
+/** Separates a leading `description=TEXT`. In any later position, `description` is an ordinary name. */
+export function readDescription(words: readonly Word[]): { description?: string; others: readonly Word[] } {
+  const [first, ...others] = words;
+  if (!first || !isPairNamed(first, "description")) return { others: words };
+  return { description: first.text.slice(first.equals + 1), others };
+}
+
+/** Removes a leading `description=TEXT` from an object that cannot store one. */
+export function skipDescription(words: readonly Word[], report: Reporter): readonly Word[] {
+  const { description, others } = readDescription(words);
+  if (words[0] && description !== undefined) report.warning(words[0].at, "this description is not stored");
+  return others;
+}
+
+/** Parses `SCORE:`. crmsh also has the names `mandatory` and `advisory` for infinity and zero. */
+export function parseScoreWord({ text }: Word): Score | undefined {
+  if (!text.endsWith(":")) return undefined;
+  const name = text.slice(0, -1).toLowerCase();
+  if (name === "mandatory") return INFINITY;
+  return name === "advisory" ? 0 : parseScore(name);
 }
 
 /** If `word` is undefined, reports at `previousWord` that `description` (such as "an id") is missing. */
@@ -67,7 +120,8 @@ export function expectWord(
 export function readSections(words: readonly Word[], defaultKeyword: string, keywords: readonly string[]): Section[] {
   const sections: Section[] = [];
   for (const word of words) {
-    if (isKeyword(word) && keywords.includes(word.text)) sections.push({ keyword: word.text, at: word.at, words: [] });
+    const keyword = keywordOf(word);
+    if (keywords.includes(keyword)) sections.push({ keyword, at: word.at, words: [] });
     else {
       if (sections.length === 0) sections.push({ keyword: defaultKeyword, at: word.at, words: [] });
       sections.at(-1)?.words.push(word);

@@ -36,24 +36,26 @@ import {
   type Position,
   type Problem,
   quoted,
-  type ReportProblem,
+  sortedProblems,
   START_OF_FILE,
 } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
-import { readRole, readTarget } from "./access.js";
+import { type ParsedRole, readRole, readTarget, readUser } from "./access.js";
 import { readAlert } from "./alerts.js";
 import { CrmBuilder, type RelativePosition } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, readUtilization, toAttributeSet } from "./options.js";
-import { expectWord, findSections, isKeyword, readSections } from "./pairs.js";
+import { expectWord, findSections, isKeyword, isWord, type Reporter, readSections, skipDescription } from "./pairs.js";
+import { readXmlStatement } from "./xml.js";
+import { isNodeId } from "./reference-targets.js";
 import { expandReferences } from "./references.js";
 import { CrmResourceReader } from "./resources.js";
 
 export { printCrmText } from "./printer.js";
 
 export function parseCrmText(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
-  const { problems, report } = createProblemList(file);
+  const { problems, warnings, report } = createReporter(file);
   const mergeBase = context.merge && context.base ? context.base : EMPTY_CONFIGURATION;
   const reader = new CrmReader(mergeBase, context, report);
   const configuration = keepBaseOrder(
@@ -61,7 +63,15 @@ export function parseCrmText(text: string, file: string, context: ConfigurationC
     readStatements(text, reader, mergeBase, problems, report),
   );
   const { merge: _alreadyMerged, ...validationContext } = context;
-  return validateParsed(configuration, validationContext, { file, sourceMap: reader.sourceMap, problems, report });
+  const source = { file, sourceMap: reader.sourceMap, problems, report };
+  const result = validateParsed(configuration, validationContext, source);
+  return result.kind === "ok" ? { ...result, warnings: sortedProblems([...warnings, ...result.warnings]) } : result;
+}
+
+function createReporter(file: string) {
+  const [errors, warnings] = [createProblemList(file), createProblemList(file)];
+  const report: Reporter = Object.assign(errors.report, { warning: warnings.report });
+  return { problems: errors.problems, warnings: warnings.problems, report };
 }
 
 /** Parses without validating. */
@@ -70,7 +80,7 @@ export function readCrmText(
   file: string,
   nodeIds: ConfigurationContext["nodeIds"] = {},
 ): { readonly configuration: Configuration; readonly problems: readonly Problem[] } {
-  const { problems, report } = createProblemList(file);
+  const { problems, report } = createReporter(file);
   const configuration = readStatements(
     text,
     new CrmReader(EMPTY_CONFIGURATION, { nodeIds }, report),
@@ -81,12 +91,15 @@ export function readCrmText(
   return { configuration, problems };
 }
 
+const XML_OBJECT_ID = /<(?:primitive|template|group|clone|master|rsc_\w+|tag|alert|acl_\w+)\b[^>]*?\sid=["']([^"']*)/g;
+
 /** The ids of the objects that the text defines. Syntax errors are ignored. */
 export function definedIds(text: string): readonly string[] {
   const statements = splitStatements(text, () => undefined);
   return statements.flatMap(([keyword, ...words]) => {
-    const id = words.find((word) => !(keyword.text === "node" && /^\d+:$/.test(word.text)));
-    return id ? [id.text.replace(/:.*$/, "")] : [];
+    if (isWord(keyword, "xml")) return [...(words[0]?.text ?? "").matchAll(XML_OBJECT_ID)].map(([, id = ""]) => id);
+    const [id] = isWord(keyword, "node") && isNodeId(words[0]) ? words.slice(1) : words;
+    return id && !isWord(keyword, "monitor") ? [id.text.replace(/:.*$/, "")] : [];
   });
 }
 
@@ -95,7 +108,7 @@ function readStatements(
   reader: CrmReader,
   mergeBase: Configuration,
   problems: readonly Problem[],
-  report: ReportProblem,
+  report: Reporter,
 ): Configuration {
   const statements = splitStatements(text, report);
   // A truncated file must not be taken for an empty configuration, which would stop every resource.
@@ -137,7 +150,10 @@ const STATEMENTS = [
   "fencing_topology",
   "role",
   "acl_target",
+  "user",
   "alert",
+  "monitor",
+  "xml",
 ] as const;
 type StatementKind = (typeof STATEMENTS)[number];
 
@@ -147,7 +163,8 @@ const STATEMENT_ALIASES: ReadonlyMap<string, StatementKind> = new Map([
   ["collocation", "colocation"],
 ]);
 
-const UNSUPPORTED_STATEMENTS = ["user", "modgroup", "monitor"];
+/** Commands that are common in scripts, but define nothing. */
+const SHELL_COMMANDS = ["configure", "cib", "commit", "verify", "delete", "modgroup", "erase", "end", "quit", "exit"];
 
 const OPTION_STATEMENTS = {
   property: ["properties", "cib-bootstrap-options"],
@@ -171,7 +188,7 @@ class CrmReader {
   constructor(
     base: Configuration,
     private readonly context: ConfigurationContext,
-    private readonly report: ReportProblem,
+    private readonly report: Reporter,
   ) {
     this.builder = new CrmBuilder(base, this.sourceMap, report);
     this.constraints = new ConstraintReader(this.builder, this.sourceMap, report);
@@ -218,10 +235,11 @@ class CrmReader {
   }
 
   readStatement([keyword, ...words]: Statement): void {
-    const kind = STATEMENT_ALIASES.get(keyword.text) ?? STATEMENTS.find((name) => name === keyword.text);
+    const name = keyword.text.toLowerCase();
+    const kind = STATEMENT_ALIASES.get(name) ?? STATEMENTS.find((each) => each === name);
     if (kind) this.dispatch(kind, keyword, words);
-    else if (UNSUPPORTED_STATEMENTS.includes(keyword.text))
-      this.report(keyword.at, `${keyword.text} is not supported yet`);
+    else if (SHELL_COMMANDS.includes(name))
+      this.report(keyword.at, `${name} is a command, not a definition; run a script with \`crm -f FILE\``);
     else this.report(keyword.at, `unknown command ${quoted(keyword.text)}`, nearestName(keyword.text, STATEMENTS));
   }
 
@@ -270,10 +288,22 @@ class CrmReader {
         this.readTopology(keyword, words);
         break;
       case "role":
-        this.readAclRole(keyword, words);
+        this.addAclRole(readRole(keyword, words, this.report), keyword.at);
         break;
       case "acl_target":
-        this.readAclTarget(keyword, words);
+        this.addAclTarget(readTarget(keyword, words, this.report), keyword.at, words.slice(1));
+        break;
+      case "user": {
+        const user = readUser(keyword, words, this.report);
+        this.addAclRole(user?.ownRole, keyword.at);
+        this.addAclTarget(user?.target, keyword.at, words.slice(1));
+        break;
+      }
+      case "monitor":
+        this.resources.readMonitor(keyword, words);
+        break;
+      case "xml":
+        this.addObjects(readXmlStatement(keyword, words, this.report), keyword.at);
         break;
       case "alert":
         this.readAlert(keyword, words);
@@ -285,12 +315,34 @@ class CrmReader {
     for (const { path, key, value } of positions) this.sourceMap.record([...parentPath, ...path], key, value);
   }
 
+  /** Adds the objects of an `xml` statement. */
+  private addObjects(objects: Configuration, at: Position): void {
+    for (const template of objects.templates ?? []) this.resources.addTemplate(template, at);
+    for (const resource of objects.resources) this.builder.addTree(resource, at);
+    for (const constraint of objects.constraints) {
+      this.sourceMap.record(["constraints", constraint.id], at);
+      this.builder.addConstraint(constraint, at);
+    }
+    for (const [name, node] of Object.entries(objects.nodes)) {
+      this.sourceMap.record(["nodes", name], at);
+      this.nodes.set(name, node);
+    }
+    for (const set of objects.propertySets ?? []) this.optionStatements.property.add(set, true);
+    for (const set of objects.rscDefaultSets ?? []) this.optionStatements.rsc_defaults.add(set, true);
+    for (const set of objects.opDefaultSets ?? []) this.optionStatements.op_defaults.add(set, true);
+    for (const tag of objects.tags ?? []) if (this.builder.reserveId(tag.id, at)) this.tags.set(tag.id, tag);
+    for (const alert of objects.alerts ?? []) if (this.builder.reserveId(alert.id, at)) this.alerts.set(alert.id, alert);
+    for (const role of objects.aclRoles ?? []) this.addAclRole({ role, positions: [] }, at);
+    for (const target of objects.aclTargets ?? []) this.addAclTarget(target, at, []);
+    this.replaceFencingLevels(objects.fencingTopology);
+  }
+
   // ---- nodes and options ----
 
-  /** `[ID:] NAME[:normal|member|remote] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
+  /** `[ID:|$id=ID] NAME[:TYPE] [description=T] [attributes NAME=VALUE...] [utilization NAME=VALUE...]` */
   private readNode(keyword: Word, words: readonly Word[]): void {
     // Nodes are matched by name. The id in a file from another cluster means nothing here.
-    const hasNodeId = words[0] !== undefined && /^\d+:$/.test(words[0].text);
+    const hasNodeId = isNodeId(words[0]);
     const [nameWord, ...rest] = hasNodeId ? words.slice(1) : words;
     if (!expectWord(nameWord, keyword, "the name of a node", this.report)) return;
     const [name = "", type] = nameWord.text.split(":");
@@ -300,7 +352,7 @@ class CrmReader {
         `node type is ${quoted(type)}, but must be normal, member or remote`,
         nearestName(type, ["normal", "member", "remote"]),
       );
-    const sections = readSections(rest, "attributes", ["attributes", "utilization"]);
+    const sections = readSections(skipDescription(rest, this.report), "attributes", ["attributes", "utilization"]);
     const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);
     const utilization = readUtilization(sections, this.report);
     const path = ["nodes", name];
@@ -348,22 +400,20 @@ class CrmReader {
     this.alerts.set(parsed.alert.id, parsed.alert);
   }
 
-  private readAclRole(keyword: Word, words: readonly Word[]): void {
-    const parsed = readRole(keyword, words, this.report);
-    if (!parsed || !this.builder.reserveId(parsed.role.id, keyword.at)) return;
+  private addAclRole(parsed: ParsedRole | undefined, position: Position): void {
+    if (!parsed || !this.builder.reserveId(parsed.role.id, position)) return;
     const path = ["acl_roles", parsed.role.id];
-    this.sourceMap.record(path, keyword.at);
+    this.sourceMap.record(path, position);
     for (const [index, at] of parsed.positions.entries()) this.sourceMap.record([...path, String(index)], at);
     this.aclRoles.set(parsed.role.id, parsed.role);
   }
 
   /** The id is a user name, so it may equal the id of another object. */
-  private readAclTarget(keyword: Word, words: readonly Word[]): void {
-    const target = readTarget(keyword, words, this.report);
+  private addAclTarget(target: AclTarget | undefined, position: Position, roleWords: readonly Word[]): void {
     if (!target) return;
     const path = ["acl_targets", target.id];
-    this.sourceMap.record(path, keyword.at);
-    for (const [index, { at }] of words.slice(1).entries()) this.sourceMap.record([...path, String(index)], at);
+    this.sourceMap.record(path, position);
+    for (const [index, { at }] of roleWords.entries()) this.sourceMap.record([...path, String(index)], at);
     this.aclTargets.set(target.id, target);
   }
 
@@ -385,9 +435,15 @@ class CrmReader {
       }
     }
     if (words.length === 0) this.report(keyword.at, "fencing_topology: NODE: DEVICE... is missing");
+    const levelsByTarget = new Map<string, readonly Word[]>();
     for (const { names, at, levels } of targets) {
       if (levels.length === 0) this.report(at, `${names.join(" ")} has no device`);
-      for (const name of names) this.readFencingLevels(name, at, levels);
+      for (const name of names) {
+        // The levels of a repeated target continue its numbering.
+        const allLevels = [...(levelsByTarget.get(name) ?? []), ...levels];
+        levelsByTarget.set(name, allLevels);
+        this.readFencingLevels(name, at, allLevels);
+      }
     }
   }
 
@@ -400,6 +456,11 @@ class CrmReader {
       for (const position of devices.keys()) this.sourceMap.record([...path, String(index), String(position)], word.at);
       return { ...parseFencingTarget(target), index: index + 1, devices };
     });
-    this.fencingTopology = [...this.fencingTopology.filter((level) => formatLevelTarget(level) !== target), ...levels];
+    this.replaceFencingLevels(levels);
+  }
+
+  private replaceFencingLevels(levels: readonly FencingLevel[]): void {
+    const targets = new Set(levels.map(formatLevelTarget));
+    this.fencingTopology = [...this.fencingTopology.filter((level) => !targets.has(formatLevelTarget(level))), ...levels];
   }
 }

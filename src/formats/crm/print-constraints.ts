@@ -10,6 +10,8 @@ import type {
   Rule,
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
+import { printConstraint } from "../cib-xml/print-constraints.js";
+import { printXmlFlat } from "../xml/printer.js";
 import { quoteValue } from "./lexer.js";
 import { printRule, printScore } from "./print-options.js";
 
@@ -31,19 +33,21 @@ export function constraintLine(constraint: Constraint): string {
         "colocation",
         id,
         `${printScore(score)}:`,
-        ...printResourceSets(sets),
+        ...printResourceSets(sets, "role"),
         ...colocationOptions(constraint),
       ].join(" ");
     }
     case "order":
+      // `require-all` after two resources would make them a set, so crmsh prints this constraint as XML too.
+      if (constraint.requireAll !== undefined) return `xml ${printXmlFlat(printConstraint(constraint))}`;
       return printOrder(constraint).join(" ");
     case "order-set": {
       const { id, orderKind, sets } = constraint;
-      return ["order", id, `${orderKind}:`, ...printResourceSets(sets), ...printSymmetrical(constraint)].join(" ");
+      return ["order", id, `${orderKind}:`, ...printResourceSets(sets, "action"), ...printSymmetrical(constraint)].join(" ");
     }
     case "ticket": {
       const { id, ticket, resource, role, sets, lossPolicy } = constraint;
-      const subject = sets ? printResourceSets(sets) : [withSuffix(resource ?? "", role)];
+      const subject = sets ? printResourceSets(sets, "role") : [withSuffix(resource ?? "", role)];
       const policy = lossPolicy ? [`loss-policy=${lossPolicy}`] : [];
       return ["rsc_ticket", id, `${ticket}:`, ...subject, ...policy].join(" ");
     }
@@ -95,7 +99,7 @@ function printSubject(subject: LocationSubject): string[] {
     case "pattern":
       return [/^[^\s"'\\=]*$/.test(subject.pattern) ? `/${subject.pattern}/` : quoteValue(`/${subject.pattern}/`)];
     case "sets":
-      return subject.sets.flatMap((set) => printResourceSet(set, "{", "}"));
+      return ["{", ...printSetList(subject.sets, "role"), "}"];
   }
 }
 
@@ -120,11 +124,10 @@ function colocationOptions({ nodeAttribute, influence }: ColocationOptions): str
 }
 
 function printOrder(order: OrderConstraint): string[] {
-  const { id, orderKind, first, firstAction, then, thenAction, requireAll } = order;
+  const { id, orderKind, first, firstAction, then, thenAction } = order;
   const areDefaultActions = firstAction === "start" && thenAction === "start";
   const formatResourceAction = (resource: string, action: OrderAction) =>
     areDefaultActions ? resource : `${resource}:${action}`;
-  const requireAllOption = requireAll === undefined ? [] : [`require-all=${requireAll}`];
   return [
     "order",
     id,
@@ -132,7 +135,6 @@ function printOrder(order: OrderConstraint): string[] {
     formatResourceAction(first, firstAction),
     formatResourceAction(then, thenAction),
     ...printSymmetrical(order),
-    ...requireAllOption,
   ];
 }
 
@@ -147,34 +149,39 @@ function withSuffix(id: string, suffix: string | undefined): string {
 
 // ---- sets ----
 
-/** Omits the brackets only for a single set without options that is too long to be mistaken for a pair. */
-function printResourceSets(sets: readonly ResourceSet[]): string[] {
-  const [firstSet] = sets;
-  if (firstSet && sets.length === 1 && firstSet.members.length > 2 && printSetOptions(firstSet, []).length === 0)
-    return [...firstSet.members];
+type SuffixKind = "role" | "action";
+
+/** One or two bare resources would not be read as sets, so those get brackets. */
+function printResourceSets(sets: readonly ResourceSet[], suffixKind: SuffixKind): string[] {
+  const words = printSetList(sets, suffixKind);
+  return words.length > 2 ? words : sets.flatMap((set) => printBracketedSet(set, suffixKind));
+}
+
+/** A set needs no brackets if it has no options and would not merge with the set before it. */
+function printSetList(sets: readonly ResourceSet[], suffixKind: SuffixKind): string[] {
+  let previousBareSet: ResourceSet | undefined;
   return sets.flatMap((set) => {
-    const unordered = set.sequential === false;
-    if (unordered && set.requireAll === false) return printResourceSet(set, "[", "]", ["sequential", "require-all"]);
-    return unordered ? printResourceSet(set, "(", ")", ["sequential"]) : printResourceSet(set, "{", "}");
+    const isPlain = set.sequential !== false && set.requireAll !== false && rareOptions(set, suffixKind).length === 0;
+    const isBare = isPlain && (!previousBareSet || previousBareSet[suffixKind] !== set[suffixKind]);
+    previousBareSet = isBare ? set : undefined;
+    return isBare ? printMembers(set, suffixKind) : printBracketedSet(set, suffixKind);
   });
 }
 
-/** `implied` lists the options that the bracket type already expresses. */
-function printResourceSet(set: ResourceSet, open: string, close: string, implied: readonly string[] = []): string[] {
-  return [open, ...set.members, ...printSetOptions(set, implied), close];
+function printBracketedSet(set: ResourceSet, suffixKind: SuffixKind): string[] {
+  const sequential = set.sequential === false ? [] : ["sequential=true"];
+  const words = [...printMembers(set, suffixKind), ...sequential, ...rareOptions(set, suffixKind)];
+  return set.requireAll === false ? ["[", ...words, "]"] : ["(", ...words, ")"];
 }
 
-function printSetOptions(set: ResourceSet, implied: readonly string[]): string[] {
-  const options = {
-    sequential: set.sequential,
-    "require-all": set.requireAll,
-    ordering: set.ordering,
-    action: set.action,
-    role: set.role,
-    score: set.score === undefined ? undefined : printScore(set.score),
-    kind: set.kind,
-  };
+function printMembers(set: ResourceSet, suffixKind: SuffixKind): string[] {
+  return set.members.map((member) => withSuffix(member, set[suffixKind]));
+}
+
+/** The options that crmsh has no syntax for. */
+function rareOptions({ ordering, action, role, score, kind }: ResourceSet, suffixKind: SuffixKind): string[] {
+  const options = { ordering, action, role, score: score === undefined ? undefined : printScore(score), kind };
   return Object.entries(options).flatMap(([name, value]) =>
-    value === undefined || implied.includes(name) ? [] : [`${name}=${value}`],
+    value === undefined || name === suffixKind ? [] : [`${name}=${value}`],
   );
 }

@@ -3,7 +3,7 @@ import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../..
 import { formatDuration } from "../../core/model/duration.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { quoteValue } from "./lexer.js";
-import { DATE_PARTS } from "./rules.js";
+import { significantDateParts } from "./rules.js";
 
 export function printScore(score: Score): string {
   if (score >= INFINITY) return "inf";
@@ -26,7 +26,7 @@ export function optionSections(
 }
 
 /** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
-export function printAttributeSet({ id, score, rule, values }: AttributeSet): string[] {
+function printAttributeSet({ id, score, rule, values }: AttributeSet): string[] {
   const idWords = id ? [`$id=${quoteValue(id)}`] : [];
   return [...idWords, ...printAttributeSetWithoutId({ id, score, rule, values })];
 }
@@ -35,9 +35,20 @@ export function printAttributeSet({ id, score, rule, values }: AttributeSet): st
 export function printAttributeSetWithoutId({ id, score, rule, values }: AttributeSet): string[] {
   const scoreWords = score !== 0 || (!id && !rule) ? [`${printScore(score)}:`] : [];
   const ruleWords = rule ? ["rule", ...printRule(rule)] : [];
-  const isAmbiguous = Object.keys(values).some((name) => [...DATE_PARTS, "interval", "value-source"].includes(name));
   const pairs = printPairs(values);
-  return isAmbiguous ? [...scoreWords, ...pairs, ...ruleWords] : [...scoreWords, ...ruleWords, ...pairs];
+  const [firstName = ""] = Object.keys(values);
+  return isAmbiguous(rule?.conditions.at(-1), firstName)
+    ? [...scoreWords, ...pairs, ...ruleWords]
+    : [...scoreWords, ...ruleWords, ...pairs];
+}
+
+/** Whether the parser would misplace the boundary between a condition and a following pair with this name. */
+function isAmbiguous(condition: Condition | undefined, name: string): boolean {
+  if (condition?.kind === "operation") return name === "interval";
+  if (condition?.kind !== "date") return name === "value-source";
+  const significant = significantDateParts(condition.operation);
+  const ownNames = printDateCondition(condition).flatMap((word) => /^(\w+)=/.exec(word)?.[1] ?? []);
+  return significant.includes(name) || ownNames.some((own) => !significant.includes(own));
 }
 
 /** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
@@ -59,6 +70,7 @@ function printCondition(condition: Condition): string[] {
       const attribute = printAttribute(condition.attribute);
       if (operation === "defined" || operation === "not_defined") return [operation, attribute];
       const comparison = type ? `${type}:${operation}` : operation;
+      if (valueSource && /^[\w.-]+$/.test(value)) return [attribute, comparison, `${valueSource}{${value}}`];
       return [attribute, comparison, quoteValue(value), ...(valueSource ? [`value-source=${valueSource}`] : [])];
     }
     case "date":
@@ -104,6 +116,6 @@ const RESERVED_WORDS = new Set([...RULE_WORDS, ...SECTION_WORDS]);
 
 /** Quotes an attribute name that would be parsed as a keyword or a score. */
 function printAttribute(attribute: string): string {
-  const plain = /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !RESERVED_WORDS.has(attribute);
+  const plain = /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !RESERVED_WORDS.has(attribute.toLowerCase());
   return plain ? attribute : `"${attribute.replace(/["\\]/g, "\\$&")}"`;
 }

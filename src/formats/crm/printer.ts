@@ -8,7 +8,6 @@ import {
   type Clone,
   type Configuration,
   type Constraint,
-  formatAgent,
   formatLevelTarget,
   type Group,
   type OperationConfig,
@@ -17,11 +16,14 @@ import {
   type Template,
   type Values,
 } from "../../core/cib/configuration.js";
+import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
+import { pick } from "../../core/model/records.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
 import { roleLines, targetLines } from "./access.js";
+import { printAgent } from "./agent-names.js";
 import { alertLines } from "./alerts.js";
 import { quoteValue } from "./lexer.js";
 import { constraintLine } from "./print-constraints.js";
@@ -151,18 +153,19 @@ function primitiveLines(keyword: string, primitive: Primitive | Template): reado
 
 function formatAgentOrTemplate(primitive: Primitive | Template): string {
   if (primitive.kind === "primitive" && primitive.template !== undefined) return `@${primitive.template}`;
-  const { agent } = primitive;
-  return agent.class === "ocf" && agent.provider === "heartbeat" ? agent.type : formatAgent(agent);
+  return printAgent(primitive.agent);
 }
 
-function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): string {
-  const words = printPairs(options);
-  const withInterval = interval > 0 ? [`interval=${formatDuration(interval)}`, ...words] : [...words, "interval=0"];
+export function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): string {
+  // crmsh requires the agent's parameters to come last.
+  const properties = printPairs(pick(options, ...Object.keys(options).filter((key) => OPERATION_ATTRIBUTES.has(key))));
+  const parameters = printPairs(options).filter((word) => !properties.includes(word));
+  const withInterval = interval > 0 ? [`interval=${formatDuration(interval)}`, ...properties] : [...properties, "interval=0"];
   const sets = [
     ...optionSections("op_params", undefined, paramSets),
     ...optionSections("op_meta", undefined, metaSets),
   ];
-  return ["op", name, ...withInterval, ...sets].join(" ");
+  return ["op", name, ...withInterval, ...parameters, ...sets].join(" ");
 }
 
 function memberList(group: Group): string {
@@ -171,7 +174,7 @@ function memberList(group: Group): string {
 
 /** Quotes an id that would be parsed as a keyword. */
 function quoteId(id: string): string {
-  return id === "meta" || id === "params" ? `"${id}"` : id;
+  return /^(meta|params)$/i.test(id) ? `"${id}"` : id;
 }
 
 // ---- fencing topology and cluster options ----

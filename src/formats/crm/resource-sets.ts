@@ -17,10 +17,13 @@ import { ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
-import { isPair, type Pair, readPair } from "./pairs.js";
+import { isPair, isWord, type Pair, readPair } from "./pairs.js";
 
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const SET_OPTION_NAMES = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
+
+/** crmsh prints this word before a set that could be mistaken for a pair of resources. */
+export const SET_MARKER = "_rsc_set_";
 
 export interface ParsedSets {
   readonly sets: readonly ResourceSet[];
@@ -50,11 +53,17 @@ type SuffixKind = "role" | "action";
 
 /** Reads all sets of one constraint. `suffixKind` says what may follow the colon of a member. */
 export function readSets(words: readonly Word[], suffixKind: SuffixKind, report: ReportProblem): ParsedSets {
-  const partialSets = splitBracketGroups(words, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
+  const unmarked = words.filter((word) => !isWord(word, SET_MARKER));
+  const partialSets = splitBracketGroups(unmarked, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
   return {
-    sets: partialSets.map(({ members, options, suffix }) => ({ id: "", members, ...options, ...suffix })),
+    sets: partialSets.map(({ members, options, suffix }) => withoutDefaults({ id: "", members, ...options, ...suffix })),
     positions: partialSets.map(({ positions }) => positions),
   };
+}
+
+/** `sequential=true` and `require-all=true` only undo what a bracket implies. */
+function withoutDefaults({ sequential, requireAll, ...set }: ResourceSet): ResourceSet {
+  return { ...set, ...(sequential === false ? { sequential } : {}), ...(requireAll === false ? { requireAll } : {}) };
 }
 
 /** The members and options within one pair of brackets, or between two such pairs. */

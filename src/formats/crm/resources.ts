@@ -1,25 +1,24 @@
 /** Parses resources in crm syntax: primitive, rsc_template, group, clone and ms. */
 import {
   type Clone,
-  type OperationConfig,
   type Primitive,
-  parseAgent,
   type Resource,
   type Template,
   type Values,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
-import { parseDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
-import { quoted, type ReportProblem } from "../common/problem.js";
+import { readAgent } from "./agent-names.js";
+import { type Position, quoted } from "../common/problem.js";
+import { readInterval, readOperations } from "./operations.js";
 import type { SourceMap } from "../common/source-map.js";
 import type { CrmBuilder, MemberReference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { pairPositions, readOptions, readUtilization } from "./options.js";
-import { expectWord, findSections, isKeyword, readPairs, readSections, readValues } from "./pairs.js";
+import { readOptions, readUtilization } from "./options.js";
+import { expectWord, findSections, keywordOf, type Reporter, readDescription, readSections } from "./pairs.js";
 
-const SECTION_KEYWORDS = ["params", "meta", "utilization"];
+const SECTION_KEYWORDS = ["params", "meta", "utilization", "operations", "op", "op_params", "op_meta"];
 
 export class CrmResourceReader {
   private readonly templatesById: Map<string, Template>;
@@ -27,7 +26,7 @@ export class CrmResourceReader {
   constructor(
     private readonly builder: CrmBuilder,
     private readonly sourceMap: SourceMap,
-    private readonly report: ReportProblem,
+    private readonly report: Reporter,
     templates: readonly Template[],
   ) {
     this.templatesById = new Map(templates.map((template) => [template.id, template]));
@@ -58,10 +57,29 @@ export class CrmResourceReader {
     if (!parsed) return;
     const { id, positions, parts: fields, template } = parsed;
     if (template !== undefined) this.report(id.at, "a template cannot be based on another template");
-    if (!this.builder.reserveId(id.text, id.at)) return;
-    this.sourceMap.record(["templates", id.text], id.at);
+    this.addTemplate({ kind: "template", ...fields }, id.at);
     this.recordPositions(["templates", id.text], positions);
-    this.templatesById.set(id.text, { kind: "template", ...fields });
+  }
+
+  addTemplate(template: Template, at: Position): void {
+    if (!this.builder.reserveId(template.id, at)) return;
+    this.sourceMap.record(["templates", template.id], at);
+    this.templatesById.set(template.id, template);
+  }
+
+  /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
+  readMonitor(keyword: Word, words: readonly Word[]): void {
+    const [target, timing, extraWord] = words;
+    if (!expectWord(target, keyword, "a resource", this.report) || !expectWord(timing, target, "an interval", this.report))
+      return;
+    const [id = "", role] = target.text.split(":");
+    const [intervalText = "", timeout] = timing.text.split(":");
+    const interval = readInterval(intervalText, timing.at, this.report);
+    if (extraWord) this.report(extraWord.at, `unexpected ${quoted(extraWord.text)} after the interval`);
+    const isAdded = this.builder.changeOperations(id, (operations) =>
+      [...operations, { name: "monitor", interval, options: defined({ role, timeout }) }],
+    );
+    if (!isAdded) this.report(target.at, `monitor: no primitive ${quoted(id)} is defined before this line`);
   }
 
   /** `ID AGENT|@TEMPLATE [description=T] [params ...] [meta ...] [utilization ...] [op ...]` */
@@ -70,11 +88,11 @@ export class CrmResourceReader {
     if (!expectWord(id, keyword, "an id", this.report) || !expectWord(agentWord, keyword, "an agent", this.report))
       return undefined;
     const template = !agentWord.quoted && agentWord.text.startsWith("@") ? agentWord.text.slice(1) : undefined;
-    const agent = template === undefined ? parseAgent(agentWord.text) : undefined;
+    const agent = template === undefined ? readAgent(agentWord.text) : undefined;
     if (!agent && template === undefined) this.report(agentWord.at, invalidAgentMessage(agentWord.text));
-    const { description, others: remainingWords } = this.readDescription(rest);
-    const { plain: primitiveWords, operations } = this.splitOperations(remainingWords);
-    const sections = readSections(primitiveWords, "params", SECTION_KEYWORDS);
+    const { description, others } = readDescription(rest);
+    const sections = readSections(others, "params", SECTION_KEYWORDS);
+    const operations = readOperations(sections, this.report);
     const params = readOptions(findSections(sections, "params"), ["params"], this.report);
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
     const utilization = readUtilization(sections, this.report);
@@ -89,89 +107,15 @@ export class CrmResourceReader {
       params: params.plain,
       meta: meta.plain,
       operations: operations.map(({ config }) => config),
-      ...defined({ paramSets: params.sets, metaSets: meta.sets, ...utilization.parts }),
-      ...description,
+      ...defined({ paramSets: params.sets, metaSets: meta.sets, ...utilization.parts, description }),
     };
     return { id, positions, parts: fields, template };
-  }
-
-  /** Extracts `description=`. After the first keyword, `description` is an ordinary parameter name. */
-  private readDescription(words: readonly Word[]): { description: { description?: string }; others: readonly Word[] } {
-    const end = words.findIndex((word) => isKeyword(word));
-    const index = words.findIndex(
-      (word, at) => (end < 0 || at < end) && word.equals > 0 && word.text.slice(0, word.equals) === "description",
-    );
-    const descriptionWord = words[index];
-    if (!descriptionWord) return { description: {}, others: words };
-    return {
-      description: { description: descriptionWord.text.slice(descriptionWord.equals + 1) },
-      others: words.filter((word) => word !== descriptionWord),
-    };
-  }
-
-  /**
-   * Separates the `op NAME NAME=VALUE... [op_params ...] [op_meta ...]` clauses from the other words of a primitive.
-   */
-  private splitOperations(words: readonly Word[]) {
-    const primitiveWords: Word[] = [];
-    const operations: { name: Word; words: Word[] }[] = [];
-    let currentClause = primitiveWords;
-    for (let index = 0; index < words.length; index++) {
-      const word = words[index];
-      if (!word) continue;
-      const keyword = isKeyword(word) ? word.text : "";
-      if (keyword === "op") {
-        const name = words[++index];
-        const operation = { name: name ?? word, words: [] };
-        if (!name || name.equals > 0) this.report(word.at, "op: the name of an operation is missing");
-        else operations.push(operation);
-        currentClause = operation.words;
-      } else if (keyword === "operations") currentClause = [];
-      else {
-        if ((keyword === "op_params" || keyword === "op_meta") && operations.length === 0)
-          this.report(word.at, `${keyword} must follow an op`);
-        if (SECTION_KEYWORDS.includes(keyword)) currentClause = primitiveWords;
-        currentClause.push(word);
-      }
-    }
-    return { plain: primitiveWords, operations: this.readOperations(operations) };
-  }
-
-  private readOperations(clauses: readonly { name: Word; words: readonly Word[] }[]) {
-    return clauses.map(({ name, words }, index): { config: OperationConfig; positions: RelativePosition[] } => {
-      const sameName = clauses.filter((other) => other.name.text === name.text);
-      const occurrence = clauses.slice(0, index).filter((other) => other.name.text === name.text).length;
-      const path = ["op", name.text, ...(sameName.length > 1 ? [String(occurrence)] : [])];
-      const sections = readSections(words, "op", ["op_params", "op_meta"]);
-      const params = readOptions(findSections(sections, "op_params"), [...path, "params"], this.report);
-      const meta = readOptions(findSections(sections, "op_meta"), [...path, "meta"], this.report);
-      const pairs = findSections(sections, "op").flatMap((section) => readPairs(section.words, this.report));
-      const { interval, ...options } = readValues(pairs, this.report);
-      const intervalMs = parseDuration(interval ?? "0");
-      if (intervalMs === undefined) {
-        const at = pairs.find((pair) => pair.name === "interval")?.at ?? name.at;
-        this.report(at, `interval is ${quoted(interval ?? "")}, but must be a duration such as 10s or 500ms`);
-      }
-      const config = {
-        name: name.text,
-        interval: intervalMs ?? 0,
-        options: { ...options, ...params.plain, ...meta.plain },
-        ...defined({ paramSets: params.sets, metaSets: meta.sets }),
-      };
-      const positions = [
-        { path, key: name.at, value: name.at },
-        ...pairPositions(path, pairs),
-        ...params.positions,
-        ...meta.positions,
-      ];
-      return { config, positions };
-    });
   }
 
   readGroup(keyword: Word, words: readonly Word[]): void {
     const [id, ...rest] = words;
     if (!expectWord(id, keyword, "an id", this.report)) return;
-    const end = rest.findIndex((word) => word.equals > 0 || (isKeyword(word) && /^(meta|params)$/.test(word.text)));
+    const end = rest.findIndex((word) => word.equals > 0 || /^(meta|params)$/.test(keywordOf(word)));
     const members = end < 0 ? rest : rest.slice(0, end);
     if (members.length === 0) this.report(id.at, `group ${id.text} has no members`);
     const { parts: fields, positions } = this.readGroupOrCloneOptions(end < 0 ? [] : rest.slice(end));
@@ -190,9 +134,9 @@ export class CrmResourceReader {
     )
       return;
     const { parts: fields, positions } = this.readGroupOrCloneOptions(rest);
-    const meta = fields.metaSets ? {} : { ...defaultMeta, ...fields.meta };
+    const meta = withDefaultMeta(fields, defaultMeta);
     this.builder.addResource(
-      { kind: "clone", id: id.text, child: toMemberReference(child), ...fields, meta },
+      { kind: "clone", id: id.text, child: toMemberReference(child), ...fields, ...meta },
       id.at,
       positions,
     );
@@ -200,7 +144,7 @@ export class CrmResourceReader {
 
   /** Parses the options of a group or clone. */
   private readGroupOrCloneOptions(words: readonly Word[]) {
-    const { description, others: remainingWords } = this.readDescription(words);
+    const { description, others: remainingWords } = readDescription(words);
     const sections = readSections(remainingWords, "params", ["params", "meta"]);
     const paramSections = findSections(sections, "params");
     const params = readOptions(paramSections, ["params"], this.report);
@@ -211,11 +155,20 @@ export class CrmResourceReader {
         params: paramSections.length > 0 && !params.sets ? params.plain : undefined,
         paramSets: params.sets,
         metaSets: meta.sets,
+        description,
       }),
-      ...description,
     };
     return { parts: fields, positions: [...params.positions, ...meta.positions] };
   }
+}
+
+/** The defaults go into the first set without a rule, or else into a new one. */
+function withDefaultMeta({ meta, metaSets }: Pick<Clone, "meta" | "metaSets">, defaults: Values) {
+  if (!metaSets) return { meta: { ...defaults, ...meta } };
+  if (Object.keys(defaults).length === 0) return {};
+  const target = metaSets.find(({ rule }) => !rule);
+  if (!target) return { metaSets: [...metaSets, { id: "", score: 0, values: defaults }] };
+  return { metaSets: metaSets.map((set) => (set === target ? { ...set, values: { ...defaults, ...set.values } } : set)) };
 }
 
 function toMemberReference(word: Word): MemberReference {

@@ -4,8 +4,9 @@
  *     rule [$id=ID] [$role=ROLE] [SCORE:|ATTRIBUTE:] EXPRESSION [and|or EXPRESSION...]
  *
  * An expression is `ATTRIBUTE [TYPE:]OPERATION VALUE`, `defined ATTRIBUTE`, `date lt END`, `date gt START`, `date in
- * start=START end=END` or `date spec hours=9-16`. Quorate adds `resource CLASS:PROVIDER:TYPE`, `operation NAME
- * [interval=TIME]` and nested rules in parentheses.
+ * start=START end=END` or `date spec hours=9-16`. VALUE may be `param{NAME}` or `meta{NAME}`.
+ *
+ * Quorate adds `resource CLASS:PROVIDER:TYPE`, `operation NAME [interval=TIME]` and nested rules in parentheses.
  */
 
 import type {
@@ -19,12 +20,12 @@ import type {
 import { parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
-import { parseScore, type Score } from "../../core/model/score.js";
+import { type Score } from "../../core/model/score.js";
 import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
-import { isKeyword, isPair, isWord } from "./pairs.js";
+import { isPair, isPairNamed, isWord, keywordOf, parseScoreWord } from "./pairs.js";
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const UNARY_OPERATIONS = ["defined", "not_defined"] as const;
@@ -39,9 +40,15 @@ const DATE_OPERATIONS: Readonly<Record<string, DateCondition["operation"]>> = {
 
 /** The pairs that may follow a date expression. Any other pair ends the rule. */
 export const DATE_PARTS: readonly string[] = [
-  ...["hours", "monthdays", "weekdays", "yeardays", "months", "weeks", "years", "weekyears", "moon"],
+  ...["hours", "monthdays", "weekdays", "yeardays", "yearsdays", "months", "weeks", "years", "weekyears", "moon"],
   ...["days", "minutes", "seconds", "start", "end"],
 ];
+
+/** The pairs that belong to a date expression even where they could also be the options that the rule applies to. */
+export function significantDateParts(operation: DateCondition["operation"]): readonly string[] {
+  if (operation === "in_range") return DATE_PARTS;
+  return operation === "date_spec" ? DATE_PARTS.filter((part) => part !== "start" && part !== "end") : [];
+}
 
 export interface ParsedRule {
   readonly rule: Rule;
@@ -49,14 +56,18 @@ export interface ParsedRule {
   readonly next: number;
 }
 
-/** Parses from index `start`, the word after `keyword`. Returns undefined after reporting a syntax error. */
+/**
+ * Parses from index `start`, the word after `keyword`. Returns undefined after reporting a syntax error.
+ * `pairsFollow` says that the rule is followed by the options that it applies to.
+ */
 export function readRule(
   words: readonly Word[],
   start: number,
   keyword: Word,
   report: ReportProblem,
+  { pairsFollow = false } = {},
 ): ParsedRule | undefined {
-  return new RuleReader(words, start, keyword, report).read();
+  return new RuleReader(words, start, keyword, report, pairsFollow).read();
 }
 
 class RuleSyntaxError extends Error {}
@@ -67,6 +78,7 @@ class RuleReader {
     private nextIndex: number,
     private lastWord: Word,
     private readonly report: ReportProblem,
+    private readonly pairsFollow: boolean,
   ) {}
 
   read(): ParsedRule | undefined {
@@ -100,7 +112,8 @@ class RuleReader {
     const conditions = [this.readCondition()];
     let boolean: Rule["boolean"] | undefined;
     for (let word = this.peek(); isWord(word, "and") || isWord(word, "or"); word = this.peek()) {
-      const { text, at } = this.take("and");
+      const { at } = this.take("and");
+      const text = keywordOf(word);
       if (boolean !== undefined && boolean !== text)
         this.fail(at, "cannot mix `and` and `or` in one rule: group the expressions with ( )");
       boolean = text as Rule["boolean"];
@@ -111,10 +124,10 @@ class RuleReader {
 
   private readHeader(): { id?: string; role?: Role } {
     const header: { id?: string; role?: Role } = {};
-    for (let word = this.peek(); word && isPair(word) && word.text.startsWith("$"); word = this.peek()) {
+    for (let word = this.peek(); word && isPair(word) && /^(\$|role=)/.test(word.text); word = this.peek()) {
       const { name, value, at } = this.readPair();
       if (name === "$id") header.id = value;
-      else if (name === "$role") header.role = parseRole(value) ?? this.fail(at, `unknown role ${quoted(value)}`);
+      else if (name === "$role" || name === "role") header.role = parseRole(value) ?? this.fail(at, `unknown role ${quoted(value)}`);
       else this.fail(at, `unknown rule option ${quoted(name)}`, nearestName(name, ["$id", "$role"]));
     }
     return header;
@@ -123,14 +136,15 @@ class RuleReader {
   private readScore(): { score?: Score; scoreAttribute?: string } {
     const word = this.peek();
     if (!word || word.quoted || !word.text.endsWith(":")) return {};
-    const text = this.take("a score").text.slice(0, -1);
-    const score = parseScore(text);
-    return score === undefined ? { scoreAttribute: text } : { score };
+    const score = parseScoreWord(this.take("a score"));
+    return score === undefined ? { scoreAttribute: word.text.slice(0, -1) } : { score };
   }
 
   private readCondition(): Condition {
     const word = this.peek();
     if (isWord(word, "(")) return this.readNestedRule();
+    // `resource` and `operation` are also valid names of node attributes.
+    if (parseComparison(this.words[this.nextIndex + 1]) && !isWord(word, "date")) return this.readAttribute();
     if (isWord(word, "date")) return this.readDate();
     if (isWord(word, "resource")) return this.readResource();
     if (isWord(word, "operation")) return this.readOperation();
@@ -147,26 +161,29 @@ class RuleReader {
 
   private readAttribute(): AttributeCondition {
     const first = this.take("an expression");
-    const unaryOperation = isKeyword(first) ? UNARY_OPERATIONS.find((word) => word === first.text) : undefined;
+    const unaryOperation = UNARY_OPERATIONS.find((name) => isWord(first, name));
     if (unaryOperation) {
       const attribute = this.take("an attribute").text;
       return { kind: "attribute", id: "", attribute, operation: unaryOperation };
     }
     const comparison = this.readComparison(this.take("a comparison"));
-    const value = this.take("a value").text;
-    const valueSource = this.readValueSource();
-    return { kind: "attribute", id: "", attribute: first.text, ...comparison, value, ...defined({ valueSource }) };
+    return { kind: "attribute", id: "", attribute: first.text, ...comparison, ...this.readValue() };
   }
 
-  /** Parses `[TYPE:]OPERATION`, such as `eq` or `number:gt`. */
+  private readValue(): Pick<AttributeCondition, "value" | "valueSource"> {
+    const word = this.take("a value");
+    const [, sourceName, name] = /^(\w+)\{(.*)\}$/s.exec(word.quoted ? "" : word.text) ?? [];
+    const valueSource = VALUE_SOURCES.find((source) => source === sourceName);
+    if (valueSource && name !== undefined) return { value: name, valueSource };
+    return { value: word.text, ...defined({ valueSource: this.readValueSource() }) };
+  }
+
   private readComparison(word: Word): Pick<AttributeCondition, "operation" | "type"> {
-    const [, typeText, operationText = ""] = /^(?:([^:]*):)?(.*)$/s.exec(word.text) ?? [];
-    const type = VALUE_TYPES.find((name) => name === typeText);
-    const operation = COMPARISONS.find((name) => name === operationText);
-    if (operation && (type || typeText === undefined)) return { operation, ...defined({ type }) };
+    const comparison = parseComparison(word);
+    if (comparison) return comparison;
     const validOperations = [...COMPARISONS, ...UNARY_OPERATIONS];
     const message = `${quoted(word.text)} must be a comparison (${COMPARISONS.join(", ")}) with an optional type prefix (${VALUE_TYPES.join(":, ")}:)`;
-    return this.fail(word.at, message, nearestName(operationText, validOperations));
+    return this.fail(word.at, message, nearestName(word.text.replace(/^.*:/s, ""), validOperations));
   }
 
   private readValueSource(): AttributeCondition["valueSource"] | undefined {
@@ -181,7 +198,8 @@ class RuleReader {
   private readDate(): DateCondition {
     this.take("date");
     const word = this.take("lt, gt, in or spec");
-    const operation = Object.hasOwn(DATE_OPERATIONS, word.text) ? DATE_OPERATIONS[word.text] : undefined;
+    const name = word.text.toLowerCase();
+    const operation = Object.hasOwn(DATE_OPERATIONS, name) ? DATE_OPERATIONS[name] : undefined;
     if (!operation) {
       const words = ["lt", "gt", "in", "spec"];
       this.fail(word.at, `${quoted(word.text)} must be one of ${words.join(", ")}`, nearestName(word.text, words));
@@ -192,17 +210,19 @@ class RuleReader {
         : operation === "gt"
           ? { start: this.take("a time").text }
           : {};
-    const { start, end, ...dateFields } = { ...this.readDateParts(), ...bound };
+    const { start, end, ...dateFields } = { ...this.readDateParts(operation), ...bound };
     const optionalFields =
       Object.keys(dateFields).length > 0 ? { [operation === "date_spec" ? "spec" : "duration"]: dateFields } : {};
     return { kind: "date", id: "", operation, ...defined({ start, end }), ...optionalFields };
   }
 
-  private readDateParts(): Values {
+  private readDateParts(operation: DateCondition["operation"]): Values {
+    const names = this.pairsFollow ? significantDateParts(operation) : DATE_PARTS;
     const parts: Record<string, string> = {};
-    for (let word = this.peek(); word && isDatePart(word); word = this.peek()) {
+    while (names.some((name) => isPairNamed(this.peek(), name))) {
       const { name, value } = this.readPair();
-      parts[name] = value;
+      // `yearsdays` is the spelling of crmsh's manual.
+      parts[name === "yearsdays" ? "yeardays" : name] = value;
     }
     return parts;
   }
@@ -233,10 +253,10 @@ class RuleReader {
   }
 }
 
-function isPairNamed(word: Word | undefined, name: string): boolean {
-  return word !== undefined && isPair(word) && word.text.slice(0, word.equals) === name;
-}
-
-function isDatePart(word: Word): boolean {
-  return DATE_PARTS.some((part) => isPairNamed(word, part));
+/** Parses `[TYPE:]OPERATION`, such as `eq` or `number:gt`. */
+function parseComparison(word: Word | undefined): Pick<AttributeCondition, "operation" | "type"> | undefined {
+  const [, typeText, operationText] = /^(?:([^:]*):)?(.*)$/s.exec(word?.text.toLowerCase() ?? "") ?? [];
+  const type = VALUE_TYPES.find((name) => name === typeText);
+  const operation = COMPARISONS.find((name) => name === operationText);
+  return operation && (type || typeText === undefined) ? { operation, ...defined({ type }) } : undefined;
 }

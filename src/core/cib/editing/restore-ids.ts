@@ -128,7 +128,7 @@ function isEquivalent(current: unknown, original: unknown): boolean {
   if (typeof current !== "object" || current === null || typeof original !== "object" || original === null)
     return current === original;
   if (Array.isArray(current) || Array.isArray(original)) return isEquivalentList(current, original);
-  const [currentFields, originalFields] = [withPlainBoolean(current), withPlainBoolean(original)];
+  const [currentFields, originalFields] = [withoutRedundancy(current), withoutRedundancy(original)];
   const keys = new Set([...Object.keys(currentFields), ...Object.keys(originalFields)]);
   return [...keys].every(
     (key) =>
@@ -142,8 +142,9 @@ function isEquivalentList(current: unknown, original: unknown): boolean {
   return current.every((item, index) => isEquivalent(item, original[index]));
 }
 
-/** In a rule with one condition, `or` is equivalent to `and`. */
-function withPlainBoolean(value: object): Readonly<Record<string, unknown>> {
-  const { conditions } = value as { conditions?: unknown };
+/** In a rule with one condition, `or` is equivalent to `and`. In a resource set, the flags default to true. */
+function withoutRedundancy(value: object): Readonly<Record<string, unknown>> {
+  const { conditions, members } = value as { conditions?: unknown; members?: unknown };
+  if (Array.isArray(members)) return { sequential: true, requireAll: true, ...value };
   return Array.isArray(conditions) && conditions.length === 1 ? { ...value, boolean: "and" } : { ...value };
 }

@@ -57,7 +57,7 @@ test("reports invalid ACLs with their position, and warns about ignored group AC
   const text = 'role a write meta:vip:target-role look cib\nrole b read xpath:"//a[1]"\nacl_target joe c\nrole d\n';
   const result = parseCrmText(text, "c.crm", CONTEXT);
   assert.deepEqual(result.kind === "problems" && result.problems.map(formatProblem), [
-    'c.crm:1:8: "write meta:vip:target-role look cib" must have one of these subjects: cib, status, property, node, nodeattr, nodeutil, location, meta, params, utilization, ref, type, xpath',
+    'c.crm:1:8: "write look" must have one of these subjects: cib, status, property, node, nodeattr, nodeutil, location, meta, params, utilization, ref, type, xpath',
     "c.crm:2:8: \"read xpath://a[1]\" uses an unsupported XPath: use steps such as //nvpair[@name='a' and @value]",
     'c.crm:3:16: unknown role "c" (did you mean "a"?)',
     "c.crm:4:6: d: read, write or deny is missing",

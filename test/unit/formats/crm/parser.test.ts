@@ -20,6 +20,13 @@ function problems(text: string): string[] {
   return result.problems.map(formatProblem);
 }
 
+/** crm syntax cannot tell a resource set's `sequential=true` or `require-all=true` from the default. */
+function withoutDefaultFlags<T>(constraints: T): T {
+  return JSON.parse(JSON.stringify(constraints), function (this: object, key, value) {
+    return "members" in this && (key === "sequential" || key === "requireAll") && value === true ? undefined : value;
+  });
+}
+
 /** A cluster of three load balancers, as `crm configure show` prints it. */
 const EXAMPLE = `node 1: lb1 \\
 	attributes rack=r1
@@ -185,7 +192,7 @@ property stonth-enabled=true
 `),
       [
         'c.crm:1:1: unknown command "primtive" (did you mean "primitive"?)',
-        'c.crm:2:23: "parms" must be NAME=VALUE',
+        'c.crm:2:23: "parms" must be NAME=VALUE (did you mean "params"?)',
         'c.crm:4:7: target-role is "Startd", but must be one of Stopped, Started, Unpromoted, Promoted (did you mean "Started"?)',
         'c.crm:5:13: unknown resource "hapoxy" in g',
         'c.crm:7:14: "much:" must be a score followed by a colon, such as 100: or -inf:',
@@ -206,7 +213,6 @@ property stonth-enabled=true
     ],
     ["an unsupported agent class", "primitive a nagios:http", /1:13: agents of class nagios are not supported yet/],
     ["a resource without an agent", "primitive a", /1:1: primitive: an agent is missing/],
-    ["a duplicate parameter", "primitive a X p=1 p=2", /1:19: p is set twice/],
     ["an undefined reference", "primitive a X $id-ref=b", /1:15: "\$id-ref=b" refers to an undefined name/],
     ["an unknown template", "primitive a @t", /1:13: unknown template "t"/],
     ["a template of a template", "rsc_template t X\nrsc_template u @t", /2:14: a template cannot be based on another/],
@@ -291,16 +297,16 @@ primitive b Dummy \\
 primitive z Dummy
 tag web a b
 colocation c1 inf: a b z influence=true
-colocation c2 10: { a role=Started } ( b z require-all=true ) node-attribute=rack
+colocation c2 10: a:Started ( b z ) node-attribute=rack
 colocation c3 5: a b:Started lifetime date gt 2030-01-01
 location l1 a resource-discovery=never rule pingd: defined pingd and ( pingd number:gt 5 or "date" eq 1 )
 location l2 /^a/ 100: lb1
 location l3 { a b } -inf: lb2
 location l4 a rule inf: date in start=2030-01-01 hours=4 rule -inf: not_defined x
 order o1 Mandatory: ( a b ) [ z ]
-order o2 Optional: a z require-all=false
+order o2 Optional: [ a z sequential=true ]
 rsc_ticket t1 site-a: a:Started loss-policy=stop
-rsc_ticket t2 site-a: { a b }
+rsc_ticket t2 site-a: ( a b sequential=true )
 property normal: \\
 	stonith-enabled=false
 property night: \\
@@ -367,7 +373,7 @@ op_defaults op-options: \\
         assert.equal(printCrmText(result.configuration, NODE_IDS, { secrets: true }), printed);
         const byId = (list: readonly { readonly id: string }[]) => new Map(list.map((each) => [each.id, each]));
         assert.deepEqual(byId(result.configuration.resources), byId(config.resources));
-        assert.deepEqual(byId(result.configuration.constraints), byId(config.constraints));
+        assert.deepEqual(byId(result.configuration.constraints), byId(withoutDefaultFlags(config.constraints)));
       }),
       { numRuns: 100 },
     );
