@@ -213,3 +213,24 @@ test("plan shows what Quorate would do with a Pacemaker cluster", async () => {
   fs.writeFileSync(file, CIB.replace('name="target-role" value="Started"', 'name="target-role" value="x"'));
   assert.equal((await run("crm configure plan")).exitCode, 78);
 });
+
+test("a script for crmsh may refer to earlier commands, and use xml and user", async () => {
+  const script = `configure
+property $id="opts" no-quorum-policy="ignore"
+primitive e ocf:quorate:Dummy operations $id=ops \\
+  op monitor interval=9
+primitive f ocf:quorate:Dummy operations $id-ref=ops
+xml <rsc_location id="x" rsc="f" node="a" score="5"/>
+role look read cib
+user ann role:look
+commit
+show f x ann
+xml '<rsc_location id="x" rsc="f" node="a" score="6"/>'
+`;
+  const { stdout, stderr } = await run("crm -f -", { CIB_file: file }, script);
+  assert.equal(
+    stdout,
+    "primitive f ocf:quorate:Dummy \\\n\top monitor interval=9s\nlocation x f 5: a\nacl_target ann look\n",
+  );
+  assert.match(stderr, /ERROR: configure.xml: x already exists/);
+});

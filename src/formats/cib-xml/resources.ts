@@ -111,13 +111,13 @@ export class ResourceReader {
   private readOperations(original: XmlElement): OperationConfig[] {
     const operations = this.setReader.resolve(original);
     return childrenOf(operations, "op").map((child) =>
-      this.readOperation(child, operations === original ? child.attributes.id : undefined),
+      this.readOperation(operations === original ? child : withoutIds(child)),
     );
   }
 
   /** If `OCF_CHECK_LEVEL` is the only instance attribute, it is stored with the operation's options. */
-  private readOperation(element: XmlElement, id: string | undefined): OperationConfig {
-    const { id: _id, name: _name, interval: _interval, ...attributes } = element.attributes;
+  private readOperation(element: XmlElement): OperationConfig {
+    const { id, name: _name, interval: _interval, ...attributes } = element.attributes;
     const params = this.setReader.readSets(element, "instance_attributes");
     const meta = this.setReader.readSets(element, "meta_attributes");
     const [firstSet] = params;
@@ -157,4 +157,10 @@ export class ResourceReader {
     const { params, ...options } = this.readOptions(element);
     return { ...options, ...(Object.keys(params).length > 0 ? { params } : {}) };
   }
+}
+
+/** A copy must not repeat the ids of its original. */
+function withoutIds(element: XmlElement): XmlElement {
+  const { id: _, ...attributes } = element.attributes;
+  return { ...element, attributes, children: element.children.map(withoutIds) };
 }

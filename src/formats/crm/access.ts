@@ -32,7 +32,10 @@ export function readRole(keyword: Word, words: readonly Word[], report: Reporter
 /** As in crmsh, each subject becomes a permission of its own. `attribute:` narrows the `type:` among them. */
 function readPermissions({ keyword, words }: Section, report: Reporter): readonly string[] {
   const specs = skipDescription(words, report).map(({ text }) =>
-    text.replace(/^attr:/, "attribute:").replace(/^reference:/, "ref:").replace(/^(tag|object-type):/, "type:"),
+    text
+      .replace(/^attr:/, "attribute:")
+      .replace(/^reference:/, "ref:")
+      .replace(/^(tag|object-type):/, "type:"),
   );
   const attributes = specs.filter((spec) => spec.startsWith("attribute:"));
   const subjects = specs.filter((spec) => !attributes.includes(spec));
@@ -59,11 +62,7 @@ export function readUser(
 }
 
 /** Parses `USER ROLE...` after the keyword. Reports a problem and returns undefined if USER is missing. */
-export function readTarget(
-  keyword: Word,
-  [id, ...roles]: readonly Word[],
-  report: Reporter,
-): AclTarget | undefined {
+export function readTarget(keyword: Word, [id, ...roles]: readonly Word[], report: Reporter): AclTarget | undefined {
   if (!expectWord(id, keyword, "the name of a user", report)) return undefined;
   return { id: id.text, roles: roles.map(({ text }) => text) };
 }

@@ -15,7 +15,16 @@ import { quoted } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
 import { quoteValue, type Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
-import { expectWord, findSections, isWord, type Pair, type Reporter, readPairs, readSections, readValues } from "./pairs.js";
+import {
+  expectWord,
+  findSections,
+  isWord,
+  type Pair,
+  type Reporter,
+  readPairs,
+  readSections,
+  readValues,
+} from "./pairs.js";
 import { printPairs } from "./print-options.js";
 
 export interface ParsedAlert {
@@ -103,7 +112,9 @@ function readSelection(words: readonly Word[], report: Reporter) {
 function readAlertOptions(words: readonly Word[], path: Path, report: Reporter) {
   const sections = readSections(words, "description", ["attributes", "meta"]);
   const pairsUnder = (keyword: string): readonly Pair[] =>
-    findSections(sections, keyword).flatMap((section) => readPairs(section.words, report).filter(({ name }) => name !== "$id"));
+    findSections(sections, keyword).flatMap((section) =>
+      readPairs(section.words, report).filter(({ name }) => name !== "$id"),
+    );
   const [attributes, meta, descriptionPairs] = [
     pairsUnder("attributes"),
     pairsUnder("meta"),

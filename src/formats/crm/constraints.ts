@@ -46,7 +46,11 @@ export class ConstraintReader {
     const trailingOptions = targetWords.slice(2).every(isPair) ? targetWords.slice(2) : [];
     const optionWords = [...rest.slice(0, rest.length - targetWords.length), ...trailingOptions];
     const options = this.readLocationOptions(optionWords, path);
-    const target = this.readLocationTarget(resource, targetWords.slice(0, targetWords.length - trailingOptions.length), path);
+    const target = this.readLocationTarget(
+      resource,
+      targetWords.slice(0, targetWords.length - trailingOptions.length),
+      path,
+    );
     if (!target) return;
     this.recordPositions(path, id.at, subject.kind === "resource" ? { location: resource.at } : {});
     const { node, score, rules, lifetime } = target;
@@ -344,7 +348,10 @@ function withDefaultScore(rule: Rule): Rule {
 
 /** True unless the words are exactly two resources without brackets. */
 function hasResourceSets(members: readonly Word[]): boolean {
-  return members.length !== 2 || members.some((word) => /^[()[\]{}]$/.test(keywordOf(word)) || isPair(word) || isWord(word, SET_MARKER));
+  return (
+    members.length !== 2 ||
+    members.some((word) => /^[()[\]{}]$/.test(keywordOf(word)) || isPair(word) || isWord(word, SET_MARKER))
+  );
 }
 
 /** The index of the first word after the leading bracketed sets. */

@@ -10,7 +10,16 @@ import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { findSections, isWord, type Pair, parseScoreWord, type Reporter, readAttribute, readValues, type Section } from "./pairs.js";
+import {
+  findSections,
+  isWord,
+  type Pair,
+  parseScoreWord,
+  type Reporter,
+  readAttribute,
+  readValues,
+  type Section,
+} from "./pairs.js";
 import { readRule } from "./rules.js";
 
 export interface ParsedAttributes {

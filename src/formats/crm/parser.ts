@@ -36,8 +36,8 @@ import {
   type Position,
   type Problem,
   quoted,
-  sortedProblems,
   START_OF_FILE,
+  sortedProblems,
 } from "../common/problem.js";
 import { SourceMap } from "../common/source-map.js";
 import { type ParsedRole, readRole, readTarget, readUser } from "./access.js";
@@ -47,10 +47,10 @@ import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, readUtilization, toAttributeSet } from "./options.js";
 import { expectWord, findSections, isKeyword, isWord, type Reporter, readSections, skipDescription } from "./pairs.js";
-import { readXmlStatement } from "./xml.js";
 import { isNodeId } from "./reference-targets.js";
 import { expandReferences } from "./references.js";
 import { CrmResourceReader } from "./resources.js";
+import { readXmlStatement } from "./xml.js";
 
 export { printCrmText } from "./printer.js";
 
@@ -331,7 +331,8 @@ class CrmReader {
     for (const set of objects.rscDefaultSets ?? []) this.optionStatements.rsc_defaults.add(set, true);
     for (const set of objects.opDefaultSets ?? []) this.optionStatements.op_defaults.add(set, true);
     for (const tag of objects.tags ?? []) if (this.builder.reserveId(tag.id, at)) this.tags.set(tag.id, tag);
-    for (const alert of objects.alerts ?? []) if (this.builder.reserveId(alert.id, at)) this.alerts.set(alert.id, alert);
+    for (const alert of objects.alerts ?? [])
+      if (this.builder.reserveId(alert.id, at)) this.alerts.set(alert.id, alert);
     for (const role of objects.aclRoles ?? []) this.addAclRole({ role, positions: [] }, at);
     for (const target of objects.aclTargets ?? []) this.addAclTarget(target, at, []);
     this.replaceFencingLevels(objects.fencingTopology);
@@ -461,6 +462,9 @@ class CrmReader {
 
   private replaceFencingLevels(levels: readonly FencingLevel[]): void {
     const targets = new Set(levels.map(formatLevelTarget));
-    this.fencingTopology = [...this.fencingTopology.filter((level) => !targets.has(formatLevelTarget(level))), ...levels];
+    this.fencingTopology = [
+      ...this.fencingTopology.filter((level) => !targets.has(formatLevelTarget(level))),
+      ...levels,
+    ];
   }
 }

@@ -43,7 +43,9 @@ export function constraintLine(constraint: Constraint): string {
       return printOrder(constraint).join(" ");
     case "order-set": {
       const { id, orderKind, sets } = constraint;
-      return ["order", id, `${orderKind}:`, ...printResourceSets(sets, "action"), ...printSymmetrical(constraint)].join(" ");
+      return ["order", id, `${orderKind}:`, ...printResourceSets(sets, "action"), ...printSymmetrical(constraint)].join(
+        " ",
+      );
     }
     case "ticket": {
       const { id, ticket, resource, role, sets, lossPolicy } = constraint;

@@ -116,6 +116,7 @@ const RESERVED_WORDS = new Set([...RULE_WORDS, ...SECTION_WORDS]);
 
 /** Quotes an attribute name that would be parsed as a keyword or a score. */
 function printAttribute(attribute: string): string {
-  const plain = /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !RESERVED_WORDS.has(attribute.toLowerCase());
+  const plain =
+    /^[#A-Za-z_][\w#.:-]*$/.test(attribute) && !attribute.endsWith(":") && !RESERVED_WORDS.has(attribute.toLowerCase());
   return plain ? attribute : `"${attribute.replace(/["\\]/g, "\\$&")}"`;
 }

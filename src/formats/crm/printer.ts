@@ -17,11 +17,11 @@ import {
   type Values,
 } from "../../core/cib/configuration.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
-import { pick } from "../../core/model/records.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
+import { pick } from "../../core/model/records.js";
 import { roleLines, targetLines } from "./access.js";
 import { printAgent } from "./agent-names.js";
 import { alertLines } from "./alerts.js";
@@ -160,7 +160,8 @@ export function operationLine({ name, interval, options, paramSets, metaSets }: 
   // crmsh requires the agent's parameters to come last.
   const properties = printPairs(pick(options, ...Object.keys(options).filter((key) => OPERATION_ATTRIBUTES.has(key))));
   const parameters = printPairs(options).filter((word) => !properties.includes(word));
-  const withInterval = interval > 0 ? [`interval=${formatDuration(interval)}`, ...properties] : [...properties, "interval=0"];
+  const withInterval =
+    interval > 0 ? [`interval=${formatDuration(interval)}`, ...properties] : [...properties, "interval=0"];
   const sets = [
     ...optionSections("op_params", undefined, paramSets),
     ...optionSections("op_meta", undefined, metaSets),

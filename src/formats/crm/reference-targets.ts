@@ -59,7 +59,11 @@ export function splitStatement([keyword, ...words]: Statement): SplitStatement {
   const end = words.findIndex((word, index) => index > 0 && (isPair(word) || /^(meta|params)$/.test(keywordOf(word))));
   if (name === "group") return split(end < 0 ? words.length : end, ["params", "meta"]);
   const hasOptions = /^(property|rsc_defaults|op_defaults|alert)$/.test(name);
-  return { head: [keyword], sections: [{ keyword: hasOptions ? "options" : "", at: keyword.at, words }], canHoldSets: false };
+  return {
+    head: [keyword],
+    sections: [{ keyword: hasOptions ? "options" : "", at: keyword.at, words }],
+    canHoldSets: false,
+  };
 }
 
 /** `ID:` or `$id=ID` before the name of a node. */
@@ -158,7 +162,10 @@ export function storedTargets(configuration: Configuration): Targets {
     ...findTargets(splitStatements(printed.join("\n"), () => undefined)),
     ...rules.map((rule): Target => [`rule ${rule.id}`, toWords(printRule(rule))]),
     ...resources.flatMap((each) => (each.kind === "primitive" || each.kind === "template" ? namedList(each) : [])),
-    ...resources.flatMap(({ id, paramSets, metaSets }) => [...reunited("params", id, paramSets), ...reunited("meta", id, metaSets)]),
+    ...resources.flatMap(({ id, paramSets, metaSets }) => [
+      ...reunited("params", id, paramSets),
+      ...reunited("meta", id, metaSets),
+    ]),
   ]);
 }
 
@@ -172,7 +179,9 @@ function namedList({ operations }: Primitive | Template): readonly Target[] {
 
 /** Named values are stored in sets of their own, but a reference to their object includes them. */
 function reunited(keyword: string, owner: string, sets: readonly AttributeSet[] | undefined): readonly Target[] {
-  const isSplit = sets?.every(({ id, score, rule, values }) => !rule && score === 0 && (!id || Object.keys(values).length === 1));
+  const isSplit = sets?.every(
+    ({ id, score, rule, values }) => !rule && score === 0 && (!id || Object.keys(values).length === 1),
+  );
   if (!isSplit) return [];
   const words = toWords(printPairs(plainValues({}, sets)));
   return [`${keyword} ${owner}`, `set ${owner}-${SET_TAGS[keyword]}`].map((key) => [key, words]);
@@ -180,5 +189,7 @@ function reunited(keyword: string, owner: string, sets: readonly AttributeSet[] 
 
 /** The leading word keeps a rule that starts with `#uname` from being read as a comment. */
 function toWords(parts: readonly string[]): readonly Word[] {
-  return splitStatements(`words ${parts.join(" ")}`, () => undefined).flat().slice(1);
+  return splitStatements(`words ${parts.join(" ")}`, () => undefined)
+    .flat()
+    .slice(1);
 }

@@ -85,13 +85,20 @@ class ReferenceResolver {
     const [target] = this.scopes.flatMap((targets) => keys.map((key) => targets.get(key))).filter(Boolean);
     if (!target) {
       const ids = this.scopes.flatMap((targets) => [...targets.keys()].filter((key) => key.startsWith(`${kind} `)));
-      const hint = nearestName(id, ids.map((key) => key.slice(kind.length + 1)));
+      const hint = nearestName(
+        id,
+        ids.map((key) => key.slice(kind.length + 1)),
+      );
       this.report(reference.at, `${quoted(reference.text)} refers to an undefined name`, hint);
     } else if (depth >= MAX_DEPTH || target.includes(reference))
       this.report(reference.at, `${quoted(reference.text)} is part of a cycle of references`);
     else {
       const words = target.filter((word) => !isPairNamed(word, "$id"));
-      const copied = this.expand(words, kind === "operations" && !isPair(words[0] ?? reference) ? "op" : keyword, depth + 1);
+      const copied = this.expand(
+        words,
+        kind === "operations" && !isPair(words[0] ?? reference) ? "op" : keyword,
+        depth + 1,
+      );
       return copied.map((word) => ({ ...word, at: reference.at }));
     }
     return [];

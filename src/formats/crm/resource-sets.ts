@@ -56,7 +56,9 @@ export function readSets(words: readonly Word[], suffixKind: SuffixKind, report:
   const unmarked = words.filter((word) => !isWord(word, SET_MARKER));
   const partialSets = splitBracketGroups(unmarked, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
   return {
-    sets: partialSets.map(({ members, options, suffix }) => withoutDefaults({ id: "", members, ...options, ...suffix })),
+    sets: partialSets.map(({ members, options, suffix }) =>
+      withoutDefaults({ id: "", members, ...options, ...suffix }),
+    ),
     positions: partialSets.map(({ positions }) => positions),
   };
 }

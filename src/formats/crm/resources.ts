@@ -1,20 +1,14 @@
 /** Parses resources in crm syntax: primitive, rsc_template, group, clone and ms. */
-import {
-  type Clone,
-  type Primitive,
-  type Resource,
-  type Template,
-  type Values,
-} from "../../core/cib/configuration.js";
+import type { Clone, Primitive, Resource, Template, Values } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
-import { readAgent } from "./agent-names.js";
 import { type Position, quoted } from "../common/problem.js";
-import { readInterval, readOperations } from "./operations.js";
 import type { SourceMap } from "../common/source-map.js";
+import { readAgent } from "./agent-names.js";
 import type { CrmBuilder, MemberReference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
+import { readInterval, readOperations } from "./operations.js";
 import { readOptions, readUtilization } from "./options.js";
 import { expectWord, findSections, keywordOf, type Reporter, readDescription, readSections } from "./pairs.js";
 
@@ -70,15 +64,19 @@ export class CrmResourceReader {
   /** `RSC[:ROLE] INTERVAL[:TIMEOUT]` */
   readMonitor(keyword: Word, words: readonly Word[]): void {
     const [target, timing, extraWord] = words;
-    if (!expectWord(target, keyword, "a resource", this.report) || !expectWord(timing, target, "an interval", this.report))
+    if (
+      !expectWord(target, keyword, "a resource", this.report) ||
+      !expectWord(timing, target, "an interval", this.report)
+    )
       return;
     const [id = "", role] = target.text.split(":");
     const [intervalText = "", timeout] = timing.text.split(":");
     const interval = readInterval(intervalText, timing.at, this.report);
     if (extraWord) this.report(extraWord.at, `unexpected ${quoted(extraWord.text)} after the interval`);
-    const isAdded = this.builder.changeOperations(id, (operations) =>
-      [...operations, { name: "monitor", interval, options: defined({ role, timeout }) }],
-    );
+    const isAdded = this.builder.changeOperations(id, (operations) => [
+      ...operations,
+      { name: "monitor", interval, options: defined({ role, timeout }) },
+    ]);
     if (!isAdded) this.report(target.at, `monitor: no primitive ${quoted(id)} is defined before this line`);
   }
 
@@ -168,7 +166,9 @@ function withDefaultMeta({ meta, metaSets }: Pick<Clone, "meta" | "metaSets">, d
   if (Object.keys(defaults).length === 0) return {};
   const target = metaSets.find(({ rule }) => !rule);
   if (!target) return { metaSets: [...metaSets, { id: "", score: 0, values: defaults }] };
-  return { metaSets: metaSets.map((set) => (set === target ? { ...set, values: { ...defaults, ...set.values } } : set)) };
+  return {
+    metaSets: metaSets.map((set) => (set === target ? { ...set, values: { ...defaults, ...set.values } } : set)),
+  };
 }
 
 function toMemberReference(word: Word): MemberReference {

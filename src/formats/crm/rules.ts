@@ -20,7 +20,7 @@ import type {
 import { parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { parseRole, type Role } from "../../core/model/role.js";
-import { type Score } from "../../core/model/score.js";
+import type { Score } from "../../core/model/score.js";
 import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
@@ -127,7 +127,8 @@ class RuleReader {
     for (let word = this.peek(); word && isPair(word) && /^(\$|role=)/.test(word.text); word = this.peek()) {
       const { name, value, at } = this.readPair();
       if (name === "$id") header.id = value;
-      else if (name === "$role" || name === "role") header.role = parseRole(value) ?? this.fail(at, `unknown role ${quoted(value)}`);
+      else if (name === "$role" || name === "role")
+        header.role = parseRole(value) ?? this.fail(at, `unknown role ${quoted(value)}`);
       else this.fail(at, `unknown rule option ${quoted(name)}`, nearestName(name, ["$id", "$role"]));
     }
     return header;

@@ -1,7 +1,7 @@
 /** Parses `xml <ELEMENT>`, which crmsh prints for an object that its own syntax cannot express. */
 import { type AttributeSet, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
-import { readCib } from "../cib-xml/reader.js";
 import { parseScore } from "../../core/model/score.js";
+import { readCib } from "../cib-xml/reader.js";
 import type { XmlElement } from "../xml/element.js";
 import { printXmlFlat } from "../xml/printer.js";
 import { readXml } from "../xml/reader.js";

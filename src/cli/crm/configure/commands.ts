@@ -11,7 +11,7 @@ import { edit } from "./edit.js";
 import { modifyGroup } from "./group-members.js";
 import { history } from "./history.js";
 import { load } from "./load.js";
-import { addStatement, defineNode, definitionCommand } from "./objects.js";
+import { addStatement, define, defineNode, definitionCommand } from "./objects.js";
 import { addMonitor, defaultTimeouts, validateAll } from "./operations.js";
 import { getProperty, type OptionKeyword, runOptionsCommand } from "./options.js";
 import { deleteObjects, erase, rename } from "./removal.js";
@@ -68,6 +68,12 @@ export const CONFIGURE: Commands = {
     "USER ROLE...",
     "Assign ACL roles to a user (effective when enable-acl is true)",
   ),
+  user: definitionCommand("user", "USER role:ROLE...", "Assign ACL roles to a user (the older form of acl_target)"),
+  xml: {
+    arguments: "<element...>",
+    summary: "Define an object with an element of CIB XML.",
+    run: (call) => define("xml", call),
+  },
   alert: definitionCommand(
     "alert",
     "ID PATH [select nodes|fencing|resources|attributes...] [to RECIPIENT]...",

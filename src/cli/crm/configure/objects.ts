@@ -27,12 +27,13 @@ export function definitionCommand(keyword: string, syntax: string, summary: stri
   };
 }
 
-async function define(keyword: string, call: Invocation): Promise<number> {
+export async function define(keyword: string, call: Invocation): Promise<number> {
   const state = await call.session.pendingChanges.state();
   const before = state.revision.configuration;
   const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
-  const id = (call.args[0] ?? "").replace(/:$/, "");
-  const wouldOverwrite = objectIds(before).includes(id) && !isDeepStrictEqual(configuration, before);
+  const { definedIds } = await import("../../../formats/crm/parser.js");
+  const id = definedIds(joinAsCrmSyntax([keyword, ...call.args])).find((each) => objectIds(before).includes(each));
+  const wouldOverwrite = id !== undefined && !isDeepStrictEqual(configuration, before);
   if (wouldOverwrite && !call.session.options.force) {
     const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
     throw new CommandError(ExitCode.alreadyExists, `${id} already exists; ${advice}`);

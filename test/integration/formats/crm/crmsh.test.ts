@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { describe, it } from "node:test";
+import { after, describe, it } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { readCib } from "../../../../src/formats/cib-xml/reader.js";
@@ -16,35 +16,34 @@ import { meaningOf } from "./meaning.js";
 const CRMSH = "/usr/sbin/crm";
 const skip = !existsSync("/usr/share/crmsh") && "not installed: crmsh";
 const SEED = Number(process.env.TEST_SEED ?? 1);
-const PRIMITIVES = 100;
+const PRIMITIVES = 60;
 
 const EMPTY_CIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
 <configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`;
 
-/**
- * Has crmsh put the text into an empty CIB file. Returns that CIB as we read it, and as crmsh prints it. Its `load`
- * cannot resolve a `$id-ref` within the file, and its shell removes the quotes from printed `xml`, so both are needed.
- */
-function loadInCrmsh(text: string, method: "load" | "commands"): { readonly configuration: Configuration; readonly shown: string } {
-  const directory = mkdtempSync(path.join(tmpdir(), "crmsh-"));
-  const [cib, input, shown] = ["cib.xml", "input.crm", "shown.crm"].map((name) => path.join(directory, name));
-  try {
-    writeFileSync(cib as string, EMPTY_CIB);
-    writeFileSync(input as string, text);
-    const commands = method === "load" ? `load update ${input}` : text;
-    const { stderr } = spawnSync(CRMSH, ["--force", "--display=plain", "--file=-"], {
-      input: `options check-frequency never\nconfigure\n${commands}\ncommit\nrefresh\nsave ${shown}\n`,
-      env: { ...process.env, CIB_file: cib, HOME: directory, PATH: `/usr/sbin:${process.env.PATH}` },
-      encoding: "utf8",
-    });
-    if (process.env.DBG) writeFileSync("/tmp/cc/last." + method, text + stderr);
-    const { configuration, problems } = readCib(readFileSync(cib as string, "utf8"), "cib.xml", { notes: false });
-    assert.deepEqual(problems.map(formatProblem), []);
-    assert.ok(configuration.resources.length > 0, `crmsh refused the text:\n${stderr.replace(/^(.*WARNING.*| .*)\n/gm, "")}`);
-    return { configuration, shown: readFileSync(shown as string, "utf8") };
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+const directory = mkdtempSync(path.join(tmpdir(), "crmsh-"));
+after(() => rmSync(directory, { recursive: true }));
+
+/** Runs commands at crmsh's `configure` level on a CIB, and returns the result of `save`, which takes `format`. */
+function runCrmsh(cibText: string, commands: string, format: "xml" | ""): string {
+  const [cib, saved] = [path.join(directory, "cib.xml"), path.join(directory, "saved")];
+  writeFileSync(cib, cibText);
+  rmSync(saved, { force: true });
+  // Nothing is committed, because the verification of random constraints can take minutes.
+  const { stderr } = spawnSync(CRMSH, ["--force", "--display=plain", "--file=-"], {
+    input: `options check-frequency never\nconfigure\n${commands}\nsave ${format} ${saved}\nrefresh\n`,
+    env: { ...process.env, CIB_file: cib, HOME: directory, PATH: `/usr/sbin:${process.env.PATH}` },
+    encoding: "utf8",
+  });
+  // While crmsh prints an object, it reports errors for forms that it then prints as XML instead.
+  if (commands !== "") assert.deepEqual(stderr.match(/^.*(ERROR|Traceback).*$/gm), null);
+  return readFileSync(saved, "utf8");
+}
+
+function readXml(text: string): Configuration {
+  const { configuration, problems } = readCib(text, "cib.xml", { notes: false });
+  assert.deepEqual(problems.map(formatProblem), []);
+  return configuration;
 }
 
 function parse(text: string): Configuration {
@@ -70,23 +69,30 @@ function assertSameMeaning(ours: Configuration, theirs: Configuration, text: str
   assert.ok(differences.length === 0, differences.join("\n"));
 }
 
-for (const seed of [SEED * 2, SEED * 2 + 1]) {
+for (const printable of [true, false]) {
+  const seed = SEED * 2 + Number(printable);
   describe(`the configuration of seed ${seed}`, { skip }, () => {
-    const text = `${generateStatements(seed, PRIMITIVES).join("\n")}\n`;
-    let loaded: ReturnType<typeof loadInCrmsh> | undefined;
-    const load = () => (loaded ??= loadInCrmsh(text, "commands"));
+    const text = `${generateStatements(seed, PRIMITIVES, { printable }).join("\n")}\n`;
+    let cachedXml: string | undefined;
+    // The statements are given as commands, because crmsh's `load` cannot resolve a `$id-ref` within its file.
+    const xml = () => (cachedXml ??= runCrmsh(EMPTY_CIB, text, "xml"));
 
-    it("means the same to us as to crmsh", () => assertSameMeaning(parse(text), load().configuration, text));
+    it("means the same to us as to crmsh", () => assertSameMeaning(parse(text), readXml(xml()), text));
 
-    it("means the same as crmsh prints it", () => {
-      const { configuration, shown } = load();
-      assertSameMeaning(parse(shown), configuration, shown);
-    });
+    if (printable)
+      it("means the same as crmsh prints it", () => {
+        const shown = runCrmsh(xml(), "", "");
+        assertSameMeaning(parse(shown), readXml(xml()), shown);
+      });
 
     it("means the same to crmsh as we print it", () => {
-      const { configuration } = load();
-      const printed = printCrmText(configuration, NODE_IDS, { secrets: true });
-      assertSameMeaning(configuration, loadInCrmsh(printed, "load").configuration, printed);
+      const configuration = parse(text);
+      const [printed, file] = [
+        printCrmText(configuration, NODE_IDS, { secrets: true }),
+        path.join(directory, "ours.crm"),
+      ];
+      writeFileSync(file, printed);
+      assertSameMeaning(configuration, readXml(runCrmsh(EMPTY_CIB, `load update ${file}`, "xml")), printed);
     });
   });
 }

@@ -24,9 +24,16 @@ const DATES = [
 
 type SetKeyword = "params" | "meta" | "utilization" | "attributes";
 
-/** Returns one statement for each object. */
-export function generateStatements(seed: number, primitiveCount: number): readonly string[] {
-  return new Generator(new Random(seed, "crm")).statements(primitiveCount);
+/**
+ * Returns one statement for each object. `printable` avoids what crmsh loses when it prints a configuration: the ids
+ * that references name, and the type `string:`.
+ */
+export function generateStatements(
+  seed: number,
+  primitiveCount: number,
+  { printable = false } = {},
+): readonly string[] {
+  return new Generator(new Random(seed, "crm"), printable).statements(primitiveCount);
 }
 
 class Generator {
@@ -36,7 +43,10 @@ class Generator {
   private newTargets: [kind: string, id: string][] = [];
   private readonly resources: string[] = [];
 
-  constructor(private readonly random: Random) {}
+  constructor(
+    private readonly random: Random,
+    private readonly isPrintable: boolean,
+  ) {}
 
   statements(count: number): readonly string[] {
     const many = (length: number, generate: () => readonly string[]) =>
@@ -89,7 +99,7 @@ class Generator {
   }
 
   private reference(kind: string, probability: number): string | undefined {
-    const ids = this.targets.get(kind);
+    const ids = !this.isPrintable || kind === "template" ? this.targets.get(kind) : undefined;
     return ids && this.random.chance(probability) ? this.random.pick(ids) : undefined;
   }
 
@@ -153,7 +163,7 @@ class Generator {
     const attribute = this.random.pick(["#uname", "pingd", "site", "resource", "operation"]);
     if (this.random.chance(0.2)) return [this.random.pick(DATES)];
     if (this.random.chance(0.25)) return [this.random.pick(["defined", "not_defined"]), attribute];
-    const type = this.random.pick(["", "", "string:", "number:", "version:", "integer:"]);
+    const type = this.random.pick(["", "", this.isPrintable ? "" : "string:", "number:", "version:", "integer:"]);
     const value = this.random.pick(["n1", "0", '"quoted"', "1.2", "param{ip}", "meta{site}"]);
     return [attribute, type + this.random.pick(COMPARISONS), value];
   }
@@ -234,7 +244,10 @@ class Generator {
     }
     const rules = this.repeat(1, 2, () => {
       const role = this.maybe(0.2, () => [`${this.random.pick(["$role", "role"])}=${this.random.pick(ROLES)}`]);
-      return this.rule("rule", [...role, ...this.maybe(0.8, () => [`${this.random.pick([...NAMED_SCORES, "pingd"])}:`])]);
+      return this.rule("rule", [
+        ...role,
+        ...this.maybe(0.8, () => [`${this.random.pick([...NAMED_SCORES, "pingd"])}:`]),
+      ]);
     });
     if (!/^\$id/.test(rules[1] ?? "")) this.define("rule", id);
     return ["location", id, ...subject, ...options, ...rules];
@@ -261,7 +274,11 @@ class Generator {
   }
 
   private colocation(): readonly string[] {
-    const head = [this.random.pick(["colocation", "collocation"]), this.id("with"), `${this.random.pick(NAMED_SCORES)}:`];
+    const head = [
+      this.random.pick(["colocation", "collocation"]),
+      this.id("with"),
+      `${this.random.pick(NAMED_SCORES)}:`,
+    ];
     const resources = this.relatedResources(ROLES);
     return [...head, ...resources, ...this.maybe(resources.length === 2 ? 0.2 : 0, () => ["node-attribute=site"])];
   }
@@ -297,7 +314,10 @@ class Generator {
       ...["cib", "status", "nodeattr:standby", "node:n1", "ref:raw", "reference:raw", "tag:primitive", "type:node"],
       ...["type:node attribute:uname", "attr:uname type:node", "tag:primitive ref:raw", `xpath:"//nvpair[@name='a']"`],
     ];
-    const permissions = this.repeat(1, 4, () => [this.random.pick(["read", "write", "deny"]), this.random.pick(subjects)]);
+    const permissions = this.repeat(1, 4, () => [
+      this.random.pick(["read", "write", "deny"]),
+      this.random.pick(subjects),
+    ]);
     return ["role", this.define("role"), ...this.description(), ...permissions];
   }
 

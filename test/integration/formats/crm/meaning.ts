@@ -16,14 +16,17 @@ import { byPrecedence } from "../../../../src/core/cib/options/plain-values.js";
 /** Describes each object, keyed by its id. */
 export function meaningOf(configuration: Configuration): ReadonlyMap<string, unknown> {
   const { nodes, templates = [], constraints, tags = [], alerts = [], aclRoles = [], aclTargets = [] } = configuration;
-  const levels = configuration.fencingTopology.map((level) => `${formatLevelTarget(level)} ${level.index} ${level.devices}`);
+  const levels = configuration.fencingTopology.map(
+    (level) => `${formatLevelTarget(level)} ${level.index} ${level.devices}`,
+  );
   const entries: (readonly [string, unknown])[] = [
     ...Object.entries(nodes).flatMap(([name, node]) => {
       const options = [layers(node.attributes, node.attributeSets), layers(node.utilization, node.utilizationSets)];
       return options.flat().length > 0 ? [[name, options] as const] : [];
     }),
     ...[...templates, ...allResources(configuration)].map((each) => [each.id, resourceMeaning(each)] as const),
-    ...[...constraints, ...tags, ...aclRoles, ...aclTargets].map((each) => [each.id, each] as const),
+    ...[...constraints, ...tags, ...aclTargets].map((each) => [each.id, each] as const),
+    ...aclRoles.map(({ id, permissions }) => [id, permissions.toSorted()] as const),
     ...alerts.map((alert) => [alert.id, { ...alert, select: alert.select?.toSorted() }] as const),
     ["fencing_topology", levels.sort()],
     ["property", layers(configuration.properties, configuration.propertySets)],
@@ -34,7 +37,7 @@ export function meaningOf(configuration: Configuration): ReadonlyMap<string, unk
 }
 
 /** The id of a location's subject is a reference, and so is kept. */
-function omitIds(this: { readonly kind?: string; readonly class?: string }, key: string, value: unknown): unknown {
+function omitIds(this: { readonly kind?: string }, key: string, value: unknown): unknown {
   return key === "id" && this.kind !== "resource" ? undefined : value;
 }
 

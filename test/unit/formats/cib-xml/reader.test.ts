@@ -312,3 +312,14 @@ test("reports errors in a 100 MB document and enforces the element limit", () =>
   const many = `<cib>${"<a/>".repeat(1_000_001)}</cib>`;
   assert.match(problems(many)[0] ?? "", /more than 1000000 elements$/);
 });
+
+test("a pair without a value has no effect, and referenced operations are copied without ids", () => {
+  const pairs = '<nvpair id="n1" name="flag"/><nvpair id="n2" name="p" value=""/>';
+  const operation = `<op id="o" name="start" interval="0"><meta_attributes id="m">${pairs}</meta_attributes></op>`;
+  const original = primitive("a", `<operations id="ops">${operation}</operations>`);
+  const { configuration } = read(`<resources>${original}${primitive("b", '<operations id-ref="ops"/>')}</resources>`);
+  const copy = configuration.resources[1];
+  assert.deepEqual(copy?.kind === "primitive" && copy.operations, [
+    { name: "start", interval: 0, options: {}, metaSets: [{ id: "", score: 0, values: { p: "" } }] },
+  ]);
+});

@@ -17,7 +17,9 @@ function read(text: string): Configuration {
 
 /** Prints one object on one line. */
 function show(configuration: Configuration, id: string): string {
-  return printCrmText(configuration, {}, { ids: [id] }).replaceAll(" \\\n\t", " ").trimEnd();
+  return printCrmText(configuration, {}, { ids: [id] })
+    .replaceAll(" \\\n\t", " ")
+    .trimEnd();
 }
 
 describe("the last statement is printed as", () => {
@@ -48,11 +50,17 @@ describe("the last statement is printed as", () => {
     ["primitive y X op stop\nprimitive x X operations $id-ref=y", "primitive x X op stop interval=0"],
     ["primitive x X params rule defined q $n:p=1", "primitive x X params rule defined q p=1"],
     ["location y a rule $id=r 5: defined p\nlocation x b rule $id-ref=r", "location x b rule 5: defined p"],
-    ["location y a rule 1: defined p rule 2: defined q\nlocation x b rule $id-ref=y-rule-0", "location x b rule 2: defined q"],
+    [
+      "location y a rule 1: defined p rule 2: defined q\nlocation x b rule $id-ref=y-rule-0",
+      "location x b rule 2: defined q",
+    ],
     // Constraints
     ["location x a rule #uname eq bob", "location x a rule inf: #uname eq bob"],
     ["location x a mandatory: bob role=Master", "location x a role=Promoted inf: bob"],
-    ["location x a rule role=Master advisory: resource EQ param{p}", 'location x a rule $role=Promoted 0: "resource" eq param{p}'],
+    [
+      "location x a rule role=Master advisory: resource EQ param{p}",
+      'location x a rule $role=Promoted 0: "resource" eq param{p}',
+    ],
     ["location x a rule 1: date spec yearsdays=3", "location x a rule 1: date spec yeardays=3"],
     ["location x { a ( b c ) } 1: bob", "location x { a ( b c ) } 1: bob"],
     ["colocation x inf: _rsc_set_ a b", "colocation x inf: ( a b sequential=true )"],
@@ -63,7 +71,10 @@ describe("the last statement is printed as", () => {
     ["order x { a b } { c }", "order x Mandatory: a b ( c sequential=true )"],
     // Other objects
     ["property x: p=1", "property x: p=1"],
-    ["role x description=d read attr:p type:node write tag:op ref:a", "role x read type:node attribute:p write type:op write ref:a"],
+    [
+      "role x description=d read attr:p type:node write tag:op ref:a",
+      "role x read type:node attribute:p write type:op write ref:a",
+    ],
     ["user x role:r role:s", "acl_target x r s"],
     ["user x read cib", "acl_target x auto-x"],
     ["alert x /p to { r } meta timeout=1", 'alert x "/p" meta timeout=1 to r'],
@@ -71,7 +82,10 @@ describe("the last statement is printed as", () => {
     // XML
     ['rsc_template t X\nxml <primitive id="x" \\\n  template="t"/>', "primitive x @t"],
     [`xml '<master id="x"><primitive id="y" class="lsb" type="y"/></master>'`, "clone x y meta promotable=true"],
-    ['xml <cluster_property_set id="x" score="4"><nvpair id="n" name="p" value="1"/></cluster_property_set>', "property x: 4: p=1"],
+    [
+      'xml <cluster_property_set id="x" score="4"><nvpair id="n" name="p" value="1"/></cluster_property_set>',
+      "property x: 4: p=1",
+    ],
   ] as const) {
     it(`${expected}, for ${JSON.stringify(text)}`, () => assert.equal(show(read(RESOURCES + text), "x"), expected));
   }
@@ -107,10 +121,13 @@ location l y rule $id=r 5: #uname eq bob`);
 it("warns about values that have no effect", () => {
   const result = parseCrmText("primitive x X params flag p=1 \\\n p=2", "f", { nodeIds: NODE_IDS });
   assert.ok(result.kind === "ok");
-  assert.deepEqual(result.warnings.map(formatProblem).filter((line) => line.includes("no effect")), [
-    "f:1:22: flag has no value and therefore no effect; write flag=VALUE",
-    "f:2:2: p is set twice; this value has no effect",
-  ]);
+  assert.deepEqual(
+    result.warnings.map(formatProblem).filter((line) => line.includes("no effect")),
+    [
+      "f:1:22: flag has no value and therefore no effect; write flag=VALUE",
+      "f:2:2: p is set twice; this value has no effect",
+    ],
+  );
 });
 
 describe("refuses", () => {
@@ -125,7 +142,9 @@ describe("refuses", () => {
     ["xml <status/>", /<status> is not an object/],
     ['xml <meta_attributes id="m"/>', /enclose <meta_attributes> in/],
   ] as const) {
-    it(JSON.stringify(text), () => assert.match(readCrmText(text, "f").problems.map(formatProblem).join("\n"), expected));
+    it(JSON.stringify(text), () =>
+      assert.match(readCrmText(text, "f").problems.map(formatProblem).join("\n"), expected),
+    );
   }
 });
 
