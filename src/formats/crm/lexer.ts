@@ -4,8 +4,8 @@
  * A statement ends at the end of the line, unless the line ends in `\`. As in crmsh, the backslash, the line break and
  * the indentation of the next line are then removed, even within a word or quotes. A line that starts with `#` is a
  * comment, even between continuation lines. Quoting works as in a shell: inside "..." a backslash escapes `"` and `\`,
- * and inside '...' nothing is special. A quote must be closed within its statement, so that a missing one cannot swallow
- * the rest of the file.
+ * and inside '...' nothing is special. A quote must be closed within its statement, so that a missing one cannot
+ * swallow the rest of the file.
  *
  * In `xml <...>`, everything after the keyword is one word, and its quotes are kept.
  */

@@ -18,7 +18,8 @@ const skip = !existsSync("/usr/share/crmsh") && "not installed: crmsh";
 const SEED = Number(process.env.TEST_SEED ?? 1);
 const PRIMITIVES = 60;
 
-const EMPTY_CIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
+const EMPTY_CIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9"
+  epoch="1" num_updates="0" admin_epoch="0">
 <configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`;
 
 const directory = mkdtempSync(path.join(tmpdir(), "crmsh-"));
@@ -64,7 +65,8 @@ function assertSameMeaning(ours: Configuration, theirs: Configuration, text: str
     .filter((id) => !isDeepStrictEqual(actual.get(id), expected.get(id)))
     .map((id) => {
       const statement = statements.find((line) => line.split(/[\s:"]+/, 4).includes(id));
-      return `${statement ?? id}\n  ours:  ${JSON.stringify(actual.get(id))}\n  crmsh: ${JSON.stringify(expected.get(id))}`;
+      const [our, their] = [actual, expected].map((meaning) => JSON.stringify(meaning.get(id)));
+      return `${statement ?? id}\n  ours:  ${our}\n  crmsh: ${their}`;
     });
   assert.ok(differences.length === 0, differences.join("\n"));
 }

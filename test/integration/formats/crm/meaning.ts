@@ -64,8 +64,8 @@ function operationMeaning({ name, interval, options, paramSets, metaSets = [] }:
 }
 
 /**
- * For each name, the values that it can take in order of increasing precedence, each with its condition. A value without
- * a condition hides all before it.
+ * For each name, the values that it can take in order of increasing precedence, each with its condition. A value
+ * without a condition hides all before it.
  */
 function layers(plain: Values = {}, sets: readonly AttributeSet[] = []): readonly unknown[] {
   const byName = new Map<string, { value: string; rule?: Omit<Rule, "score"> }[]>();
