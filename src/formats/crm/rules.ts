@@ -39,7 +39,7 @@ const DATE_OPERATIONS: Readonly<Record<string, DateCondition["operation"]>> = {
 };
 
 /** The pairs that may follow a date expression. Any other pair ends the rule. */
-export const DATE_PARTS: readonly string[] = [
+const DATE_PARTS: readonly string[] = [
   ...["hours", "monthdays", "weekdays", "yeardays", "yearsdays", "months", "weeks", "years", "weekyears", "moon"],
   ...["days", "minutes", "seconds", "start", "end"],
 ];
