@@ -195,7 +195,8 @@ function addPairs(
   const set = children.find(
     (child) => child.tag === tag && !childOf(child, "rule") && child.attributes.id !== undefined,
   );
-  if (!set) return [element(tag, { id: newId }, pairs), ...children];
+  const isTaken = children.some(({ attributes }) => attributes.id === newId);
+  if (!set) return [element(tag, { id: isTaken ? `${newId}-upgraded` : newId }, pairs), ...children];
   const names = new Set(set.children.map(({ attributes }) => attributes.name));
   const missing = pairs.filter(({ attributes }) => !names.has(attributes.name));
   return children.map((child) => (child === set ? { ...set, children: [...set.children, ...missing] } : child));

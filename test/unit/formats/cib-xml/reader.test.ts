@@ -323,3 +323,10 @@ test("a pair without a value has no effect, and referenced operations are copied
     { name: "start", interval: 0, options: {}, metaSets: [{ id: "", score: 0, values: { p: "" } }] },
   ]);
 });
+
+test("a master whose only meta-attributes have a rule becomes promotable", () => {
+  const rule = '<rule id="r" score="0"><expression id="e" attribute="x" operation="defined"/></rule>';
+  const master = `<master id="m"><meta_attributes id="m-meta_attributes">${rule}</meta_attributes>${primitive("a")}</master>`;
+  const [clone] = read(`<resources>${master}</resources>`).configuration.resources;
+  assert.deepEqual(clone?.metaSets?.[0]?.values, { promotable: "true" });
+});
