@@ -53,7 +53,6 @@ test_packages=(
   "php-cgi php-cgi"
   "ansible-core ansible-playbook"
   "openssh-server sshd"
-  "keepalived keepalived"
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
 systemd_packages=("debootstrap debootstrap")
@@ -99,7 +98,7 @@ install_npm_packages() {
 
 case "$*" in
   "") packages=("${demo_packages[@]}") ;;
-  --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${systemd_packages[@]}") ;;
+  --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${peer_packages[@]}" "${systemd_packages[@]}") ;;
   --systemd) packages=("${demo_packages[@]}" "${systemd_packages[@]}") ;;
   --check) packages=("shellcheck shellcheck") ;;
   --build) packages=() ;;
