@@ -6,6 +6,7 @@ import { element } from "../../formats/xml/element.js";
 import { commandXml } from "../../status/xml/envelope.js";
 import { notSupported, usageError } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
+import { parseParameters, runValidation } from "../operations/agent-validation.js";
 import { requirePrimitive } from "../operations/forced-operations.js";
 import type { ResourceInvocation } from "./invocation.js";
 
@@ -25,7 +26,6 @@ export async function validate(invocation: ResourceInvocation): Promise<CommandO
 
 /** pcs shows the agent's standard error from this document. */
 async function validateAsXml(agent: AgentName, pairs: readonly string[]): Promise<CommandOutput> {
-  const { parseParameters, runValidation } = await import("../crm/ra.js");
   const { rc, output, errors } = await runValidation(agent, parseParameters(pairs));
   const action = element("resource-agent-action", { action: "validate", ...agent }, [
     element("overrides"),

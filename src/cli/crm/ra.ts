@@ -4,6 +4,7 @@ import { type AgentClass, type AgentName, formatAgent, parseAgent, type Values }
 import { nearestName } from "../../core/model/nearest-name.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { parseParameters, runValidation } from "../operations/agent-validation.js";
 import type { Session } from "../operations/session.js";
 import { formatColumns, wrapText } from "./columns.js";
 import type { Commands, Invocation } from "./command.js";
@@ -135,8 +136,6 @@ function formatAction({ name, timeout, interval }: AgentMetadata["actions"][numb
 
 // ---- validate ----
 
-const VALIDATION_TIMEOUT_MS = 60_000;
-
 async function validate({ args, session }: Invocation): Promise<number> {
   const [name = "", ...pairs] = args;
   return validateWithAgent(await resolveAgent(name), parseParameters(pairs), session);
@@ -149,36 +148,4 @@ export async function validateWithAgent(agent: AgentName, parameters: Values, se
   if (result.rc !== 0)
     throw new CommandError(result.rc, `${formatAgent(agent)} failed to validate these parameters on this node`);
   return ExitCode.ok;
-}
-
-/** Returns the exit code and output of the agent's validate-all action. Throws CommandError if it cannot be run. */
-export async function runValidation(agent: AgentName, parameters: Values) {
-  if (agent.class !== "ocf") throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
-  const [{ agentPath }, { agentEnvironment }, { runAgent }] = await Promise.all([
-    loadAgentFiles(),
-    import("../../agents/agent-environment.js"),
-    import("../../agents/agent-run.js"),
-  ]);
-  const result = await runAgent({
-    path: agentPath(agent) ?? "",
-    args: ["validate-all"],
-    env: { ...agentEnvironment(agent, "validate"), ...toEnvironment(parameters) },
-    timeLimitMs: VALIDATION_TIMEOUT_MS,
-  });
-  if (result.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${result.reason}`);
-  return result;
-}
-
-function toEnvironment(parameters: Values): Values {
-  return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
-}
-
-export function parseParameters(pairs: readonly string[]): Values {
-  return Object.fromEntries(
-    pairs.map((pair) => {
-      const [, parameter = "", value = ""] = /^([A-Za-z_]\w*)=(.*)$/s.exec(pair) ?? [];
-      if (parameter === "") throw usageError(`invalid parameter '${pair}': expected NAME=VALUE`);
-      return [parameter, value];
-    }),
-  );
 }

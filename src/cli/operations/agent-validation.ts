@@ -1,0 +1,38 @@
+/** Runs an OCF agent's validate-all action on this node, for `crm ra validate` and `crm_resource --validate`. */
+import { type AgentName, formatAgent, type Values } from "../../core/cib/configuration.js";
+import { CommandError, usageError } from "../common/command-error.js";
+import { ExitCode } from "../common/exit-codes.js";
+
+const VALIDATION_TIMEOUT_MS = 60_000;
+
+/** Returns the exit code and output of the agent's validate-all action. Throws CommandError if it cannot be run. */
+export async function runValidation(agent: AgentName, parameters: Values) {
+  if (agent.class !== "ocf") throw usageError(`${agent.class} agents cannot validate parameters; only ocf agents can`);
+  const [{ agentPath }, { agentEnvironment }, { runAgent }] = await Promise.all([
+    import("../../agents/agent-files.js"),
+    import("../../agents/agent-environment.js"),
+    import("../../agents/agent-run.js"),
+  ]);
+  const result = await runAgent({
+    path: agentPath(agent) ?? "",
+    args: ["validate-all"],
+    env: { ...agentEnvironment(agent, "validate"), ...toEnvironment(parameters) },
+    timeLimitMs: VALIDATION_TIMEOUT_MS,
+  });
+  if (result.kind === "failed") throw new CommandError(ExitCode.error, `${formatAgent(agent)}: ${result.reason}`);
+  return result;
+}
+
+function toEnvironment(parameters: Values): Values {
+  return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
+}
+
+export function parseParameters(pairs: readonly string[]): Values {
+  return Object.fromEntries(
+    pairs.map((pair) => {
+      const [, parameter = "", value = ""] = /^([A-Za-z_]\w*)=(.*)$/s.exec(pair) ?? [];
+      if (parameter === "") throw usageError(`invalid parameter '${pair}': expected NAME=VALUE`);
+      return [parameter, value];
+    }),
+  );
+}
