@@ -47,7 +47,7 @@ class ReferenceResolver {
     const { head, sections, canHoldSets } = splitStatement(statement);
     const words = sections.flatMap((section) => {
       const isMovable = canHoldSets && SET_KEYWORDS.includes(section.keyword) && isAnonymousSet(section);
-      const namedValues = isMovable ? section.words.filter(parseNamedValue) : [];
+      const namedValues = isMovable ? this.uniqueNamedValues(section) : [];
       const remaining = section.words.filter((word) => !namedValues.includes(word));
       const keyword = { text: section.keyword, at: section.at, equals: -1, quoted: false };
       const ownSets = namedValues.flatMap((word) => {
@@ -58,6 +58,15 @@ class ReferenceResolver {
       return [...(canHoldSets ? [keyword] : []), ...this.expand(remaining, section.keyword, 0), ...ownSets];
     });
     return [...head, ...words];
+  }
+
+  /** Within a set the first value of a name counts, but among sets the last, so a repeated name must stay. */
+  private uniqueNamedValues({ keyword, words }: Section): readonly Word[] {
+    const pairs = new ReferenceResolver(this.scopes, () => undefined).expand(words, keyword, 0);
+    return words.filter((word) => {
+      const name = parseNamedValue(word)?.name;
+      return name !== undefined && pairs.filter((pair) => isPairNamed(pair, name)).length === 1;
+    });
   }
 
   private expand(words: readonly Word[], keyword: string, depth: number): readonly Word[] {

@@ -54,6 +54,7 @@ describe("the last statement is printed as", () => {
       "location y a rule 1: defined p rule 2: defined q\nlocation x b rule $id-ref=y-rule-0",
       "location x b rule 2: defined q",
     ],
+    ["primitive x X p=1 $n:p=2", "primitive x X params p=1"],
     // Constraints
     ["location x a rule #uname eq bob", "location x a rule inf: #uname eq bob"],
     ["location x a mandatory: bob role=Master", "location x a role=Promoted inf: bob"],
