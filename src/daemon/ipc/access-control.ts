@@ -25,6 +25,7 @@ import type { CibElement } from "../../core/cib/acl/xpath.js";
 import { allResources, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
 import { applyEdit, type Edit } from "../../core/cib/editing/edits.js";
 import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
+import { nodeIdsByName } from "../../core/cib/membership-config.js";
 import { mapParams, OBSCURED } from "../../core/cib/passwords.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions } from "../../core/cib/revision.js";
@@ -39,6 +40,7 @@ import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
 import type { Caller } from "./peer-credentials.js";
+import { withWrittenMatches } from "./written-permissions.js";
 
 /** For an allowed request, `message` replaces the text of the success response. */
 export type AccessDecision =
@@ -53,6 +55,7 @@ const UNAUTHENTICATED =
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
   private readonly visibleCache = new WeakMap<Configuration, Map<string, Configuration>>();
+  private readonly permissionCache = memoize((_revision: object) => new Map<string, readonly Permission[]>());
 
   constructor(private readonly state: () => ClusterState) {}
 
@@ -169,8 +172,20 @@ export class AccessControl {
     const { configuration } = this.state().revision;
     if (!isAclEnabled(configuration)) return { kind: "user", name };
     if (!isAuthenticated) return refused(UNAUTHENTICATED);
-    const permissions = userPermissions(name, configuration);
+    const permissions = this.permissionsOf(name);
     return { kind: "user", name, ...(permissions ? { permissions } : {}) };
+  }
+
+  private permissionsOf(name: string): readonly Permission[] | undefined {
+    const { revision, layout } = this.state();
+    const { configuration } = revision;
+    const granted = userPermissions(name, configuration);
+    if (!granted) return undefined;
+    const byUser = this.permissionCache(revision);
+    const permissions =
+      byUser.get(name) ?? withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(layout) });
+    byUser.set(name, permissions);
+    return permissions;
   }
 
   private checkPermission(

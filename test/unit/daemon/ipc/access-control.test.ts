@@ -10,6 +10,7 @@ import { createElement } from "../../../../src/cli/tools/cib-xml/edits.js";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
+import { readCib } from "../../../../src/formats/cib-xml/reader.js";
 import { element } from "../../../../src/formats/xml/element.js";
 import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../status/cluster-states.js";
 
@@ -171,4 +172,35 @@ test("writing back a filtered view as XML keeps hidden objects and passwords", (
 test("only a user who may write everything can store XML notes", () => {
   assert.match(JSON.stringify(addLocationAsXml("max", "g-web")), /"written":"\+5"/);
   assert.doesNotMatch(JSON.stringify(addLocationAsXml("liz", "g-web")), /xmlNotes/);
+});
+
+test("permissions apply to the ids that a query of the CIB shows", () => {
+  const primitive = (id: string, content: string) =>
+    `<primitive id="${id}" class="ocf" provider="quorate" type="Dummy">${content}</primitive>`;
+  const set = (tag: string, id: string, name: string, value: string) =>
+    `<${tag} id="${id}"><nvpair id="${id}-1" name="${name}" value="${value}"/></${tag}>`;
+  const { configuration: parsed, problems } = readCib(
+    `<cib><configuration>
+      <nodes><node id="1" uname="lb1">${set("instance_attributes", "n", "rack", "hidden-rack")}</node></nodes>
+      <resources>
+        ${primitive("a", set("instance_attributes", "login", "token", "hidden-token"))}
+        ${primitive("b", `<instance_attributes id-ref="login"/>${set("meta_attributes", "m", "target-role", "Started")}`)}
+        ${primitive("c", set("instance_attributes", "other", "token", "visible-token"))}
+      </resources>
+    </configuration></cib>`,
+    "",
+  );
+  assert.deepEqual(problems, []);
+  const permissions = ["read cib", "deny ref:login-1", "deny xpath://node[@id='1']", "write ref:m"];
+  const aclRoles = [{ id: "mover", permissions }];
+  const aclTargets = [{ id: "joe", roles: ["mover"] }];
+  const state = clusterState({ configuration: { ...parsed, properties: WITH_ACLS.properties, aclRoles, aclTargets } });
+  const control = new AccessControl(() => state);
+  const response = control.filterResponse(joe, { kind: "state", state });
+  assert.ok(response.kind === "state");
+  const seen = JSON.stringify(response.state.revision.configuration);
+  assert.match(seen, /visible-token/);
+  assert.doesNotMatch(seen, /hidden-/);
+  const stop = (id: string) => control.authorize(joe, { kind: "edit", edit: stopEdit(id), comment: "" }).kind;
+  assert.deepEqual([stop("b"), stop("c")], ["allowed", "refused"]);
 });
