@@ -234,3 +234,19 @@ xml '<rsc_location id="x" rsc="f" node="a" score="6"/>'
   );
   assert.match(stderr, /ERROR: configure.xml: x already exists/);
 });
+
+test("a change that would be ignored or corrupt a value is refused", async () => {
+  const modify = (attributes: string) => run("cibadmin -M -p", undefined, `<rsc_location id="l" ${attributes}/>`);
+  assert.match((await modify('score="ten"')).stderr, /nothing was changed.*"ten" is not a valid score/s);
+  assert.match((await modify('rol="Promoted"')).stderr, /unknown attribute rol .*did you mean "role"/);
+  assert.equal((await run("crm_resource -r d -p fake -v a\u0001b")).exitCode, 78);
+  assert.equal(content(), CIB);
+
+  const latin1 = Buffer.from(CIB.replace('"db"', '"caf\u00e9"'), "latin1");
+  fs.writeFileSync(file, latin1);
+  assert.match((await run("crm_attribute -n batch-limit -v 1")).stderr, /not encoded in UTF-8/);
+  assert.deepEqual(fs.readFileSync(file), latin1);
+
+  fs.writeFileSync(file, CIB.replace('score="+10"', '$& custom="1"'));
+  assert.equal((await modify('score="5"')).exitCode, 0, "an existing problem must not block other changes");
+});

@@ -1,4 +1,5 @@
 /** Reads a configuration file and detects its format: YAML, crm syntax or CIB XML. */
+import { isUtf8 } from "node:buffer";
 import { readFile, stat } from "node:fs/promises";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -17,11 +18,11 @@ export function detectFormat(text: string): TextFormat {
 /** Reads a file, or standard input for `-`. Throws CommandError (exit code 66) if it is unreadable or too large. */
 export async function readText(file: string): Promise<string> {
   try {
-    if (file === "-") return await readStandardInput();
+    if (file === "-") return decode(await readStandardInput());
     const { size } = await stat(file);
     if (size > MAX_BYTES)
       throw new CommandError(ExitCode.noInput, `${file} is too large for a configuration (the limit is 128 MiB)`);
-    return await readFile(file, "utf8");
+    return decode(await readFile(file));
   } catch (error) {
     if (error instanceof CommandError) throw error;
     const reason = error instanceof Error ? error.message : String(error);
@@ -29,7 +30,19 @@ export async function readText(file: string): Promise<string> {
   }
 }
 
-async function readStandardInput(): Promise<string> {
+/** Throws Error if the bytes are not UTF-8. Decoding would otherwise corrupt values such as passwords. */
+export function decodeXml(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString("utf8");
+  throw new Error("the XML is not encoded in UTF-8; to convert it, run: xmllint --encode UTF-8 FILE");
+}
+
+/** Other formats may have comments in any encoding. */
+function decode(bytes: Buffer): string {
+  const text = bytes.toString("utf8");
+  return detectFormat(text) === "xml" ? decodeXml(bytes) : text;
+}
+
+async function readStandardInput(): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of process.stdin) {
@@ -42,5 +55,5 @@ async function readStandardInput(): Promise<string> {
       );
     chunks.push(bytes);
   }
-  return Buffer.concat(chunks).toString("utf8");
+  return Buffer.concat(chunks);
 }

@@ -18,6 +18,7 @@ import { readXml } from "../xml/reader.js";
 import { AttributeSetReader, resolveIdRef } from "./attribute-sets.js";
 import { AttributeReader } from "./attribute-values.js";
 import { ConfigurationReader, readNodeName } from "./configuration.js";
+import { warnOfIgnoredContent } from "./ignored-content.js";
 import { configurationElement } from "./printer.js";
 import { CibProblems } from "./problems.js";
 import { checkStructure } from "./schema.js";
@@ -153,6 +154,7 @@ function readDocument(
 ): CibDocument {
   const section = childOf(cib, "configuration");
   if (!section) problems.error(cib, "the CIB has no <configuration>");
+  else warnOfIgnoredContent(section, problems);
   const { byId, configuration } = readSection(section, problems);
   const status = childOf(cib, "status");
   const nodes = childrenOf(childOf(section, "nodes"), "node");

@@ -51,6 +51,24 @@ export function parseElement(element: XmlElement, options?: ReadCibOptions): Cib
 }
 
 /**
+ * Like `parseElement`, for a change from `before` to `after`. The reader ignores invalid and unsupported parts with a
+ * warning, and a query would still show them, so a change that adds such a part is refused (exit code 78).
+ */
+export function parseChange(before: XmlElement, after: XmlElement, options?: ReadCibOptions): CibDocument {
+  const document = parseElement(after, options);
+  if (document.warnings.length === 0) return document;
+  const known = readCib(printXml(before), "", { ...options, notes: false }).warnings.map(problemText);
+  const added = document.warnings.map(problemText).filter((warning) => {
+    const index = known.indexOf(warning);
+    if (index >= 0) known.splice(index, 1);
+    return index < 0;
+  });
+  if (added.length === 0) return document;
+  const summary = "nothing was changed, because these parts of the new CIB would have no effect:";
+  throw new CommandError(ExitCode.invalidConfiguration, [summary, ...added].join("\n"));
+}
+
+/**
  * Adapts a configuration that was read from XML to the cluster: drops the ids and XML notes that only the round trip
  * through XML has added. Returns the cluster's own configuration object if nothing else differs.
  */

@@ -16,8 +16,9 @@ import { printXml } from "../../../formats/xml/printer.js";
 import { readXml } from "../../../formats/xml/reader.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
+import { decodeXml } from "../configuration-text.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
-import { parseElement, parseText, versionOf } from "./conversion.js";
+import { parseChange, parseElement, parseText, versionOf } from "./conversion.js";
 import { withConfiguration, withNextVersion, withTransientAttributes } from "./file-edits.js";
 import { documentState } from "./file-state.js";
 import { rewriteFile } from "./rewrite-file.js";
@@ -44,6 +45,7 @@ export class CibFile implements CibBackend {
   async writeXml(element: XmlElement, base: CibXml): Promise<void> {
     await this.update((cib) => {
       if (printXml(cib) !== printXml(base.element)) throw this.conflict();
+      parseChange(cib, element, STRUCTURE_ONLY);
       return element;
     });
   }
@@ -76,7 +78,7 @@ export class CibFile implements CibBackend {
   /** The content of the file. Throws CommandError (exit code 105) if it does not exist. */
   async text(): Promise<string> {
     try {
-      const text = this.pipedText ?? readFileSync(this.path, "utf8");
+      const text = this.pipedText ?? decodeXml(readFileSync(this.path));
       if (!statSync(this.path).isFile()) this.pipedText = text;
       return text;
     } catch (error) {
@@ -112,6 +114,7 @@ export class CibFile implements CibBackend {
       const { warnings } = parseText(text, this.path, STRUCTURE_ONLY);
       const before = rootOf(text);
       const after = change(before, () => parseText(text, this.path));
+      refuseControlCharacters(after);
       if (printXml(after) === printXml(before)) return;
       refuseNewWarnings(parseElement(after, STRUCTURE_ONLY).warnings.map(problemText), warnings.map(problemText));
       const result = withCommentsOf(rootOf(text, true), this.versioned(after, before));
@@ -130,6 +133,14 @@ function refuseNewWarnings(after: readonly string[], before: readonly string[]):
   if (added.length === 0) return;
   const reasons = added.map((warning) => `a constraint refers to the ${warning.replace(/;.*/, "")}`);
   throw new CommandError(ExitCode.invalidConfiguration, reasons.join("\n"));
+}
+
+/** XML cannot represent most control characters, and the printer would replace them. */
+function refuseControlCharacters({ attributes, children }: XmlElement): void {
+  const value = Object.values(attributes).find((each) => /[^\t\n\r -\uffff]/.test(each));
+  if (value !== undefined)
+    throw new CommandError(ExitCode.invalidConfiguration, `${JSON.stringify(value)} contains a control character`);
+  children.forEach(refuseControlCharacters);
 }
 
 function rootOf(text: string, comments = false): XmlElement {
