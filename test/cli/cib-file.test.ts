@@ -6,6 +6,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, beforeEach, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { CibFile } from "../../src/cli/operations/backends/file.js";
 import { readXml } from "../../src/formats/xml/reader.js";
@@ -130,6 +131,25 @@ test("concurrent edits are all kept", async () => {
   const names = ["p", "q", "r"];
   await Promise.all(names.map((name) => new CibFile(file).request({ kind: "edit", edit: edit(name), comment: "" })));
   for (const name of names) assert.match(content(), new RegExp(`name="${name}"`));
+});
+
+test("a writer cannot slip in between another writer's check and its write", async () => {
+  class SlowFile extends CibFile {
+    protected override async store(text: string, expected: string): Promise<boolean> {
+      if (content() !== expected) return false;
+      await sleep(100);
+      fs.writeFileSync(file, text);
+      return true;
+    }
+  }
+  const set = (name: string) =>
+    new SlowFile(file).request({
+      kind: "edit",
+      edit: { kind: "property", set: { [name]: "1" }, remove: [] },
+      comment: "",
+    });
+  await Promise.all([set("p"), set("q")]);
+  for (const name of ["p", "q"]) assert.match(content(), new RegExp(`name="${name}"`));
 });
 
 test("an XML write is refused if it is stale or leaves a dangling reference", async () => {

@@ -20,11 +20,14 @@ import { decodeXml } from "../configuration-text.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
 import { parseChange, parseElement, parseText, versionOf } from "./conversion.js";
 import { withConfiguration, withNextVersion, withTransientAttributes } from "./file-edits.js";
+import { withFileLock } from "./file-lock.js";
 import { documentState } from "./file-state.js";
 import { rewriteFile } from "./rewrite-file.js";
 
 /** XML is passed through, so it may hold bundles, which the model cannot. */
 const STRUCTURE_ONLY = { notes: false, reportBundle: () => undefined };
+
+type Change = (cib: XmlElement, parse: () => CibDocument) => XmlElement;
 
 export class CibFile implements CibBackend {
   /** The content of a pipe, which can be read only once. */
@@ -107,8 +110,12 @@ export class CibFile implements CibBackend {
     return rewriteFile(this.path, text, expected);
   }
 
-  /** Reads, changes, checks and writes the file. Starts again if another process has written it in the meantime. */
-  private async update(change: (cib: XmlElement, parse: () => CibDocument) => XmlElement): Promise<void> {
+  private update(change: Change): Promise<void> {
+    return withFileLock(this.path, () => this.updateLocked(change));
+  }
+
+  /** Reads, changes, checks and writes the file. Starts again if another program has written it in the meantime. */
+  private async updateLocked(change: Change): Promise<void> {
     for (;;) {
       const text = await this.text();
       const { warnings } = parseText(text, this.path, STRUCTURE_ONLY);
