@@ -20,7 +20,7 @@ const UNUSUAL = `<cib validate-with="pacemaker-3.9"><configuration>
     <primitive id="a" class="ocf" provider="test" type="Dummy">
       <operations id="x"><op interval="0x" id="q" name="start"/></operations>
       <meta_attributes id="odd"/>
-      <instance_attributes id="shared"><nvpair value="1" name="b" id="z"/><nvpair id="y" name="1"/><nvpair id="w" name="b" value="2"/></instance_attributes>
+      <instance_attributes id="shared"><nvpair value="1" name="b" id="z"/><nvpair id="y" name="1" value=""/><nvpair id="v" name="unset"/><nvpair id="w" name="b" value="2"/></instance_attributes>
     </primitive>
     <primitive id="b" class="ocf" provider="test" type="Dummy"><instance_attributes id-ref="shared"/></primitive>
   </resources>
