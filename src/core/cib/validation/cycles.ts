@@ -1,6 +1,6 @@
 /**
- * Rejects cycles of mandatory ordering or colocation constraints, which cannot be satisfied. The error names the
- * constraint that closes the cycle. Tags are not expanded.
+ * Finds cycles of mandatory constraints, and names the constraint that closes each. An ordering cycle cannot be
+ * satisfied and is an error. A colocation cycle can, and Pacemaker runs it, so it is a warning. Tags are not expanded.
  */
 import type { ResourceId } from "../../model/names.js";
 import { INFINITY } from "../../model/score.js";
@@ -20,8 +20,10 @@ export function checkCycles(issues: Issues, configuration: Configuration, known:
   const orderCycle = findCycle([...structureEdges(configuration), ...configuration.constraints.flatMap(orderEdges)]);
   if (orderCycle) issues.keyError(["constraints", orderCycle.id], cycleMessage("ordering", orderCycle.names));
   const colocationCycle = findCycle(configuration.constraints.flatMap((each) => colocationEdges(each, known)));
-  if (colocationCycle)
-    issues.keyError(["constraints", colocationCycle.id], cycleMessage("colocation", colocationCycle.names));
+  if (colocationCycle) {
+    const message = `${cycleMessage("colocation", colocationCycle.names)}; if one of them cannot run, none does`;
+    issues.warning(["constraints", colocationCycle.id], message);
+  }
 }
 
 function cycleMessage(kind: string, names: readonly string[]): string {

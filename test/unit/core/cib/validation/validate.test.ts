@@ -431,10 +431,14 @@ describe("constraints", () => {
       "constraints.k2: colocation constraints form a cycle: c -> b -> a -> c",
     ],
   ] as const) {
-    it(`must not form a cycle: ${title}`, () => {
-      const errors = validate({ resources: RESOURCES, constraints }).join("\n");
-      if (typeof expected === "string") assert.equal(errors, expected);
-      else assert.match(errors, expected);
+    const isColocation = title.includes("colocation");
+    it(`${isColocation ? "produce a warning if they" : "must not"} form a cycle: ${title}`, () => {
+      const configuration = { properties: { "stonith-enabled": "false" }, resources: RESOURCES, constraints };
+      const issues = validate(configuration, isColocation ? "warning" : "error").join("\n");
+      const consequence = isColocation ? "; if one of them cannot run, none does" : "";
+      if (typeof expected === "string") assert.equal(issues, expected + consequence);
+      else assert.match(issues, expected);
+      if (isColocation) assert.deepEqual(validate(configuration), []);
     });
   }
 
@@ -450,7 +454,10 @@ describe("constraints", () => {
       [colocation("k1", "a", "b"), colocationSets("k2", { members: ["a", "b"], sequential: false })],
       [colocationSets("k1", { members: ["m1"] }, { members: ["m2"] })],
     ];
-    for (const constraints of satisfiable) assert.deepEqual(validate({ resources: RESOURCES, constraints }), []);
+    for (const constraints of satisfiable) {
+      assert.deepEqual(validate({ resources: RESOURCES, constraints }), []);
+      assert.doesNotMatch(validate({ resources: RESOURCES, constraints }, "warning").join(), /cycle/);
+    }
   });
 
   it("are checked without a stack overflow on a long chain", () => {
