@@ -105,14 +105,16 @@ export class OptionStatements {
 
   /**
    * Merges the values into the set with the same id. With `replace` (the set has a score or rule), replaces that set.
+   * Returns the index of the set.
    */
-  add(set: AttributeSet, replace: boolean): void {
+  add(set: AttributeSet, replace: boolean): number {
     const id = set.id || (replace ? "" : this.defaultId);
     const existing = this.sets.find((other) => other.id === id && id !== "");
     const updated =
       existing && !replace ? { ...existing, values: { ...existing.values, ...set.values } } : { ...set, id };
     if (existing) this.sets = this.sets.map((other) => (other === existing ? updated : other));
     else this.sets.push(updated);
+    return this.sets.indexOf(updated);
   }
 
   finish(): { readonly plain: Values; readonly sets?: readonly AttributeSet[] } {

@@ -377,9 +377,13 @@ class CrmReader {
     const name = first && isKeyword(first) && first.text.endsWith(":") ? first.text.slice(0, -1) : undefined;
     const hasSetId = name !== undefined && parseScore(name) === undefined;
     const parsedSet = readSet(hasSetId ? words.slice(1) : words, this.report);
-    for (const { name: option, at } of parsedSet.pairs) this.sourceMap.record([section, option], at);
     const set = toAttributeSet({ ...parsedSet, ...(hasSetId ? { id: name } : {}) }, this.report);
-    this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);
+    const index = this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);
+    // Whether the options end up as plain values or as sets depends on later statements, so both paths are recorded.
+    for (const { name: option, at } of parsedSet.pairs) {
+      this.sourceMap.record([section, option], at);
+      this.sourceMap.record([section, String(index), option], at);
+    }
   }
 
   /** `ID: OBJECT...`, also without the colon. */

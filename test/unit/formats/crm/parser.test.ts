@@ -234,6 +234,11 @@ property stonth-enabled=true
     ["the lifetime of an order", `${A}order o a b lifetime date lt 2030-01-01`, /4:13: lifetime is supported only/],
     ["the lifetime of sets", `${A}colocation c 1: a b z lifetime date lt 2030-01-01`, /lifetime is supported only/],
     ["a ticket", `${A}rsc_ticket t east: a`, /4:12: rsc_ticket t: tickets are not supported yet/],
+    [
+      "an invalid property next to a second property set",
+      "property custom: a=b\nproperty batch-limit=many",
+      /2:10: .*batch-limit/,
+    ],
     ["a remote node", "primitive far ocf:pacemaker:remote", /1:11: far: remote nodes .* are not supported yet/],
     ["a rule without conditions", `${A}location l a rule -inf:`, /4:19: an expression is missing after -inf:/],
     [
