@@ -97,6 +97,23 @@ export class CheckResources {
     }
     if (probe.kind === "program" && (probe.from.values.length > 1 || lastStatement(from.block ?? [], "param_match")))
       this.builder.addDifference(probe.from, "compares each argument", "matches the command line with `pgrep -f`");
+    if (
+      probe.kind === "program" &&
+      !usesCommandLine(probe.from.values, from.block ?? []) &&
+      !isProcessName(probe.target)
+    ) {
+      const reason = `a process name has no directory and at most ${MAX_PROCESS_NAME} characters`;
+      this.builder.addNote("assumed", probe.from, `this check will find no process, because ${reason}: shorten it`);
+    }
+    for (const keyword of probe.kind === "command" ? ["interval", "timeout"] : []) {
+      const statement = lastStatement(from.block ?? [], keyword);
+      if (statement && Number(statement.values[0]) % 1 > 0)
+        this.builder.addDifference(
+          statement,
+          "2.2.7 rounds this down to whole seconds, at least 1",
+          "uses the fraction",
+        );
+    }
   }
 }
 
@@ -118,14 +135,26 @@ function checkCommand({ probe: { kind, target, from }, from: { block = [] } }: C
   return kind === "program" ? processCommand(from.values, block) : shellCommand(target);
 }
 
+/** The kernel truncates /proc/PID/comm to this length. */
+const MAX_PROCESS_NAME = 15;
+
+function isProcessName(name: string): boolean {
+  return name.length <= MAX_PROCESS_NAME && !name.includes("/");
+}
+
+function usesCommandLine(words: readonly string[], block: readonly Statement[]): boolean {
+  return words.length > 1 || ["param_match", "full_command"].some((keyword) => lastStatement(block, keyword));
+}
+
 /** `words` are the program and its arguments. See keepalived.conf(5), "VRRP track processes". */
 function processCommand(words: readonly string[], block: readonly Statement[]): string {
   const pattern = words.join(" ").replace(/[\\.*+?^$()[\]{}|]/g, "\\$&");
   const match = lastStatement(block, "param_match");
   const isExact = words.length > 1 ? match?.values[0] === undefined : match !== undefined;
   const end = match?.values[0] === "initial" ? "" : isExact ? "$" : "( |$)";
-  const usesCommandLine = words.length > 1 || match || lastStatement(block, "full_command");
-  const selection = usesCommandLine ? `-f ${shellQuote(`^${pattern}${end}`)}` : `-x ${shellQuote(pattern)}`;
+  const selection = usesCommandLine(words, block)
+    ? `-f ${shellQuote(`^${pattern}${end}`)}`
+    : `-x ${shellQuote(pattern)}`;
   const [min, max] = ["quorum", "quorum_max"].map(
     (keyword) => /^\d+$/.exec(lastStatement(block, keyword)?.values[0] ?? "")?.[0],
   );
