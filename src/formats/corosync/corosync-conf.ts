@@ -28,6 +28,7 @@ import { DEFAULT_PORT } from "../node-config/quorate-config.js";
 import { parseQuorateYaml } from "../node-config/quorate-yaml.js";
 import { printQuorateYaml } from "../node-config/quorate-yaml-printer.js";
 import { isTranslated, type KeyNote, untranslatedKeys } from "./keys.js";
+import { resolveQuorumConflicts } from "./quorum-conflicts.js";
 import { type CorosyncEntry, entriesOf, findSections, readSections, type Section } from "./sections.js";
 
 export interface ImportedMembership {
@@ -257,8 +258,10 @@ class CorosyncTranslator {
     const [address] = families
       .split("-")
       .flatMap((family) => addresses.filter((each) => each.includes(":") === (family === "6")));
-    if (address === undefined)
-      this.report(entry.at, `${quoted(entry.value)} is neither an IP address nor a resolvable host name`);
+    if (address === undefined) {
+      const remedy = "write the address instead, or run the import on a cluster node";
+      this.report(entry.at, `${quoted(entry.value)} is neither an IP address nor a resolvable host name; ${remedy}`);
+    }
     return address;
   }
 
@@ -271,10 +274,11 @@ class CorosyncTranslator {
       const message = "no provider is set, so corosync does not compute quorum, but Quorate always does";
       this.addNote({ kind: "unsupported", at: (sections[0] ?? root).at, subject: "quorum", message });
     }
-    const options = new Map([
+    const written = new Map([
       ...[...entries].filter(([key]) => key !== "provider" && isTranslated("quorum", key)),
       ...this.readWitness(root, tokenMs),
     ]);
+    const options = resolveQuorumConflicts(written, nodes, (note) => this.addNote(note));
     for (const { at } of sections) this.sourceMap.record(["quorum"], at);
     for (const [name, entry] of options) this.importValue(["quorum", name], entry);
     const values: Values = Object.fromEntries([...options].map(([name, { value }]) => [name, value]));
@@ -305,7 +309,8 @@ class CorosyncTranslator {
     const message = `Quorate cannot use corosync-qnetd: run quorate-witness on this host instead${lease}`;
     this.addNote({ kind: "unsupported", at: host.at, subject: `host: ${host.value}`, message });
     const forced = net.get("force_ip_version")?.value ?? "0";
-    const value = this.resolveAddress(host, forced === "0" ? "6-4" : forced) ?? host.value;
+    const value = this.resolveAddress(host, forced === "0" ? "6-4" : forced);
+    if (value === undefined) return new Map();
     const witnessOptions = [...net].flatMap(([key, entry]) =>
       WITNESS_OPTIONS[key] === undefined ? [] : [[WITNESS_OPTIONS[key], entry] as const],
     );

@@ -14,7 +14,9 @@ function convert({ totem = "", quorum = "", nodes = [node(1), node(2)], more = "
   assert.deepEqual(imported.problems, []);
   const parsed = parseQuorateYaml(imported.text, "quorate.yaml");
   assert.ok(parsed.kind === "ok");
-  const differences = imported.notes.filter(({ kind }) => kind !== "unneeded").map(({ subject }) => subject);
+  const differences = imported.notes
+    .filter(({ kind }) => kind !== "unneeded" && kind !== "ineffective")
+    .map(({ subject }) => subject);
   return { ...parsed.config, differences };
 }
 
@@ -57,4 +59,23 @@ test("settings that change the behaviour are differences, unless they have a har
     [device("votes: 2;heuristics {;mode: on;exec_ping: /bin/true;}"), ["mode", host, "votes"]],
   ] satisfies [Parameters<typeof convert>[0], string[]][])
     assert.deepEqual(convert(file).differences, expected, JSON.stringify(file));
+});
+
+test("quorum options that corosync tolerates in conflict are left out, not refused", () => {
+  const three = [1, 2, 3].map(node);
+  const weighted = [`${node(1)};quorum_votes: 2`, node(2)];
+  for (const [file, equivalent, differences] of [
+    [{ quorum: "two_node: 1;auto_tie_breaker: 1" }, "auto_tie_breaker: 1;wait_for_all: 1", []],
+    [{ quorum: "two_node: 1;auto_tie_breaker: 1;wait_for_all: 0" }, "auto_tie_breaker: 1", []],
+    [{ quorum: "two_node: 1;last_man_standing: 1" }, "two_node: 1", []],
+    [{ quorum: "auto_tie_breaker_node: highest" }, "", []],
+    [{ quorum: "last_man_standing: 1", nodes: weighted }, "", []],
+    [{ quorum: "two_node: 1;expected_votes: 2", nodes: three }, "wait_for_all: 1", ["two_node", "expected_votes"]],
+    [{ quorum: "two_node: 1;expected_votes: 3" }, "two_node: 1", ["expected_votes"]],
+    [{ quorum: "expected_votes: 1" }, "", ["expected_votes"]],
+  ] satisfies [Parameters<typeof convert>[0], string, string[]][]) {
+    const imported = convert(file);
+    assert.deepEqual(imported.membership, convert({ ...file, quorum: equivalent }).membership, file.quorum);
+    assert.deepEqual(imported.differences, differences, file.quorum);
+  }
 });
