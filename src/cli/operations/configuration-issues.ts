@@ -42,7 +42,8 @@ export async function findAgentIssues(
 
 /** Translates the legacy options that a command has set. They override the existing values of their successors. */
 export function translateEdited(before: ClusterState, after: Configuration): Translated {
-  return translateChange(before.revision.configuration, after, { isInInput: () => false });
+  const nodes = Object.keys(before.layout.nodes);
+  return translateChange(before.revision.configuration, after, { nodes, isInInput: () => false });
 }
 
 /** Returns the new warnings. Throws CommandError with all new errors. */

@@ -56,8 +56,10 @@ export function validateParsed(
     readonly ignoreObsoleteNames?: boolean;
   },
 ): ConfigurationResult {
+  const nodes = Object.keys(context.nodeIds);
   const merged = context.merge ? context.merge(parsed) : parsed;
   const { configuration: translated, notes } = translateChange(context.base ?? EMPTY_CONFIGURATION, merged, {
+    nodes,
     isInInput: (path) => source.sourceMap.has(path),
     ignoreObsoleteNames: source.ignoreObsoleteNames ?? false,
   });
@@ -65,7 +67,6 @@ export function validateParsed(
   // Every translation and every skipped object must be reported, however many there are.
   const warnings = createProblemList(source.file, Number.POSITIVE_INFINITY);
   for (const { path, message } of notes) warnings.report(source.sourceMap.find(path, "key"), message);
-  const nodes = Object.keys(context.nodeIds);
   const { configuration, removed: dropped } = context.dropInvalid
     ? pruneInvalid(restored, { nodes })
     : { configuration: restored, removed: [] };

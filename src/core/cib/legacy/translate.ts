@@ -4,6 +4,7 @@
  */
 import { parseBoolean } from "../../model/boolean.js";
 import { formatDuration } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
 import type {
   AttributeSet,
   Configuration,
@@ -22,6 +23,8 @@ import type { OptionScope } from "../validation/unsupported.js";
 import { type Destination, type Replacement, translateOption } from "./options.js";
 
 export interface LegacyContext {
+  /** The members of the cluster, if known. */
+  readonly nodes: readonly NodeName[];
   /**
    * Whether the input itself sets the option at `path`. If so, it wins over a legacy name for the same option. If not,
    * the option comes from the existing configuration, and the legacy name changes it.
@@ -146,11 +149,21 @@ class Translator {
   }
 
   private constraint(constraint: Constraint): Constraint {
+    if ("node" in constraint && constraint.node !== undefined)
+      return { ...constraint, node: this.nodeName(["constraints", constraint.id, "node"], constraint.node) };
     if (!("orderKind" in constraint) || constraint.orderKind !== "Serialize" || !constraint.symmetrical)
       return constraint;
     const message = "symmetrical=true was removed: it has no effect on an ordering of kind Serialize";
     this.issues.warning(["constraints", constraint.id, "symmetrical"], message);
     return { ...constraint, symmetrical: false };
+  }
+
+  /** Pacemaker ignores the case of a location's node name (observed with `crm_simulate`). */
+  private nodeName(path: Path, name: NodeName): NodeName {
+    const [member, ...others] = this.context.nodes.filter((node) => node.toLowerCase() === name.toLowerCase());
+    if (member === undefined || member === name || others.length > 0) return name;
+    this.issues.warning(path, `node ${name} was translated to ${member}`);
+    return member;
   }
 
   private options(scope: OptionScope, path: Path, plain: Values, sets: Options["sets"]): Options {

@@ -138,3 +138,11 @@ test("a forced import reports everything that it leaves out", () => {
   assert.equal(warnings.length, 150);
   assert.match(warnings.at(-1) ?? "", /^skipped: priority is "high".*\(left out: resources\.r149\.meta\.priority\)$/);
 });
+
+test("the case of a location's node name does not matter", () => {
+  const text = "property stonith-enabled=false\nprimitive a Dummy\nlocation l a -inf: LB2";
+  const { configuration, warnings } = crm(text);
+  assert.deepEqual(configuration.constraints, crm(text.replace("LB2", "lb2")).configuration.constraints);
+  assert.deepEqual(warnings, ["node LB2 was translated to lb2"]);
+  assert.deepEqual(crm(text, { nodeIds: { lb2: 1, LB2: 2 } }).warnings, []);
+});
