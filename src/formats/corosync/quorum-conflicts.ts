@@ -29,8 +29,6 @@ export function resolveQuorumConflicts(
 
   const twoNode = options.get("two_node");
   if (twoNode && isOn("two_node") && !options.has("witness")) {
-    // corosync keeps the implied wait_for_all even if it disables two_node.
-    if (!options.has("wait_for_all")) options.set("wait_for_all", twoNode);
     if (isOn("auto_tie_breaker")) omit("two_node", "ineffective", "ignored, as in corosync: auto_tie_breaker is set");
     else if (votes.length !== 2 || hasWeightedVotes) {
       const difference = `corosync may be quorate with one vote; Quorate needs a majority of the ${totalVotes} votes`;
@@ -44,6 +42,8 @@ export function resolveQuorumConflicts(
           `corosync expects ${expectedVotes} votes; with two_node, Quorate expects 2`,
         );
     }
+    // corosync keeps the implied wait_for_all even if it disables two_node.
+    if (!options.has("two_node") && !options.has("wait_for_all")) options.set("wait_for_all", twoNode);
   }
   if (expectedVotes < totalVotes) {
     const difference = `corosync starts by expecting ${expectedVotes} of the nodes' ${totalVotes} votes`;
