@@ -7,7 +7,7 @@ import { CIB_SCHEMA } from "../../../formats/cib-xml/printer.js";
 import { upgradeCib } from "../../../formats/cib-xml/upgrade.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { elementAt, updateAt } from "../../../formats/xml/tree.js";
-import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import type { ParsedOptions } from "../../common/command-line.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -123,5 +123,5 @@ async function readInput(options: ParsedOptions): Promise<XmlElement> {
   const text = options.get("xml-text");
   if (text !== undefined) return parseXmlInput(text, "--xml-text", ExitCode.invalidConfiguration);
   if (options.has("xml-pipe")) return readXmlInput("-", ExitCode.invalidConfiguration);
-  throw new CommandError(ExitCode.internal, "no input given: add --xml-text XML, --xml-file FILE or --xml-pipe");
+  throw usageError("no input given: add --xml-text XML, --xml-file FILE or --xml-pipe");
 }
