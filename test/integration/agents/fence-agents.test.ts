@@ -40,8 +40,10 @@ describe("installed fence agents", { skip }, () => {
     const problems = [...metadataByAgent].flatMap(([name, result]) => {
       if (result.kind !== "metadata") return `${name}: ${result.kind === "unreadable" ? result.reason : "gone"}`;
       const { parameters, actions } = result.metadata;
-      if (parameters.length === 0) return `${name}: no parameters`;
-      return actions.some((action) => action.name === "metadata") ? [] : `${name}: no actions`;
+      if (parameters.length === 0 && name !== "stonith:suicide") return `${name}: no parameters`;
+      // cluster-glue's plugins spell the action as OCF agents do.
+      const metadataAction = name.startsWith("stonith:fence_") ? "metadata" : "meta-data";
+      return actions.some((action) => action.name === metadataAction) ? [] : `${name}: no actions`;
     });
     // Ignore agents that exit with an error because a Python module is missing.
     const unexpected = problems.filter((problem) => !/failed with exit status/.test(problem));
