@@ -1,4 +1,4 @@
-/** What an import does with each key of corosync.conf(5), votequorum(5) and corosync-qdevice(8). */
+/** The handling of each key of corosync.conf(5), votequorum(5) and corosync-qdevice(8). */
 import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";

@@ -18,7 +18,7 @@ const skip = !existsSync(join(PACEMAKER, "cibadmin")) && "not installed: pacemak
 const folder = mkdtempSync(join(tmpdir(), "quorate-cibadmin-"));
 after(() => rmSync(folder, { recursive: true }));
 
-/** What a query of a running cluster prints, so Pacemaker also validates that against its schema. */
+/** The output of a query of a running cluster, so that Pacemaker also validates it against its schema. */
 const CIB = printXml(stateElement(BASE_STATE));
 
 function cibadmin(tools: string, cib: string, argv: readonly string[]) {

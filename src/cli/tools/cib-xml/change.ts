@@ -116,7 +116,7 @@ function withAttributes(cib: XmlElement, attributes: Parameters<typeof element>[
   return element(cib.tag, { ...cib.attributes, ...attributes }, cib.children);
 }
 
-/** The exit codes are Pacemaker's: 78 for unreadable input and 70 for none. */
+/** Unreadable input has Pacemaker's exit code, 78. */
 async function readInput(options: ParsedOptions): Promise<XmlElement> {
   const file = options.get("xml-file");
   if (file !== undefined) return readXmlInput(file, ExitCode.invalidConfiguration);

@@ -79,7 +79,7 @@ const REMOVED: ByScope<string> = {
   ]),
 };
 
-/** What to store instead of `name=value`. Undefined if the option is current, or unknown. */
+/** The replacement for `name=value`. Undefined if the option is current, or unknown. */
 export function translateOption(scope: OptionScope, name: string, value: string): Translation | undefined {
   const isUnset = value === "#default" || (value === "default" && findOption(TABLES[scope], name) !== undefined);
   if (scope === "resource-meta" && isUnset) return { removedBecause: "it stands for an unset value" };
