@@ -27,7 +27,7 @@ export interface PrintContext {
 /** The schema of all printed CIBs, regardless of the schema that was read. It is the newest that Debian 12 knows. */
 export const CIB_SCHEMA = "pacemaker-3.9";
 
-/** That of Pacemaker 2.1.5 (Debian 12), which refuses to change a CIB with a newer one. */
+/** The feature set of Pacemaker 2.1.5 (Debian 12), which refuses to change a CIB with a newer one. */
 export const CIB_FEATURE_SET = "3.16.1";
 
 /** Prints a complete CIB with an empty status section. */

@@ -14,7 +14,7 @@ const META_BY_KIND: Readonly<Record<Resource["kind"], readonly OptionSpec[]>> = 
 
 const ALL_META = [...RESOURCE_META, ...Object.values(META_BY_KIND).flat()];
 
-/** Of the options of one kind, only those of clones are inherited from `rsc_defaults`. */
+/** Clone options are the only kind-specific options that are inherited from `rsc_defaults`. */
 export function checkMeta(issues: Issues, path: Path, owner: Resource["kind"] | "rsc_defaults", values: Values): void {
   const table = [...RESOURCE_META, ...META_BY_KIND[owner === "rsc_defaults" ? "clone" : owner]];
   for (const [name, value] of Object.entries(values)) {
