@@ -27,6 +27,7 @@ import {
 } from "../cib/options/registry.js";
 import { OBSCURED } from "../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
+import { isHaproxy, SERVER_STATES } from "../cib/server-states.js";
 import { mapValues, memoize, pick } from "../model/records.js";
 
 type ValueFilter = (values: Values) => Values;
@@ -48,7 +49,7 @@ const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filt
 
 /** Node attributes that the scheduler or the status display interprets. */
 const PUBLIC_ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
-const PUBLIC_ATTRIBUTE_PREFIXES = ["#health", "master-", "servers-up.", "servers-down."];
+const PUBLIC_ATTRIBUTE_PREFIXES = ["#health", "master-", "servers.", "servers-up.", "servers-down."];
 
 /** Every local user can see these with `ip address` anyway. */
 const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];
@@ -126,6 +127,7 @@ function publicDefinition(definition: Primitive | Template): Omit<Template, "kin
 
 function publicParamNames({ agent }: Primitive | Template): readonly string[] {
   if (agent.class === "stonith") return FENCE_DEVICE_PARAMS.map(({ name }) => name);
+  if (isHaproxy({ agent })) return [SERVER_STATES];
   return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
 }
 
