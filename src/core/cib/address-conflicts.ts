@@ -8,7 +8,7 @@ import { type Configuration, type Primitive, primitivesOf } from "./configuratio
 import type { MembershipConfig } from "./membership-config.js";
 
 /** The parameter that holds the addresses, by agent type. */
-const ADDRESS_PARAMETERS = new Map([
+export const ADDRESS_PARAMETERS = new Map([
   ["vip", "ip"],
   ["IPaddr", "ip"],
   ["IPaddr2", "ip"],

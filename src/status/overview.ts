@@ -1,0 +1,39 @@
+/**
+ * The overview: a verdict and tables of nodes, links, resources and backends, as plain JSON data.
+ *
+ * The live screen and the web dashboard both render it and infer nothing themselves. Times are in milliseconds since
+ * the epoch. Texts can come from agents and peers, so every renderer must escape them.
+ */
+import { formatVersion } from "../core/cib/revision.js";
+import { clusterName } from "./cluster-name.js";
+import type { StatusModel } from "./model.js";
+import { backendRows } from "./overview/backend-rows.js";
+import { simulateNodeLosses } from "./overview/node-loss.js";
+import { linkRows, nodeRows } from "./overview/node-rows.js";
+import { resourceRows } from "./overview/resource-rows.js";
+import type { Overview } from "./overview/types.js";
+import { buildVerdict } from "./overview/verdict.js";
+
+export type * from "./overview/types.js";
+
+/** The first call for a cluster state runs the scheduler once for each node that has resources. */
+export function buildOverview(model: StatusModel): Overview {
+  const { state, now } = model;
+  const losses = simulateNodeLosses(model);
+  const resources = resourceRows(model, losses);
+  const backends = backendRows(model);
+  return {
+    cluster: clusterName(state),
+    self: state.self,
+    ...(state.dc !== undefined && { dc: state.dc }),
+    quorate: state.quorate,
+    quorum: state.quorumNote,
+    revision: formatVersion(state.revision.version),
+    time: now,
+    verdict: buildVerdict(model, resources, backends, losses),
+    nodes: nodeRows(model),
+    links: linkRows(model),
+    resources,
+    backends,
+  };
+}

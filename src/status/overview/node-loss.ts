@@ -1,0 +1,107 @@
+/** Predicts what the loss of each node would do, by running the scheduler on the state that would follow. */
+import { preventsStart, readinessProblem } from "../../core/cib/readiness.js";
+import { NEW_NODE_STATUS } from "../../core/cib/status.js";
+import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import type { ClusterState } from "../../core/protocol/client-api.js";
+import { evaluateQuorum, maxWitnessVotes } from "../../core/quorum/quorum.js";
+import { runScheduler } from "../../core/scheduler/pipeline.js";
+import { needsFencing, type PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
+import { snapshotToInput } from "../../core/scheduler/snapshot.js";
+import { assessNodeFencing } from "../fencing-readiness.js";
+import { failureBans } from "../history.js";
+import type { StatusModel } from "../model.js";
+import { takeoverProblems } from "../readiness.js";
+
+/** The nodes that would run a resource, or the reason why none would. */
+export type Takeover = { readonly nodes: readonly NodeName[] } | { readonly reason: string };
+
+/** By lost node, the outcome for each primitive that is active on it. Fence devices are left out. */
+export type NodeLosses = ReadonlyMap<NodeName, ReadonlyMap<ResourceId, Takeover>>;
+
+/** Date rules and failure timeouts change the result although the state is the same. */
+const MAX_AGE_MS = 10_000;
+const cache = new WeakMap<ClusterState, { readonly time: number; readonly losses: NodeLosses }>();
+
+export function simulateNodeLosses(model: StatusModel): NodeLosses {
+  const cached = cache.get(model.state);
+  if (cached && Math.abs(model.now - cached.time) < MAX_AGE_MS) return cached.losses;
+  const online = model.view.nodes.filter((node) => node.online);
+  const losses = new Map(online.map(({ name }) => [name, simulateLoss(name, model)]));
+  cache.set(model.state, { time: model.now, losses });
+  return losses;
+}
+
+function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeover> {
+  const { settings, observation } = model.view;
+  const lostIndex = settings.nodesByName.get(lost)?.index;
+  const affected = settings.primitives.filter(
+    ({ id, isFenceDevice }) =>
+      !isFenceDevice && observation.instancesOf.get(id)?.some(({ active }) => active.some((a) => a.node === lostIndex)),
+  );
+  if (affected.length === 0) return new Map();
+  const quorate = keepsQuorum(lost, model.state);
+  const placement = placeWithout(lost, quorate, model);
+  const cannotFence =
+    settings.options["stonith-enabled"] &&
+    (!settings.hasFenceDevice || assessNodeFencing(lost, model)?.style === "bad");
+  const explain = obstacleFinder(lost, model);
+  const takeover = (primitive: PrimitiveSettings): Takeover => {
+    if (!placement) return { reason: "the scheduler fails" };
+    const placed = placement(primitive.id);
+    const nodes = placed.filter((node) => !unreadyReason(node, primitive.id, model));
+    if (nodes.length === 0) return { reason: quorate ? explain(primitive) : "quorum would be lost" };
+    if (cannotFence && !primitive.clone && needsFencing(primitive)) return { reason: `${lost} cannot be fenced` };
+    return { nodes };
+  };
+  return new Map(affected.map((primitive) => [primitive.id, takeover(primitive)]));
+}
+
+function keepsQuorum(lost: NodeName, { status, layout: config, witness, quorate }: ClusterState): boolean {
+  const members = Object.keys(status.nodes).filter((name) => name !== lost && status.nodes[name]?.state === "member");
+  const witnessVotes = witness?.contact === "silent" ? 0 : maxWitnessVotes(config);
+  return quorate && members.length > 0 && evaluateQuorum({ members, config, allSeen: true, witnessVotes }).quorate;
+}
+
+/** Returns a function that lists the nodes of a primitive after the loss, or undefined if the scheduler throws. */
+function placeWithout(lost: NodeName, quorate: boolean, { state, now }: StatusModel) {
+  const { recorded: _, ...snapshot } = extractSchedulerInput(state, now);
+  const { awaited: __, ...node } = state.status.nodes[lost] ?? NEW_NODE_STATUS;
+  const status = { ...state.status, nodes: { ...state.status.nodes, [lost]: { ...node, state: "lost" as const } } };
+  try {
+    const input = snapshotToInput({ ...snapshot, status, quorate, ...(snapshot.leases && { leases: "over" }) });
+    const { observation, solution } = runScheduler(input);
+    return (id: ResourceId): NodeName[] =>
+      (observation.instancesOf.get(id) ?? []).flatMap(({ index }) => {
+        const target = observation.nodes[solution.placement[index]?.node ?? -1];
+        return target?.presence === "online" ? [target.name] : [];
+      });
+  } catch {
+    return undefined;
+  }
+}
+
+/** The scheduler uses an unready node as a last resort, but the start is expected to fail. */
+function unreadyReason(node: NodeName, id: ResourceId, { view }: StatusModel): string | undefined {
+  const problem = readinessProblem(view.settings.nodesByName.get(node)?.attributes ?? {}, id);
+  return preventsStart(problem) ? problem.reason : undefined;
+}
+
+/** Returns a function that names the likeliest reason why no other node would run a primitive. */
+function obstacleFinder(lost: NodeName, model: StatusModel): (primitive: PrimitiveSettings) => string {
+  const { observation, settings } = model.view;
+  const others = observation.nodes.filter(({ name, available }) => name !== lost && available).map(({ name }) => name);
+  const problems = takeoverProblems(model.view).filter((each) => others.includes(each.node) && preventsStart(each));
+  const bans = failureBans(model).filter(({ node }) => others.includes(node));
+  return (primitive) => {
+    if (!primitive.managed) return "it is not managed";
+    if (others.length === 0) return "no other node is available";
+    if (settings.options["stonith-enabled"] && !settings.hasFenceDevice && needsFencing(primitive))
+      return `${lost} cannot be fenced`;
+    const related = (primitive.group?.members ?? [primitive]).map(({ id }) => id);
+    const problem = problems.find(({ resource }) => related.includes(resource));
+    if (problem) return `${problem.node} is not ready: ${problem.reason}`;
+    const ban = bans.find(({ resource }) => related.includes(resource));
+    return ban ? `${ban.resource} has failed on ${ban.node}` : "constraints allow no other node";
+  };
+}

@@ -1,0 +1,49 @@
+/** The node and link tables of the overview. */
+import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
+import { assessNodeFencing } from "../fencing-readiness.js";
+import type { StatusModel } from "../model.js";
+import type { Label, LinkRow, NodeRow } from "./types.js";
+
+export function nodeRows(model: StatusModel): NodeRow[] {
+  const { state, view } = model;
+  const instances = view.resources.flatMap(instanceViews).filter(({ agent }) => agent.class !== "stonith");
+  return view.nodes.map((node) => {
+    const { name, online } = node;
+    const links = state.links.filter(({ peer }) => peer === name);
+    const fencing = assessNodeFencing(name, model);
+    const active = instances.filter(({ on }) => on.some((location) => location.node === name));
+    return {
+      name,
+      addresses: state.layout.nodes[name]?.addresses ?? [],
+      state: nodeState(node),
+      online,
+      dc: name === state.dc,
+      votes: state.layout.nodes[name]?.votes ?? 0,
+      resources: active.map(({ historyId }) => historyId),
+      ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
+      ...(fencing && { fencing: { text: fencing.text.replace(/^fencing /, ""), tone: fencing.style } }),
+    };
+  });
+}
+
+function nodeState({ statusText, state, online, pending, unclean }: NodeView): Label {
+  if (statusText === "online") return { text: statusText, tone: "good" };
+  const text = statusText === "OFFLINE" && state === "fenced" ? "OFFLINE (fenced)" : statusText;
+  return { text, tone: unclean === undefined && (online || pending) ? "warning" : "bad" };
+}
+
+export function upCount(up: number, total: number): Label {
+  if (up === 0) return { text: `${up}/${total} up`, tone: "bad" };
+  return { text: `${up}/${total} up`, tone: up < total ? "warning" : "good" };
+}
+
+export function linkRows({ state }: StatusModel): LinkRow[] {
+  return state.links.map(({ peer, link, address, up, since }) => ({
+    from: state.self,
+    to: peer,
+    link,
+    address,
+    up,
+    since,
+  }));
+}

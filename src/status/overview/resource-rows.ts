@@ -1,0 +1,174 @@
+/** The resource table of the overview. */
+import { ADDRESS_PARAMETERS } from "../../core/cib/address-conflicts.js";
+import { formatAgent } from "../../core/cib/configuration.js";
+import { isFailedOperation } from "../../core/cib/operation-result.js";
+import { lastFailureKey, operationKey } from "../../core/cib/status.js";
+import { append } from "../../core/model/collections.js";
+import { sortedNames } from "../../core/model/names.js";
+import { describeExitCode } from "../../core/model/ocf.js";
+import { INFINITY } from "../../core/model/score.js";
+import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
+import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
+import { OUTCOME_LABELS, operationName } from "../history.js";
+import type { StatusModel } from "../model.js";
+import type { NodeLosses } from "./node-loss.js";
+import type { Label, ResourceRow, Standby, Tone } from "./types.js";
+
+export function resourceRows(model: StatusModel, losses: NodeLosses): ResourceRow[] {
+  return model.view.resources.flatMap((resource) => {
+    const byPrimitive = new Map<string, InstanceView[]>();
+    for (const instance of instanceViews(resource))
+      append(byPrimitive, instance.historyId.replace(/:\d+$/, ""), instance);
+    const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, losses));
+    const group = rows[0]?.group;
+    return group === undefined ? rows : [groupRow(group, rows), ...rows];
+  });
+}
+
+function primitiveRow(id: string, instances: InstanceView[], model: StatusModel, losses: NodeLosses): ResourceRow {
+  const found = model.view.settings.resourcesById.get(id);
+  const settings = found?.kind === "primitive" ? found : undefined;
+  const locations = instances.flatMap(({ on }) => on);
+  const nodesOf = (list: readonly ActiveView[]) => sortedNames([...new Set(list.map(({ node }) => node))]);
+  const serving = nodesOf(locations.filter(isServing));
+  const address = settings && addressOf(settings, locations[0]?.node, model);
+  const standby = standbyOf(id, serving, losses);
+  const failCounts = (model.view.observation.instancesOf.get(id) ?? []).flatMap((instance) => instance.failCounts);
+  const agent = instances[0]?.agent;
+  return {
+    id,
+    kind: agent?.class === "stonith" ? "fence-device" : "primitive",
+    ...(settings?.group && { group: settings.group.id }),
+    ...(settings?.clone && { clone: settings.clone.id }),
+    agent: agent ? formatAgent(agent) : "",
+    ...(address && { address }),
+    nodes: nodesOf(locations),
+    promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
+    state: stateOf(instances, settings),
+    serving: serving.length > 0,
+    disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
+    ...sinceOf(instances, model),
+    failures: Math.min(
+      INFINITY,
+      failCounts.reduce((sum, { count }) => sum + count, 0),
+    ),
+    ...lastFailureOf(instances, model),
+    ...(standby && { standby }),
+  };
+}
+
+function isServing({ failed, unclean, pending }: ActiveView): boolean {
+  return !failed && !unclean && pending !== "Starting" && pending !== "Stopping";
+}
+
+function addressOf(primitive: PrimitiveSettings, node: string | undefined, { view }: StatusModel): string | undefined {
+  const parameter = ADDRESS_PARAMETERS.get(primitive.agent.type);
+  const nodeSettings = view.settings.nodesByName.get(node ?? "") ?? view.settings.nodes[0];
+  return parameter && nodeSettings && primitive.parametersOn(nodeSettings)[parameter]?.replace(/[\s,]+/g, " ");
+}
+
+function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {
+  const { text, tone } = plainState(instances, settings);
+  const flags = new Set(
+    instances.flatMap((instance) => [
+      ...instanceFlags(instance, instance.on[0]),
+      ...(instance.orphan ? ["orphaned"] : []),
+    ]),
+  );
+  flags.delete("UNCLEAN");
+  if (flags.size === 0) return { text, tone };
+  const flagTone = flags.has("blocked") ? "bad" : "warning";
+  return { text: `${text} (${[...flags].join(", ")})`, tone: tone === "good" || flagTone === "bad" ? flagTone : tone };
+}
+
+function plainState(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {
+  const locations = instances.flatMap(({ on }) => on);
+  const serving = locations.filter(isServing).length;
+  if (locations.some(({ failed }) => failed)) return { text: "FAILED", tone: "bad" };
+  if (serving === 0 && locations.some(({ unclean }) => unclean)) return { text: "UNCLEAN", tone: "bad" };
+  const task = locations.find(({ pending }) => pending !== undefined && pending !== "Monitoring")?.pending;
+  if (task) return { text: task, tone: "warning" };
+  if (instances.some(({ on }) => on.length > 1)) return { text: "MULTIPLE", tone: "bad" };
+  if (locations.length === 0) {
+    if (instances.every(({ disabled }) => disabled)) return { text: "Stopped", tone: "quiet" };
+    return { text: "Stopped", tone: settings?.isFenceDevice ? "warning" : "bad" };
+  }
+  if (!settings?.clone) return { text: "Started", tone: "good" };
+  const count = `${serving}/${instances.length}`;
+  const tone = serving < instances.length ? "warning" : "good";
+  if (!settings.clone.promotable) return { text: `Started ${count}`, tone };
+  const isPromoted = locations.some((location) => location.role === "Promoted" && isServing(location));
+  return isPromoted ? { text: `Promoted ${count}`, tone } : { text: `Unpromoted ${count}`, tone: "warning" };
+}
+
+const STATE_CHANGES = ["start", "stop", "promote", "demote", "migrate_from"];
+
+/** Uses the latest state change on the active nodes or, for a stopped resource, on any node. */
+function sinceOf(instances: readonly InstanceView[], { state }: StatusModel): Pick<ResourceRow, "since"> {
+  const isStopped = instances.every(({ on }) => on.length === 0);
+  const times = instances.flatMap(({ historyId, on }) => {
+    const nodes = isStopped
+      ? Object.keys(state.status.nodes)
+      : on.flatMap(({ node, unclean }) => (unclean ? [] : node));
+    const keys = STATE_CHANGES.map((operation) => operationKey(historyId, operation, 0));
+    if (on.some(({ failed }) => failed)) keys.push(lastFailureKey(historyId));
+    return nodes.flatMap((node) =>
+      keys.flatMap((key) => state.status.nodes[node]?.operations[key]?.lastRcChange || []),
+    );
+  });
+  return times.length > 0 ? { since: Math.max(...times) } : {};
+}
+
+function lastFailureOf(instances: readonly InstanceView[], { state }: StatusModel): Pick<ResourceRow, "lastFailure"> {
+  const keys = [...new Set(instances.map(({ historyId }) => lastFailureKey(historyId)))];
+  const failures = Object.entries(state.status.nodes).flatMap(([node, { operations }]) =>
+    keys.flatMap((key) => operations[key] ?? []).map((record) => ({ node, record })),
+  );
+  const latest = failures
+    .filter(({ record }) => isFailedOperation(record))
+    .sort((a, b) => b.record.lastRcChange - a.record.lastRcChange)[0];
+  if (!latest) return {};
+  const { node, record } = latest;
+  const result = record.outcome === "complete" ? describeExitCode(record.rc) : OUTCOME_LABELS[record.outcome];
+  const text = `${operationName(record)} on ${node}: ${record.exitReason || result}`;
+  return { lastFailure: { time: record.lastRcChange, node, text } };
+}
+
+function standbyOf(id: string, serving: readonly string[], losses: NodeLosses): Standby | undefined {
+  const takeovers = serving.flatMap((node) => losses.get(node)?.get(id) ?? []);
+  for (const takeover of takeovers)
+    if ("reason" in takeover) return { ready: false, text: "none", tone: "warning", reason: takeover.reason };
+  const [first] = takeovers;
+  if (!first || !("nodes" in first)) return undefined;
+  if (serving.length > 1) return { ready: true, text: "running", tone: "good" };
+  const node = first.nodes[0] ?? "";
+  return { ready: true, text: `${node} ready`, tone: "good", node };
+}
+
+const SEVERITY: readonly Tone[] = ["bad", "warning", "quiet", "good"];
+
+/** A group has the state of its worst member. */
+function groupRow(id: string, members: readonly ResourceRow[]): ResourceRow {
+  const worst = members.reduce((a, b) => (SEVERITY.indexOf(b.state.tone) < SEVERITY.indexOf(a.state.tone) ? b : a));
+  const union = (lists: readonly (readonly string[])[]) => sortedNames([...new Set(lists.flat())]);
+  const standbys = members.flatMap(({ standby }) => standby ?? []);
+  const standby = standbys.find(({ ready }) => !ready) ?? standbys[0];
+  const times = members.flatMap(({ since }) => since ?? []);
+  return {
+    id,
+    kind: "group",
+    ...(worst.clone !== undefined && { clone: worst.clone }),
+    agent: "",
+    nodes: union(members.map(({ nodes }) => nodes)),
+    promoted: union(members.map(({ promoted }) => promoted)),
+    state: worst.state,
+    serving: members.every(({ serving }) => serving),
+    disabled: members.every(({ disabled }) => disabled),
+    ...(times.length > 0 && { since: Math.max(...times) }),
+    failures: Math.min(
+      INFINITY,
+      members.reduce((sum, { failures }) => sum + failures, 0),
+    ),
+    ...(standby && { standby }),
+  };
+}

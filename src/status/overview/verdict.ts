@@ -1,0 +1,88 @@
+/** The verdict of the overview: whether the services are up, and whether they would survive the loss of a node. */
+import { findProblems } from "../health.js";
+import type { StatusModel } from "../model.js";
+import { pluralize } from "../text/lines.js";
+import { usesAvailabilityMode } from "../two-node.js";
+import type { NodeLosses } from "./node-loss.js";
+import type { BackendRow, ResourceRow, Verdict } from "./types.js";
+
+export function buildVerdict(
+  model: StatusModel,
+  resources: readonly ResourceRow[],
+  backends: readonly BackendRow[],
+  losses: NodeLosses,
+): Verdict {
+  const problems = findProblems(model);
+  const wanted = resources.filter(({ kind, disabled }) => kind === "primitive" && !disabled);
+  const service = serviceVerdict(model, wanted, backends);
+  const redundancy = redundancyVerdict(model, wanted, losses);
+  const isCritical = problems.some(({ critical }) => critical);
+  const needsAttention = problems.length > 0 || redundancy.tone === "warning" || service.tone === "bad";
+  return { level: isCritical ? "critical" : needsAttention ? "warning" : "ok", service, redundancy, problems };
+}
+
+function serviceVerdict(
+  model: StatusModel,
+  wanted: readonly ResourceRow[],
+  backends: readonly BackendRow[],
+): Verdict["service"] {
+  const { quorate, self } = model.state;
+  const { schedulerError } = model.state.status;
+  if (wanted.length === 0 && schedulerError !== undefined)
+    return { state: "unknown", tone: "bad", text: "Unknown: the scheduler cannot read the configuration" };
+  if (wanted.length === 0) return { state: "none", tone: "quiet", text: "No service is enabled" };
+  const down = wanted.filter(({ serving }) => !serving);
+  if (down.length > 0 && !quorate && !usesAvailabilityMode(model))
+    return { state: "unknown", tone: "bad", text: `Not serving here: ${self} has no quorum` };
+  if (down.length > 0) {
+    const state = down.length === wanted.length || hasNoAddress(wanted) ? "down" : "degraded";
+    const names = listNames(down.map(({ id, address }) => (address ? `${id} (${address})` : id)));
+    return { state, tone: "bad", text: `${state === "down" ? "Down" : "Partly down"}: ${names} not running` };
+  }
+  const dead = [...new Set(backends.filter(({ up, total }) => up === 0 && total > 0).map(({ name }) => name))];
+  if (dead.length > 0)
+    return { state: "degraded", tone: "bad", text: `Partly down: no server is up in backend ${listNames(dead)}` };
+  const addresses = wanted.flatMap(({ address, nodes }) => (address ? [`${address} on ${nodes.join(" ")}`] : []));
+  const what =
+    addresses.length > 0 && addresses.length <= 2
+      ? addresses.join(", ")
+      : `${pluralize(wanted.length, "resource")} running`;
+  return { state: "up", tone: "good", text: `Up: ${what}` };
+}
+
+/** A proxy that runs without any of its addresses serves nobody. */
+function hasNoAddress(wanted: readonly ResourceRow[]): boolean {
+  const addresses = wanted.filter(({ address }) => address !== undefined);
+  const isDownOrClone = ({ serving, clone }: ResourceRow) => !serving || clone !== undefined;
+  return addresses.length > 0 && addresses.every(({ serving }) => !serving) && wanted.every(isDownOrClone);
+}
+
+function redundancyVerdict(
+  model: StatusModel,
+  wanted: readonly ResourceRow[],
+  losses: NodeLosses,
+): Verdict["redundancy"] {
+  const serving = new Set(wanted.filter((row) => row.serving).map(({ id }) => id));
+  if (serving.size === 0) return { survives: false, tone: "quiet", text: "Nothing is running" };
+  const fatal = [...losses].flatMap(([node, takeovers]) =>
+    [...takeovers].flatMap(([id, takeover]) =>
+      serving.has(id) && "reason" in takeover ? { node, id, ...takeover } : [],
+    ),
+  );
+  const [first] = fatal;
+  if (!first) {
+    if (model.state.dc === undefined) return { survives: false, tone: "warning", text: "Unknown: there is no DC" };
+    return { survives: true, tone: "good", text: "Survives the loss of any one node" };
+  }
+  const alike = fatal.filter(({ reason }) => reason === first.reason);
+  const nodes = listNames([...new Set(alike.map(({ node }) => node))], " or ");
+  const ids = [...new Set(alike.map(({ id }) => id))];
+  const subject = ids.length === serving.size ? "Would" : `${listNames(ids)} would`;
+  return { survives: false, tone: "warning", text: `${subject} not survive losing ${nodes}: ${first.reason}` };
+}
+
+function listNames(names: readonly string[], separator = ", "): string {
+  return names.length <= 3
+    ? names.join(separator)
+    : `${names.slice(0, 2).join(separator)} and ${names.length - 2} more`;
+}
