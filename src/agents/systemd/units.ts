@@ -124,6 +124,11 @@ export class SystemdUnits {
     return this.wait(unit, isFinished, deadline, "StopUnit");
   }
 
+  /** Like `systemctl reload`. Rejects if the unit has no reload command. */
+  reload(unit: string, deadline: number): Promise<JobOutcome> {
+    return this.wait(unit, isIdle, deadline, "ReloadUnit");
+  }
+
   /** Whether the unit is ordered after the daemon, directly or through other units. */
   async isAfterDaemon({ after }: UnitState, deadline: number): Promise<boolean> {
     const later = new Set([DAEMON_UNIT]);

@@ -11,7 +11,7 @@ import type { AgentResult, AgentRun } from "./agent-process.js";
 
 const ENVIRONMENT = { PATH: SEARCH_PATH, LC_ALL: "C" };
 
-const ACTIONS: Readonly<Record<string, string>> = { start: "start", stop: "stop", monitor: "status" };
+const ACTIONS: Readonly<Record<string, string>> = { start: "start", stop: "stop", monitor: "status", reload: "reload" };
 
 /** Dead with a pid file, dead with a lock file, not running. */
 const NOT_RUNNING: readonly number[] = [1, 2, 3];

@@ -41,6 +41,7 @@ export class SystemdExecutor {
     start: (unit, deadline) => this.start(unit, deadline),
     stop: (unit, deadline) => this.stop(unit, deadline),
     monitor: (unit, deadline) => this.monitor(unit, deadline),
+    reload: (unit, deadline) => this.reload(unit, deadline),
     ready: (unit, deadline) => this.ready(unit, deadline),
   };
 
@@ -126,6 +127,19 @@ export class SystemdExecutor {
       return exited(OcfRc.error, `${unit} is ${outcome.state.active} after stop${formatJobResult(outcome)}`);
     await this.releaseUnit(unit, deadline);
     return exited(OcfRc.ok);
+  }
+
+  /** A unit stays active if its reload fails, so only the job's result tells. */
+  private async reload(unit: string, deadline: number): Promise<UnitResult> {
+    const before = await this.units.steadyState(unit, deadline);
+    if (!RUNNING.includes(before.active)) return exited(OcfRc.notRunning, `${unit} is ${before.active}`);
+    const outcome = await this.units.reload(unit, deadline);
+    if (!outcome.finished) return stillPending(unit, outcome.state);
+    if (!RUNNING.includes(outcome.state.active))
+      return exited(OcfRc.error, `${await this.describe(unit, outcome.state, deadline)} after reload`);
+    const running = await this.runningResult(outcome.state, deadline);
+    if (formatJobResult(outcome) === "") return running;
+    return { ...exited(OcfRc.error, `${unit} failed to reload: see 'journalctl -u ${unit}'`), pids: running.pids };
   }
 
   /** Adds the drop-ins. The unit can run without them, so a full or read-only /run must not prevent the start. */

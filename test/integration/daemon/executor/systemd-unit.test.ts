@@ -285,3 +285,12 @@ test("a unit's metadata has its description and no parameters", { skip }, async 
   assert.ok(unreadable.kind === "unreadable");
   assert.match(unreadable.reason, /^systemd cannot be reached over the system bus: /);
 });
+
+test("reload reports the job's result, and never starts a stopped unit", { skip }, async (context) => {
+  const { run, systemd } = await setUp(context, { "web.service": {}, "bad.service": { reload: "fails" } });
+  assert.equal(await run("reload"), "exited 7: web.service is inactive");
+  for (const unit of ["web", "bad"]) await run("start", unit);
+  assert.equal(await run("reload"), "exited 0");
+  assert.equal(await run("reload", "bad"), "exited 1: bad.service failed to reload: see 'journalctl -u bad.service'");
+  assert.deepEqual(systemd.calls.slice(-2), ["reload web.service", "reload bad.service"]);
+});

@@ -1,6 +1,6 @@
 /**
- * A fake systemd on a private bus. Implements LoadUnit, StartUnit, StopUnit, Reload, JobRemoved and unit properties
- * (org.freedesktop.systemd1(5)).
+ * A fake systemd on a private bus. Implements LoadUnit, StartUnit, StopUnit, ReloadUnit, Reload, JobRemoved and unit
+ * properties (org.freedesktop.systemd1(5)).
  *
  * An active unit runs a real process. When that dies the unit fails, or restarts if its plan says so and no loaded
  * drop-in forbids it.
@@ -15,6 +15,7 @@ const MANAGER_PATH = "/org/freedesktop/systemd1";
 
 export interface UnitPlan {
   readonly start?: "fails" | "never-done" | "runs-nothing";
+  readonly reload?: "fails";
   readonly stop?: "never-done";
   /** Delay before the fake notices that the process has exited. */
   readonly exitNoticeDelayMs?: number;
@@ -80,6 +81,7 @@ export class FakeSystemd {
       },
       StartUnit: (name: string) => this.queue("start", name),
       StopUnit: (name: string) => this.queue("stop", name),
+      ReloadUnit: (name: string) => this.queue("reload", name),
       Subscribe: () => null,
       Reload: () => {
         this.calls.push("reload");
@@ -88,7 +90,8 @@ export class FakeSystemd {
       },
     };
     const job = ["ss", "o"];
-    const methods = { LoadUnit: ["s", "o"], StartUnit: job, StopUnit: job, Subscribe: ["", ""], Reload: ["", ""] };
+    const jobs = { StartUnit: job, StopUnit: job, ReloadUnit: job };
+    const methods = { LoadUnit: ["s", "o"], ...jobs, Subscribe: ["", ""], Reload: ["", ""] };
     this.bus.exportInterface(manager, MANAGER_PATH, { name: `${SYSTEMD}.Manager`, methods } as never);
   }
 
@@ -100,7 +103,7 @@ export class FakeSystemd {
     this.bus.exportInterface(unit, unit.path, { name: `${SYSTEMD}.Service`, properties: service } as never);
   }
 
-  private queue(action: "start" | "stop", name: string): string {
+  private queue(action: "start" | "stop" | "reload", name: string): string {
     this.calls.push(`${action} ${name}`);
     if (!this.options.units[name]) throw dbusError(`${SYSTEMD}.NoSuchUnit`, `Unit ${name} not found.`);
     const id = ++this.lastJob;
@@ -153,11 +156,12 @@ class FakeUnit {
     this.loadedDropIn = this.onDisk();
   }
 
-  begin(action: "start" | "stop", job: number): void {
+  begin(action: "start" | "stop" | "reload", job: number): void {
     if (this.job !== 0) this.finishJob("canceled");
     this.job = job;
     if (action === "start") this.start();
-    else this.stop();
+    else if (action === "stop") this.stop();
+    else setImmediate(() => this.finishJob(this.plan?.reload === "fails" ? "failed" : "done"));
   }
 
   /** Signals the unit's process. */

@@ -1,0 +1,102 @@
+/**
+ * Shows candidate files at their real paths to a validator, and to no other process.
+ *
+ * A configuration names its certificates and includes by path, and the live files must not change before they have been
+ * validated, because the server may restart at any time. The validator therefore runs in a private mount namespace.
+ *
+ * A candidate is bind-mounted over an existing file. A new file has no mount point, so its directory is replaced with a
+ * mirror that holds the new file and a bind mount of every other entry. Unlike an overlay, this needs no kernel module
+ * and works on every file system.
+ */
+import { chmod, chown, lstat, mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
+import { dirname, join, relative } from "node:path";
+import type { AgentRun } from "../executor/agent-process.js";
+import { checkDestination } from "./destination.js";
+import { createDirectories, createFile, type LocalFile } from "./install.js";
+
+const ENTER_SCRIPT = `
+error=$(unshare --mount true 2>&1) || {
+  echo "ocf-exit-reason:validation needs a mount namespace (CAP_SYS_ADMIN): $error" >&2
+  exit 1
+}
+exec unshare --mount --propagation private sh -c 'mount --no-mtab --all --fstab "$0" && exec "$@"' "$0" "$@"
+`;
+
+type Mount = readonly [source: string, target: string];
+
+/** Turns a run into one that sees the candidates. */
+export type InView = (run: AgentRun) => AgentRun;
+
+/** Keeps the candidates in a private subdirectory of `workDirectory` while `use` runs. Rejects if a path is unsafe. */
+export async function withCandidates<T>(
+  files: readonly LocalFile[],
+  { workDirectory, reserved }: { readonly workDirectory: string; readonly reserved: readonly string[] },
+  use: (inView: InView) => Promise<T>,
+): Promise<T> {
+  await mkdir(workDirectory, { recursive: true, mode: 0o700 });
+  const directory = await mkdtemp(join(workDirectory, "view-"));
+  try {
+    const table = join(directory, "fstab");
+    await writeFile(table, (await prepareMounts(files, directory, reserved)).map(formatMount).join(""));
+    return await use((run) => ({ ...run, path: "/bin/sh", args: ["-c", ENTER_SCRIPT, table, run.path, ...run.args] }));
+  } finally {
+    // The mounts exist only in the validator's namespace, so this cannot reach a live file.
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+async function prepareMounts(
+  files: readonly LocalFile[],
+  directory: string,
+  reserved: readonly string[],
+): Promise<Mount[]> {
+  const mounts: Mount[] = [];
+  const additions = new Map<string, LocalFile[]>();
+  for (const [index, file] of files.entries()) {
+    const { existingDirectory, stats } = await checkDestination(file.path, reserved);
+    if (stats) {
+      const candidate = join(directory, `file-${index}`);
+      await createFile(candidate, file);
+      mounts.push([candidate, file.path]);
+    } else {
+      // A process does not see a mount on its own root.
+      if (existingDirectory === "/") throw new Error(`cannot validate ${file.path}: create it or its directory first`);
+      additions.set(existingDirectory, [...(additions.get(existingDirectory) ?? []), file]);
+    }
+  }
+  // A mirror takes over the mounts below its original, so the deepest comes first.
+  const deepestFirst = [...additions].sort(([a], [b]) => b.length - a.length);
+  for (const [index, [original, added]] of deepestFirst.entries())
+    mounts.push(...(await prepareMirror(original, join(directory, `mirror-${index}`), added)));
+  return mounts;
+}
+
+async function prepareMirror(original: string, mirror: string, added: readonly LocalFile[]): Promise<Mount[]> {
+  const { uid, gid, mode } = await lstat(original);
+  await mkdir(mirror);
+  // In a user namespace the owner may have no mapping.
+  await chown(mirror, uid, gid).catch(() => undefined);
+  await chmod(mirror, mode);
+  const mounts: Mount[] = [];
+  for (const entry of await readdir(original, { withFileTypes: true })) {
+    const [source, target] = [join(original, entry.name), join(mirror, entry.name)];
+    if (entry.isSymbolicLink()) {
+      await symlink(await readlink(source), target);
+      continue;
+    }
+    await (entry.isDirectory() ? mkdir(target) : writeFile(target, ""));
+    mounts.push([source, target]);
+  }
+  for (const file of added) {
+    const path = join(mirror, relative(original, file.path));
+    await createDirectories(mirror, dirname(path));
+    await createFile(path, file);
+  }
+  return [...mounts, [mirror, original]];
+}
+
+/** A line of fstab(5). */
+function formatMount(mount: Mount): string {
+  const toOctal = (character: string) => `\\${character.charCodeAt(0).toString(8).padStart(3, "0")}`;
+  return `${mount.map((path) => path.replace(/[ \t\n\r\\]/g, toOctal)).join(" ")} none rbind 0 0\n`;
+}

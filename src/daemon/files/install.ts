@@ -1,0 +1,87 @@
+/**
+ * Installs managed files so that a reader, a full disk or a power cut sees each file either old or new.
+ *
+ * All files are written and synced before the first one is renamed. They wait in a hidden subdirectory, because a
+ * server that loads a whole directory, such as HAProxy's `crt`, would otherwise read a half-written file.
+ */
+import { chmod, mkdir, open, rename, rm } from "node:fs/promises";
+import { basename, dirname, join, relative } from "node:path";
+import { errorSummary } from "../../core/model/invariant.js";
+import { syncDirectory } from "../store/durable-file.js";
+import { checkDestination } from "./destination.js";
+
+const STAGING_DIRECTORY = ".quorate-new";
+
+export interface LocalFile {
+  readonly path: string;
+  readonly content: Buffer;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
+
+/** Calls must not overlap. Rejects with a message for the user; unless a rename failed, no file has then changed. */
+export async function installFiles(files: readonly LocalFile[], reserved: readonly string[]): Promise<void> {
+  for (const { path } of files) await checkDestination(path, reserved);
+  const directories = [...new Set(files.map(({ path }) => dirname(path)))];
+  const removeStaged = () => Promise.all(directories.map(removeLeftovers));
+  await removeStaged();
+  try {
+    for (const file of files) await writing(file.path, () => stage(file, reserved));
+    for (const { path } of files) await writing(path, () => rename(stagedPath(path), path));
+  } finally {
+    await removeStaged();
+  }
+  for (const directory of directories) await writing(directory, () => syncDirectory(directory));
+}
+
+/** Removes what an interrupted installation has left in a directory that has passed `checkDestination`. */
+export async function removeLeftovers(directory: string): Promise<void> {
+  // On a read-only file system the installation reports the error, with the name of the file.
+  await rm(join(directory, STAGING_DIRECTORY), { recursive: true, force: true }).catch(() => undefined);
+}
+
+/** Creates `path`, which must not exist. It is unreadable for others until it has its final owner. */
+export async function createFile(path: string, { content, uid, gid, mode }: LocalFile): Promise<void> {
+  const file = await open(path, "wx", 0o600);
+  try {
+    await file.writeFile(content);
+    await file.chown(uid, gid);
+    await file.chmod(mode);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+/** Creates the directories from `existing` down to `directory`, with mode 755 whatever the umask. */
+export async function createDirectories(existing: string, directory: string): Promise<void> {
+  let parent = existing;
+  for (const name of relative(existing, directory).split("/").filter(Boolean)) {
+    const child = join(parent, name);
+    await mkdir(child, { recursive: true, mode: 0o755 });
+    await chmod(child, 0o755);
+    await syncDirectory(parent);
+    parent = child;
+  }
+}
+
+async function stage(file: LocalFile, reserved: readonly string[]): Promise<void> {
+  const { existingDirectory } = await checkDestination(file.path, reserved);
+  await createDirectories(existingDirectory, dirname(file.path));
+  await mkdir(dirname(stagedPath(file.path)), { recursive: true, mode: 0o700 });
+  await createFile(stagedPath(file.path), file);
+}
+
+function stagedPath(path: string): string {
+  return join(dirname(path), STAGING_DIRECTORY, basename(path));
+}
+
+async function writing(path: string, action: () => Promise<void>): Promise<void> {
+  try {
+    await action();
+  } catch (error) {
+    // Node.js appends the system call and the temporary path.
+    throw new Error(`cannot write ${path}: ${errorSummary(error).replace(/^E[A-Z]+: ([^,]*),.*/, "$1")}`);
+  }
+}
