@@ -1,6 +1,7 @@
 // Generated from proto/*.proto by `npm run generate`. Do not edit.
 export const SecretChange: Readonly<Record<string, number>>;
 export const DeviceQuery: Readonly<Record<string, number>>;
+export const RolloutStep: Readonly<Record<string, number>>;
 export const MismatchSetting: Readonly<Record<string, number>>;
 export const WitnessContact: Readonly<Record<string, number>>;
 export const Role: Readonly<Record<string, number>>;

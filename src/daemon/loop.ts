@@ -249,6 +249,11 @@ export class Loop {
           return { kind: "preflight-finished", correlationId: effect.correlationId, ...(problem ? { problem } : {}) };
         });
         break;
+      case "run-file-task": {
+        const result = { error: "this daemon cannot manage files" };
+        this.input({ kind: "file-task-finished", correlationId: effect.correlationId, result });
+        break;
+      }
       case "generate-key":
         this.input({ kind: "key-generated", key: randomBytes(32).toString("hex") });
         break;

@@ -46,6 +46,8 @@ export function projectResponse(response: Response, projection: Projection): Res
       return { kind: "journal", entries: projectJournal(response.entries, projection) };
     case "join-tokens":
       return { kind: "join-tokens", tokens: [] };
+    case "file":
+      return { kind: "refused", code: "not-permitted", message: "you may not read managed files" };
     case "done":
     case "operation":
     case "refused":
@@ -170,6 +172,8 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
       return { ...pick(event, "kind", "resource", "what", "how", "tookMs"), why: output(event.why) };
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
+    case "rollout":
+      return { ...pick(event, "kind", "id", "step", "paths", "node"), reason: output(event.reason) };
     case "awaited":
       return pick(event, "kind", "peer", "forMs", "announced");
     case "scheduler":

@@ -30,6 +30,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
       const { resource, to, from = "" } = request;
       return { kind: "add-location", resource, node: to ?? from, score: to === undefined ? -INFINITY : INFINITY };
     }
+    case "reload":
     case "restart":
       return {
         kind: "resource-meta",
@@ -57,6 +58,9 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "confirm-fenced":
     case "change-membership":
     case "change-credentials":
+    case "roll-out-files":
+    case "unregister-files":
+    case "get-file":
     case "get-join-tokens":
     case "cancel-wait-for-all":
       return "cib";

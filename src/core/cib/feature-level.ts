@@ -19,6 +19,9 @@ export interface Feature {
 /** The level from which a node understands announced restarts (core/node/restart.ts). */
 export const ANNOUNCED_RESTART_LEVEL = 2;
 
+/** The level from which a node understands managed files and reload requests (core/node/files). */
+export const MANAGED_FILES_LEVEL = 8;
+
 /** The features added since level 1, in ascending order of level. */
 const FEATURES: readonly Feature[] = [
   {
@@ -42,6 +45,7 @@ const FEATURES: readonly Feature[] = [
     except: /^(?!stonith$)/,
   })),
   { level: 7, name: "the path of an init script", path: ["configuration", "**", "agent", "type"], except: /^[^/]/ },
+  { level: MANAGED_FILES_LEVEL, name: "managed files", path: ["files"] },
 ];
 
 /** The level of a build that has these features. */

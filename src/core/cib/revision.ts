@@ -9,6 +9,7 @@ import type { ResourceId } from "../model/names.js";
 import type { Timing } from "../model/timing.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
+import { type ManagedFiles, withoutContents } from "./managed-files.js";
 import type { MembershipConfig } from "./membership-config.js";
 
 export interface RevisionVersion {
@@ -30,6 +31,8 @@ export interface Revision {
   readonly secrets?: SecretValues;
   /** Cluster keys and join tokens. Never sent to a client. */
   readonly credentials?: Credentials;
+  /** Absent until a file is registered. Clients get it without the contents. */
+  readonly files?: ManagedFiles;
   /** The version that was current when this revision was written. Absent for the first revision. */
   readonly parent?: RevisionVersion;
   /** The id of the client request that this revision applies. */
@@ -65,10 +68,11 @@ export function credentialsOf(revision: Revision): Credentials {
 /** Callers detect changes by object identity, so each revision is copied only once. */
 const redacted = new WeakMap<Revision, Revision>();
 
+/** The revision as clients get it: without keys, join tokens and the contents of managed files. */
 export function withoutCredentials(revision: Revision): Revision {
-  if (!revision.credentials) return revision;
-  const { credentials: _, ...rest } = revision;
-  const copy = redacted.get(revision) ?? rest;
+  if (!revision.credentials && !revision.files) return revision;
+  const { credentials: _, files, ...rest } = revision;
+  const copy = redacted.get(revision) ?? { ...rest, ...(files && { files: withoutContents(files) }) };
   redacted.set(revision, copy);
   return copy;
 }

@@ -116,6 +116,18 @@ export type JournalEvent =
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
   | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string }
+  /**
+   * A step of the rollout `id` of managed files. It is `started`, then `installing` on each `node` in turn, and ends
+   * with one of the other steps. `reason` says why it failed.
+   */
+  | {
+      readonly kind: "rollout";
+      readonly id: string;
+      readonly step: "started" | "installing" | "committed" | "rejected" | "rolled-back";
+      readonly paths: readonly string[];
+      readonly node?: NodeName;
+      readonly reason: string;
+    }
   /** The entry's node has requested to shut down. */
   | { readonly kind: "stopping" };
 

@@ -122,6 +122,10 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
     case "check-resource":
       if (from === message.view.node) startResourceCheck(context, message);
       return;
+    case "reload":
+    case "reloaded":
+    case "file-report":
+      return;
     case "grant-shutdown":
       if (from === message.view.node && context.state.stopping) completeShutdown(context);
       return;

@@ -85,6 +85,8 @@ export function handleInput(context: StepContext, input: NodeInput): void {
     case "network-probed":
       handleProbeResult(context, input);
       return;
+    case "file-task-finished":
+      return;
     case "persisted":
       handlePersisted(context, input.correlationId, input.error);
       return;

@@ -6,6 +6,7 @@
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
 import type { Edit } from "../cib/editing/edits.js";
+import type { FileUpdate, ManagedFile } from "../cib/managed-files.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -48,6 +49,7 @@ export const REQUEST_CLASSES: Readonly<
   "get-history": "read",
   "get-journal": "read",
   "get-join-tokens": "read",
+  "get-file": "read",
   "query-device": "read",
   "check-readiness": "read",
   "check-resource": "read",
@@ -57,6 +59,8 @@ export const REQUEST_CLASSES: Readonly<
   "change-secret": "revision",
   "change-membership": "revision",
   "change-credentials": "revision",
+  "roll-out-files": "revision",
+  "unregister-files": "revision",
   move: "status",
   "set-status-attributes": "status",
   cleanup: "idempotent",
@@ -64,6 +68,7 @@ export const REQUEST_CLASSES: Readonly<
   "clear-fencing-history": "idempotent",
   "cancel-wait-for-all": "idempotent",
   restart: "once",
+  reload: "idempotent",
   fence: "once",
   fail: "once",
   "confirm-fenced": "once",
@@ -102,6 +107,25 @@ export type RequestBody =
   /** Moves a resource once, to `to` or away from `from`, without leaving a location constraint. */
   | { readonly kind: "move"; readonly resource: ResourceId; readonly to?: NodeName; readonly from?: NodeName }
   | { readonly kind: "restart"; readonly resource: ResourceId }
+  /**
+   * Runs the agent's `reload` action and then a monitor on each active instance, or only on `node`: one node at a time,
+   * standbys first. Answered when all have finished, or refused with the exit reason of the first that fails.
+   */
+  | { readonly kind: "reload"; readonly resource: ResourceId; readonly node?: NodeName }
+  /**
+   * Starts a rollout, and is answered when that is stored. `rolloutProgress` (cib/file-status.ts) then gives the steps
+   * and the outcome. `id` is random: up to 32 letters, digits and hyphens.
+   */
+  | {
+      readonly kind: "roll-out-files";
+      readonly id: string;
+      readonly files: readonly FileUpdate[];
+      readonly comment: string;
+    }
+  /** Stops managing the paths. The files stay on the nodes. */
+  | { readonly kind: "unregister-files"; readonly paths: readonly string[]; readonly comment: string }
+  /** Returns the current or the previous version of a managed file with its content, even if it is secret. */
+  | { readonly kind: "get-file"; readonly path: string; readonly previous?: boolean }
   /** Clears failures and reprobes the failed resources. An absent `resource` or `node` means all of them. */
   | {
       readonly kind: "cleanup";
@@ -191,6 +215,7 @@ export type Response =
   | { readonly kind: "state"; readonly state: ClusterState }
   | { readonly kind: "history"; readonly revisions: readonly Revision[] }
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
+  | { readonly kind: "file"; readonly file: ManagedFile }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };

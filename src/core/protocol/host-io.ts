@@ -26,6 +26,7 @@ import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Request, Response } from "./client-api.js";
+import type { FileTask, FileTaskResult } from "./file-tasks.js";
 import type { PeerMessage, StorageHealth } from "./peer-messages.js";
 import type { Preflight } from "./preflight.js";
 
@@ -53,6 +54,7 @@ export type NodeInput =
   | { readonly kind: "network-changed" }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
+  | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
   | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
   | { readonly kind: "operation-finished"; readonly correlationId: number; readonly result: OperationResult }
   | { readonly kind: "fence-agent-finished"; readonly correlationId: number; readonly result: FenceAgentResult }
@@ -109,6 +111,8 @@ export type NodeEffect =
    * resource's operations or delay them. Completed by `readiness-checked`.
    */
   | { readonly kind: "check-readiness"; readonly correlationId: number; readonly operation?: OperationSpec }
+  /** Completed by `file-task-finished`. */
+  | { readonly kind: "run-file-task"; readonly correlationId: number; readonly task: FileTask }
   /** Completed by `network-probed`. */
   | { readonly kind: "probe-network"; readonly correlationId: number; readonly probe: NetworkProbe }
   | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }

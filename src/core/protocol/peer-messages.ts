@@ -54,6 +54,13 @@ export type PeerMessage =
       readonly response: Response;
     }
 
+  // Managed files and reloads (feature level 8).
+  /** The sender's `#files` attribute (cib/file-status.ts), for the DC. Empty to remove it. */
+  | { readonly kind: "file-report"; readonly view: ViewId; readonly report: string }
+  /** Reloads and monitors the receiver's instances of a primitive. Answered by `reloaded`; `error` is empty on success. */
+  | { readonly kind: "reload"; readonly view: ViewId; readonly id: number; readonly resource: ResourceId }
+  | { readonly kind: "reloaded"; readonly view: ViewId; readonly id: number; readonly error: string }
+
   // Join: a new view synchronises the configuration and status of all members.
   /** Sent to the coordinator by each member after it has installed the view. */
   | { readonly kind: "report"; readonly view: ViewId; readonly report: MemberReport }

@@ -61,6 +61,8 @@ function eventFields(event: JournalEvent): TraceFields {
       return { failed: event.error !== undefined };
     case "retry":
       return { resource: event.resource, node: event.node, attempt: event.attempt, delayMs: event.delayMs };
+    case "rollout":
+      return { id: event.id, step: event.step, node: event.node, reason: storedText(event.reason) };
     case "awaited":
       return { peer: event.peer, forMs: event.forMs, announced: event.announced };
     case "repair":

@@ -69,6 +69,8 @@ export class Effects<State> {
           ),
         );
         return;
+      case "run-file-task":
+        return;
       case "probe-network": {
         const { correlationId, probe } = effect;
         const result = this.world.segment.probe(daemon.node, probe);

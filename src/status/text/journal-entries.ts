@@ -1,8 +1,10 @@
 /** Describes journal entries in one line each, for `crm history` and the live screen. */
+
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
+import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -74,6 +76,8 @@ export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryD
       return withoutDetails(describeSchedulerError(event.error), event.error === undefined ? "good" : "bad");
     case "retry":
       return withoutDetails(retryText(event), "warning");
+    case "rollout":
+      return withoutDetails(describeRolloutEvent(event), event.reason ? "bad" : undefined);
     case "awaited":
       return withoutDetails(restartGraceText(event), "warning");
     case "repair":

@@ -1,4 +1,5 @@
 /** Codecs for administrator requests and their responses (proto/client-api.proto). */
+
 import * as enums from "#enums";
 import type { Edit } from "../../core/cib/editing/edits.js";
 import type { Request, RequestAttempt, RequestBody, Response } from "../../core/protocol/client-api.js";
@@ -22,6 +23,7 @@ import { refusalCode, revisionVersion, stringMap } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
+import { fileUpdate, managedFile } from "./managed-files.js";
 import { operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import { fencingAction } from "./status.js";
@@ -63,6 +65,10 @@ const requestBody = union<RequestBody>({
   },
   move: { resource: text, to: optional(text), from: optional(text) },
   restart: { resource: text },
+  reload: { resource: text, node: optional(text) },
+  "roll-out-files": { id: text, files: list(fileUpdate), comment: text },
+  "unregister-files": { paths: list(text), comment: text },
+  "get-file": { path: text, previous: optional(flag) },
   cleanup: { resource: optional(text), node: optional(text), operation: optional(text) },
   refresh: { resource: optional(text), node: optional(text) },
   fence: { node: text, action: optional(fencingAction), tag: optional(text) },
@@ -106,6 +112,7 @@ export const response = union<Response>({
   history: { revisions: list(revision) },
   journal: { entries: list(journalEntry) },
   refused: { code: refusalCode, message: text },
+  file: { file: managedFile },
   "join-tokens": { tokens: list(joinTokenInfo) },
   operation: { timedOut: flag, rc: number, reason: text },
 });

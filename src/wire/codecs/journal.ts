@@ -92,6 +92,13 @@ const event = union<JournalEvent>({
     why: text,
     tookMs: number,
   },
+  rollout: {
+    id: text,
+    step: enumeration(enums.RolloutStep, ["started", "installing", "committed", "rejected", "rolled-back"]),
+    paths: list(text),
+    node: optional(text),
+    reason: text,
+  },
   stopping: {},
 });
 

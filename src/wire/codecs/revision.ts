@@ -1,9 +1,11 @@
 /** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
+
 import type { Revision } from "../../core/cib/revision.js";
 import { count, dictionary, flag, number, optional, optionalItems, record, strict, text } from "../codec.js";
 import { revisionVersion, stringMap, timing } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentials } from "./credentials.js";
+import { managedFiles } from "./managed-files.js";
 import { membershipConfig } from "./membership-config.js";
 
 export const revision = strict(
@@ -22,5 +24,6 @@ export const revision = strict(
     layoutBefore: optional(membershipConfig),
     secrets: optionalItems(dictionary(stringMap)),
     credentials: optional(credentials),
+    files: optional(managedFiles),
   }),
 );

@@ -275,6 +275,20 @@ const credentialChange = oneOf<CredentialChange>({
   "rotate-key": fc.record({ excludeOffline: fc.boolean() }),
 });
 
+const fileSettings = { owner: text, group: text, mode: fc.nat(0o777), secret: fc.boolean(), resources: texts };
+const fileData = { content: text, hash: text };
+const managedFile = withOptional(
+  { path: text, ...fileSettings, ...fileData, size: count, version: count, rollout: text, author: text, time: number },
+  { expires: number },
+);
+const fileList = fc.array(managedFile, few);
+const fileUpdate = withOptional(
+  { path: text },
+  { settings: fc.record(fileSettings), data: withOptional(fileData, { expires: number }), previous: fc.boolean() },
+);
+const rolloutOutcome = fc.constantFrom("committed", "rejected", "rolled-back");
+const rolloutResult = fc.record({ id: text, paths: texts, outcome: rolloutOutcome, reason: text, time: number });
+
 const revision: fc.Arbitrary<Revision> = withOptional(
   { version, author: text, time: number, comment: text, configuration },
   {
@@ -284,6 +298,10 @@ const revision: fc.Arbitrary<Revision> = withOptional(
     layout: membershipConfig,
     layoutBefore: membershipConfig,
     credentials,
+    files: withOptional(
+      { current: fileList, previous: fileList, results: fc.array(rolloutResult, few) },
+      { rollout: fc.record({ id: text, files: fileList }) },
+    ),
     secrets: fc.constant({ db: { password: "x" } }),
   },
 );
@@ -411,6 +429,10 @@ const requestBody = oneOf<Request>({
   "confirm-fenced": fc.record({ node: text }),
   "set-status-attributes": withOptional({ node: text, ...changes }, { delayMs: number }),
   "change-membership": fc.record({ edits: fc.array(membershipEdit, few), force: fc.boolean(), comment: text }),
+  reload: withOptional({ resource: text }, { node: text }),
+  "roll-out-files": fc.record({ id: text, files: fc.array(fileUpdate, few), comment: text }),
+  "unregister-files": fc.record({ paths: texts, comment: text }),
+  "get-file": withOptional({ path: text }, { previous: fc.boolean() }),
   "get-join-tokens": fc.record({}),
   "check-readiness": fc.record({}),
   "check-resource": fc.record({ node: text, operation: operationSpec }),
@@ -541,6 +563,7 @@ const journalEvent = oneOf<JournalEvent>({
   fault: fc.record({ peer: text, message: text }),
   scheduler: withOptional({}, { error: text }),
   retry: fc.record({ resource: text, node: text, attempt: number, delayMs: number }),
+  rollout: withOptional({ id: text, step: rolloutOutcome, paths: texts, reason: text }, { node: text }),
   awaited: fc.record({ peer: text, forMs: number }),
   repair: fc.record({
     resource: text,
@@ -566,6 +589,7 @@ const response = oneOf<Response>({
   history: fc.record({ revisions: fc.array(revision, few) }),
   journal: fc.record({ entries: fc.array(journalEntry, few) }),
   refused: fc.record(refusal),
+  file: fc.record({ file: managedFile }),
   "join-tokens": fc.record({ tokens: fc.array(fc.record(tokenInfo), few) }),
   operation: fc.record({ timedOut: fc.boolean(), rc: number, reason: text }),
 });
@@ -654,6 +678,9 @@ export const peerMessage = oneOf<SentMessage>({
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "resource-checked": fc.record({ view: viewId, node: name, id: count, response }),
+  "file-report": fc.record({ view: viewId, report: text }),
+  reload: fc.record({ view: viewId, id: count, resource: name }),
+  reloaded: fc.record({ view: viewId, id: count, error: text }),
   "watchdog-armed": fc.record({ view: viewId, watchdogMs: number }),
   report: fc.record({ view: viewId, report }),
   "fetch-revision": fc.record({ view: viewId, version }),

@@ -67,6 +67,8 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "link":
     case "fault":
       return origin === nodeName || event.peer === nodeName;
+    case "rollout":
+      return event.node === nodeName;
     case "awaited":
       return event.peer === nodeName;
     case "stall":

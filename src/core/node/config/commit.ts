@@ -14,6 +14,7 @@ import type { Configuration } from "../../cib/configuration.js";
 import type { Credentials } from "../../cib/credentials.js";
 import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmptyVersion } from "../../cib/history.js";
+import type { ManagedFiles } from "../../cib/managed-files.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import { formatVersion, type Revision, type SecretValues } from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
@@ -50,6 +51,8 @@ export interface RevisionDraft {
   readonly secrets?: SecretValues;
   /** Defaults to the current credentials. */
   readonly credentials?: Credentials | undefined;
+  /** Defaults to the current managed files. */
+  readonly files?: ManagedFiles | undefined;
   /** The new membership configuration, if the revision changes it. */
   readonly layout?: MembershipConfig | undefined;
   /** The previous membership configuration, in the joint revision of a change (see `Revision`). */
@@ -112,12 +115,13 @@ export function proposeRevision(
     secrets: _secrets,
     credentials = context.dc.revision.credentials,
     timing = context.dc.revision.timing,
+    files = context.dc.revision.files,
     ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
   const { version: parent } = context.dc.revision;
   const revisionNumber = Math.max(parent.number, context.dc.lastProposed) + 1;
-  const feature = newestFeatureUsed({ ...draft, timing }, context.state.settings.features);
+  const feature = newestFeatureUsed({ ...draft, timing, files }, context.state.settings.features);
   const revision: Revision = {
     version: { epoch: context.dc.view.id.epoch, number: revisionNumber },
     parent,
@@ -128,6 +132,7 @@ export function proposeRevision(
     ...(secrets ? { secrets } : {}),
     ...(credentials ? { credentials } : {}),
     ...(timing ? { timing } : {}),
+    ...(files ? { files } : {}),
     ...(feature ? { featureLevel: feature.level } : {}),
     time: context.now.wall,
   };

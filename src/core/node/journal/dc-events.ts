@@ -182,6 +182,10 @@ function describeRequest(request: Request): CommandSummary {
       const { resource, name, change, comment } = request;
       return { request: `${change} secret`, resource, names: [name], comment };
     }
+    case "roll-out-files":
+      return { ...base, names: request.files.map(({ path }) => path), comment: request.comment };
+    case "unregister-files":
+      return { ...base, names: request.paths, comment: request.comment };
     case "replace-configuration":
       return { ...base, comment: request.comment };
     case "change-credentials":
@@ -196,6 +200,7 @@ function describeRequest(request: Request): CommandSummary {
       };
     case "move":
     case "restart":
+    case "reload":
     case "refresh":
     case "fail":
     case "clear-fencing-history":

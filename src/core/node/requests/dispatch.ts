@@ -94,6 +94,7 @@ function executeRequest(
     case "get-history":
     case "get-journal":
     case "get-join-tokens":
+    case "get-file":
     case "query-device":
     case "force-operation":
       return { code: "invalid", message: `${request.kind} is a local request and cannot be sent to the DC` };
@@ -103,6 +104,10 @@ function executeRequest(
       return editConfiguration(context, queued, request);
     case "change-secret":
       return updateSecret(context, queued, request);
+    case "reload":
+    case "roll-out-files":
+    case "unregister-files":
+      return { code: "invalid", message: `${request.kind} is not supported yet` };
     case "restart":
       return restartResource(context, client, request.resource);
     case "cleanup":

@@ -1,0 +1,107 @@
+/**
+ * The state of the managed files on each node, which is kept in transient node attributes:
+ *
+ *   - `#files`: the node's `FileReport`, as JSON. Absent until the node has examined its disk.
+ *   - `#files-install`: the id of the rollout whose files the DC has told the node to install.
+ */
+import type { NodeName } from "../model/names.js";
+import { sortedKeys } from "../model/names.js";
+import { getOwn } from "../model/records.js";
+import type { Values } from "./configuration.js";
+import { findFile, type ManagedFile, type ManagedFiles, type RolloutResult } from "./managed-files.js";
+import type { ClusterStatus } from "./status.js";
+
+export const FILE_REPORT_ATTRIBUTE = "#files";
+export const INSTALL_ATTRIBUTE = "#files-install";
+
+export interface FileReport {
+  /** By path, the `rollout` of the version that the node has installed and loaded. */
+  readonly installed: Values;
+  /** By path, how the file has been changed since. */
+  readonly drift: Values;
+  /** Why the last attempt to install the files, or to reload a resource after that, failed. */
+  readonly error?: string;
+  /** The node's verdict on a rollout. */
+  readonly rollout?: RolloutVerdict;
+}
+
+export interface RolloutVerdict {
+  readonly id: string;
+  /** `valid`: validation passed. `invalid`: it failed. `failed`: the installation, reload or health check failed. */
+  readonly state: "valid" | "invalid" | "failed";
+  readonly reason: string;
+}
+
+/** Undefined if the node has not reported, or the attribute is malformed. */
+export function fileReport(attributes: Values | undefined): FileReport | undefined {
+  const text = attributes?.[FILE_REPORT_ATTRIBUTE];
+  if (text === undefined) return undefined;
+  try {
+    const report = JSON.parse(text) as FileReport;
+    const texts = [report.installed, report.drift, report.rollout ?? {}].flatMap(Object.values);
+    return [...texts, report.error ?? ""].every((each) => typeof each === "string") ? report : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function hasInstalled(report: FileReport | undefined, { path, rollout }: ManagedFile): boolean {
+  return getOwn(report?.installed ?? {}, path) === rollout;
+}
+
+export interface FileState {
+  /**
+   * - `current`: the node has the cluster's version.
+   * - `candidate`: it has the version of the rollout in progress.
+   * - `drifted`: it installed the right version, but the file was changed since. Placement is not affected.
+   * - `outdated`: it has not caught up, and may not take over the file's resources.
+   * - `offline`: it is not a member, and will catch up when it returns.
+   */
+  readonly state: "current" | "candidate" | "drifted" | "outdated" | "offline";
+  /** What has drifted, or why the node cannot catch up. Otherwise empty. */
+  readonly detail: string;
+}
+
+/** The state on one node of `file`, which is one of `files.current`. */
+export function fileState(files: ManagedFiles, file: ManagedFile, status: ClusterStatus, node: NodeName): FileState {
+  const nodeStatus = getOwn(status.nodes, node);
+  if (nodeStatus?.state !== "member") return { state: "offline", detail: "" };
+  const report = fileReport(nodeStatus.attributes);
+  const candidate = findFile(files.rollout?.files ?? [], file.path);
+  if (candidate && hasInstalled(report, candidate)) return { state: "candidate", detail: "" };
+  if (!hasInstalled(report, file)) return { state: "outdated", detail: report?.error ?? "" };
+  const drift = getOwn(report?.drift ?? {}, file.path);
+  return drift === undefined ? { state: "current", detail: "" } : { state: "drifted", detail: drift };
+}
+
+export type RolloutProgress =
+  /** `nodes` are the members that are at this step. `done` have installed and checked the files. */
+  | {
+      readonly phase: "validating" | "installing";
+      readonly nodes: readonly NodeName[];
+      readonly done: readonly NodeName[];
+    }
+  /** The rollout has failed, and `nodes` are still returning to the current version. */
+  | { readonly phase: "rolling-back"; readonly nodes: readonly NodeName[]; readonly result: RolloutResult }
+  | { readonly phase: "finished"; readonly result: RolloutResult };
+
+/** Undefined if the revision does not know the rollout. */
+export function rolloutProgress(files: ManagedFiles, status: ClusterStatus, id: string): RolloutProgress | undefined {
+  const members = sortedKeys(status.nodes).filter((node) => status.nodes[node]?.state === "member");
+  const attributesOf = (node: NodeName) => status.nodes[node]?.attributes ?? {};
+  const reportOf = (node: NodeName) => fileReport(attributesOf(node));
+  const { rollout } = files;
+  if (rollout?.id === id) {
+    const done = members.filter((node) => rollout.files.every((file) => hasInstalled(reportOf(node), file)));
+    const others = members.filter((node) => !done.includes(node));
+    const validating = others.filter((node) => reportOf(node)?.rollout?.id !== id);
+    if (validating.length > 0) return { phase: "validating", nodes: validating, done };
+    return { phase: "installing", nodes: others.filter((node) => attributesOf(node)[INSTALL_ATTRIBUTE] === id), done };
+  }
+  const result = files.results.find((each) => each.id === id);
+  if (!result) return undefined;
+  // A node keeps its verdict in its report until it has undone the rollout, or failed to.
+  const nodes = members.filter((node) => reportOf(node)?.rollout?.id === id);
+  const isUndoing = result.outcome === "rolled-back" && nodes.length > 0;
+  return isUndoing ? { phase: "rolling-back", nodes, result } : { phase: "finished", result };
+}
