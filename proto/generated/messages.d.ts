@@ -4773,6 +4773,7 @@ export namespace quorate {
         joined: string[];
         lost: string[];
         left: string[];
+        silentMs?: (number|null);
         static encode(message: quorate.ViewEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewEvent & quorate.ViewEvent.$Shape;
     }
@@ -4783,6 +4784,7 @@ export namespace quorate {
             joined?: (string[]|null);
             lost?: (string[]|null);
             left?: (string[]|null);
+            silentMs?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.ViewEvent.$Properties;
@@ -4819,6 +4821,7 @@ export namespace quorate {
         why: string;
         summary: quorate.SummaryLine.$Properties[];
         more: number;
+        leasesExpiredAt?: (number|null);
         static encode(message: quorate.DecidedEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.DecidedEvent & quorate.DecidedEvent.$Shape;
     }
@@ -4829,6 +4832,7 @@ export namespace quorate {
             why?: (string|null);
             summary?: (quorate.SummaryLine.$Properties[]|null);
             more?: (number|null);
+            leasesExpiredAt?: (number|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -4836,6 +4840,7 @@ export namespace quorate {
           why?: string|null;
           summary?: quorate.SummaryLine.$Shape[]|null;
           more?: number|null;
+          leasesExpiredAt?: number|null;
           $unknowns?: Uint8Array[];
         };
     }

@@ -20533,6 +20533,15 @@ export const quorate = $root.quorate = (() => {
         ViewEvent.prototype.joined = $util.emptyArray;
         ViewEvent.prototype.lost = $util.emptyArray;
         ViewEvent.prototype.left = $util.emptyArray;
+        ViewEvent.prototype.silentMs = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ViewEvent.prototype, "_silentMs", {
+            get: $util.oneOfGetter($oneOfFields = ["silentMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         ViewEvent.encode = function (message, writer, _depth) {
             if (!writer)
@@ -20553,6 +20562,8 @@ export const quorate = $root.quorate = (() => {
             if (message.left != null && message.left.length)
                 for (let i = 0; i < message.left.length; ++i)
                     writer.uint32(34).string(message.left[i]);
+            if (message.silentMs != null && $Object.hasOwnProperty.call(message, "silentMs"))
+                writer.uint32(41).double(message.silentMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -20616,6 +20627,13 @@ export const quorate = $root.quorate = (() => {
                         if (!(message.left && message.left.length))
                             message.left = [];
                         message.left.push(reader.stringVerify());
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 1)
+                            break;
+                        message.silentMs = reader.double();
+                        message._silentMs = "silentMs";
                         continue;
                     }
                 }
@@ -20746,6 +20764,15 @@ export const quorate = $root.quorate = (() => {
         DecidedEvent.prototype.why = "";
         DecidedEvent.prototype.summary = $util.emptyArray;
         DecidedEvent.prototype.more = 0;
+        DecidedEvent.prototype.leasesExpiredAt = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(DecidedEvent.prototype, "_leasesExpiredAt", {
+            get: $util.oneOfGetter($oneOfFields = ["leasesExpiredAt"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
 
         DecidedEvent.encode = function (message, writer, _depth) {
             if (!writer)
@@ -20763,6 +20790,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.SummaryLine.encode(message.summary[i], writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.more != null && $Object.hasOwnProperty.call(message, "more") && !$Object.is(message.more, 0))
                 writer.uint32(33).double(message.more);
+            if (message.leasesExpiredAt != null && $Object.hasOwnProperty.call(message, "leasesExpiredAt"))
+                writer.uint32(41).double(message.leasesExpiredAt);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -20829,6 +20858,13 @@ export const quorate = $root.quorate = (() => {
                             message.more = value;
                         else
                             delete message.more;
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 1)
+                            break;
+                        message.leasesExpiredAt = reader.double();
+                        message._leasesExpiredAt = "leasesExpiredAt";
                         continue;
                     }
                 }

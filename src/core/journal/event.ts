@@ -25,6 +25,8 @@ export type JournalEvent =
       readonly lost: readonly NodeName[];
       /** The nodes that left cleanly. */
       readonly left: readonly NodeName[];
+      /** The time since the DC last received a heartbeat from any of the lost nodes. Older daemons omit it. */
+      readonly silentMs?: Millis;
     }
   /** `note` explains the result, for example `2 of 3 votes`. */
   | { readonly kind: "quorum"; readonly quorate: boolean; readonly note: string }
@@ -37,6 +39,8 @@ export type JournalEvent =
       readonly why: string;
       readonly summary: readonly SummaryLine[];
       readonly more: number;
+      /** When the leases of the absent nodes expired, in milliseconds since 1970. Omitted unless they have. */
+      readonly leasesExpiredAt?: number;
     }
   /** A scheduler run failed. Without `error`: the scheduler works again. */
   | { readonly kind: "scheduler"; readonly error?: string }

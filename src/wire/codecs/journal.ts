@@ -45,9 +45,9 @@ const commandSummary = record<CommandSummary>({
 });
 
 const event = union<JournalEvent>({
-  view: { members: list(text), joined: list(text), lost: list(text), left: list(text) },
+  view: { members: list(text), joined: list(text), lost: list(text), left: list(text), silentMs: optional(number) },
   quorum: { quorate: flag, note: text },
-  decided: { transition: count, why: text, summary: list(summaryLine), more: count },
+  decided: { transition: count, why: text, summary: list(summaryLine), more: count, leasesExpiredAt: optional(number) },
   ordered: { actions: list(dispatchedAction) },
   operation: {
     resource: text,

@@ -522,9 +522,12 @@ const nodeList = fc.array(text, few);
 const operation = { ...on, operation: text, interval: number };
 
 const journalEvent = oneOf<JournalEvent>({
-  view: fc.record({ members: nodeList, joined: nodeList, lost: nodeList, left: nodeList }),
+  view: withOptional({ members: nodeList, joined: nodeList, lost: nodeList, left: nodeList }, { silentMs: number }),
   quorum: fc.record({ quorate: fc.boolean(), note: text }),
-  decided: fc.record({ transition: count, why: text, summary: fc.array(summaryLine, few), more: count }),
+  decided: withOptional(
+    { transition: count, why: text, summary: fc.array(summaryLine, few), more: count },
+    { leasesExpiredAt: number },
+  ),
   ordered: fc.record({ actions: fc.array(fc.record(operation), few) }),
   operation: fc.record({
     ...operation,

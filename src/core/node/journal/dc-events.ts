@@ -45,6 +45,7 @@ export function journalTransitionStart(
   reason: string,
 ): void {
   const { trigger, ...writer } = context.dc.journal;
+  const { leases } = context.state.status;
   const omittedLines = Math.max(0, summary.length - MAX_EXPLAINED_LINES);
   const event: JournalEvent = {
     kind: "decided",
@@ -52,6 +53,7 @@ export function journalTransitionStart(
     why: reason,
     summary: summary.slice(0, MAX_EXPLAINED_LINES).map(({ causes: _causes, ...line }) => line),
     more: omittedLines,
+    ...(leases?.expired ? { leasesExpiredAt: leases.until } : {}),
   };
   const entryId = appendEntry(context, event, trigger);
   setJournalDcState(context, { journal: { ...writer, transition: entryId, uneventfulMonitors: 0 } });

@@ -21,6 +21,7 @@ import type { JournalEvent } from "../../journal/event.js";
 import { entriesIn, type JournalSpan, newestSpans, spansSince, subtractSpans, toSpans } from "../../journal/span.js";
 import { INITIAL_SYNC, type JournalState, type JournalSync, type JournalWriter } from "../../journal/state.js";
 import { actingView } from "../../membership/membership.js";
+import { silenceMs } from "../../membership/state.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
@@ -195,7 +196,12 @@ function journalView(context: StepContext, view: View, previousMembers: readonly
       ({ node, incarnation }) => !previousMembers.some((old) => old.node === node && old.incarnation === incarnation),
     )
     .map(({ node }) => node);
-  return appendEntry(context, { kind: "view", members, joined, lost, left });
+  return appendEntry(context, { kind: "view", members, joined, lost, left, ...silenceOf(context, lost) });
+}
+
+function silenceOf({ state, now }: StepContext, lost: readonly NodeName[]): { silentMs?: number } {
+  const silentMs = Math.round(Math.min(...lost.map((node) => silenceMs(state.membership, node, now.mono))));
+  return Number.isFinite(silentMs) ? { silentMs } : {};
 }
 
 /** Records a change of the quorum state that this node reports to its clients. */

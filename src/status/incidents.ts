@@ -1,0 +1,55 @@
+/**
+ * Groups journal entries into incidents, such as the loss of a node with its fencing and the resulting failover. The
+ * event pane of crm_mon and the dashboard's timeline show them. Incidents are plain JSON data.
+ */
+import { entryKey, formatEntryId, type JournalEntry } from "../core/journal/entry.js";
+import { groupEntries } from "./incidents/grouping.js";
+import type { EntryGroup, Incident, IncidentEvent } from "./incidents/incident.js";
+import { findPhases } from "./incidents/phases.js";
+import { summarize } from "./incidents/summary.js";
+import { describeEntry, type FindEntry } from "./text/journal-entries.js";
+
+export type { Incident } from "./incidents/incident.js";
+
+const MAX_EVENTS = 30;
+
+/**
+ * Returns the incidents, newest first. `entries` must be in journal order. Attribute updates, probes and commands that
+ * changed no resource belong to no incident.
+ */
+export function findIncidents(entries: readonly JournalEntry[]): Incident[] {
+  const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
+  const findEntry: FindEntry = (id) => byId.get(entryKey(id));
+  return groupEntries(entries)
+    .map((group) => toIncident(group, findEntry))
+    .reverse();
+}
+
+function toIncident(group: EntryGroup, findEntry: FindEntry): Incident {
+  const { first, kind, entries } = group;
+  const phases = findPhases(group);
+  const time = Math.min(first.time, ...phases.map(({ start }) => start));
+  const { title, result, severity, outcome } = summarize(group, phases, findEntry);
+  // Fencing may end long after a leased address has moved, so the duration ends with the last resource action.
+  const actions = phases.filter((phase) => phase.kind !== "fencing" && phase.kind !== "detection");
+  const ends = (actions.length > 0 ? actions : phases).flatMap(({ end }) => end ?? []);
+  const events = entries.filter(({ event }) => event.kind !== "ordered");
+  return {
+    id: formatEntryId(first.id),
+    kind,
+    severity,
+    outcome,
+    time,
+    ...(outcome !== "ongoing" && ends.length > 0 ? { durationMs: Math.max(...ends) - time } : {}),
+    title,
+    result,
+    summary: result ? `${title}; ${result}` : title,
+    phases,
+    events: events.slice(0, MAX_EVENTS).map((entry) => toEvent(entry, findEntry)),
+    omittedEvents: Math.max(0, events.length - MAX_EVENTS),
+  };
+}
+
+function toEvent(entry: JournalEntry, findEntry: FindEntry): IncidentEvent {
+  return { time: entry.time, text: describeEntry(entry, findEntry).text };
+}

@@ -1,0 +1,141 @@
+/** Derives the timed phases of an incident from its journal entries. */
+
+import { isFailedOperation } from "../../core/cib/operation-result.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import type { DispatchedAction } from "../../core/journal/event.js";
+import { sameViewId } from "../../core/model/view-id.js";
+import type { EntryGroup, IncidentPhase } from "./incident.js";
+
+type Timing = Pick<IncidentPhase, "start" | "end" | "state">;
+
+/** A dispatched resource operation and its result. */
+export interface TimedAction extends DispatchedAction, Timing {}
+
+/** Retries can go on for hours, so only the first and last phases are kept. */
+const MAX_PHASES = 16;
+/** Operations that are further apart waited for something else, and so are separate phases. */
+const MAX_GAP_MS = 250;
+
+const MIGRATION_DIRECTIONS: Readonly<Record<string, string>> = { migrate_to: "from", migrate_from: "to" };
+
+export function findPhases(group: EntryGroup): IncidentPhase[] {
+  const actions = timedActions(group);
+  const fencing = fencingPhases(group);
+  const phases = [
+    ...detectionPhase(group),
+    ...fencing,
+    ...leasePhase(group, actions, fencing),
+    ...actionPhases(actions),
+  ];
+  phases.sort((a, b) => a.start - b.start);
+  return phases.length > MAX_PHASES ? [...phases.slice(0, MAX_PHASES / 2), ...phases.slice(-MAX_PHASES / 2)] : phases;
+}
+
+/** Lists up to three names: `vip, proxy`, or else counts them: `12 resources`. */
+export function listResources(resources: readonly string[]): string {
+  const names = [...new Set(resources.map(baseName))];
+  return names.length > 3 ? `${names.length} resources` : names.join(", ");
+}
+
+function baseName(instance: string): string {
+  return instance.replace(/:\d+$/, "");
+}
+
+function detectionPhase({ first: { event, time } }: EntryGroup): IncidentPhase[] {
+  if (event.kind !== "view" || event.silentMs === undefined) return [];
+  const label = `Detect loss of ${event.lost.join(", ")}`;
+  return [{ kind: "detection", label, start: time - event.silentMs, end: time, state: "done" }];
+}
+
+function fencingPhases(group: EntryGroup): IncidentPhase[] {
+  const phases = new Map<string, IncidentPhase>();
+  for (const entry of group.entries) {
+    if (entry.event.kind !== "fencing") continue;
+    const { id, action, target, state, tookMs = 0 } = entry.event.record;
+    const start = phases.get(id)?.start ?? entry.time - tookMs;
+    const timing: Timing =
+      state === "pending"
+        ? { ...unfinished(entry, group), start }
+        : { start, end: entry.time, state: state === "failed" ? "failed" : "done" };
+    if (action === "on") phases.set(id, { kind: "other", label: `Unfence ${target}`, ...timing });
+    else phases.set(id, { kind: "fencing", label: `Fence ${target}`, ...timing });
+  }
+  return [...phases.values()];
+}
+
+/** The wait for the leases counts only if a start followed their expiry without waiting for fencing. */
+function leasePhase(
+  { first, entries }: EntryGroup,
+  actions: readonly TimedAction[],
+  fencing: readonly IncidentPhase[],
+): IncidentPhase[] {
+  if (first.event.kind !== "view" || first.event.lost.length === 0) return [];
+  const decision = entries.find(({ event }) => event.kind === "decided" && event.leasesExpiredAt !== undefined);
+  if (decision?.event.kind !== "decided") return [];
+  const fencedAt = Math.min(...fencing.flatMap(({ state, end }) => (state === "done" ? (end ?? []) : [])));
+  if (!actions.some(({ operation, start }) => operation === "start" && start >= decision.time && start < fencedAt))
+    return [];
+  const end = Math.max(first.time, decision.event.leasesExpiredAt ?? 0);
+  return [{ kind: "lease-expiry", label: "Wait for lease expiry", start: first.time, end, state: "done" }];
+}
+
+/** Returns the incident's resource operations in the order of their dispatch. */
+export function timedActions(group: EntryGroup): TimedAction[] {
+  const actions: TimedAction[] = [];
+  const pending = new Map<string, number[]>();
+  // The result of an anonymous clone's instance has no instance number.
+  const keyOf = ({ operation, resource, node }: DispatchedAction) => `${operation} ${baseName(resource)} ${node}`;
+  for (const entry of group.entries) {
+    const { event, time } = entry;
+    if (event.kind === "decided") pending.clear();
+    else if (event.kind === "ordered") {
+      const timing = unfinished(entry, group);
+      for (const action of event.actions.filter(({ resource }) => resource !== "")) {
+        const index = actions.push({ ...action, ...timing }) - 1;
+        pending.set(keyOf(action), [...(pending.get(keyOf(action)) ?? []), index]);
+      }
+    } else if (event.kind === "operation") {
+      const index = pending.get(keyOf(event))?.shift() ?? -1;
+      const action = actions[index];
+      if (action) actions[index] = { ...action, end: time, state: isFailedOperation(event) ? "failed" : "done" };
+    }
+  }
+  return actions;
+}
+
+/** The timing of an action without a result. It cannot be running once its view has ended. */
+function unfinished(entry: JournalEntry, { entries, supersededAt }: EntryGroup): Timing {
+  const later = entries.slice(entries.indexOf(entry)).find(({ id }) => !sameViewId(id.view, entry.id.view));
+  const end = later?.time ?? supersededAt;
+  const start = entry.time;
+  return end === undefined ? { start, state: "running" } : { start, end: Math.max(start, end), state: "interrupted" };
+}
+
+/** Merges the operations of one kind on one node into a phase, unless one fails or a resource is repeated. */
+function actionPhases(actions: readonly TimedAction[]): IncidentPhase[] {
+  const batches: TimedAction[][] = [];
+  for (const action of actions) {
+    const batch = batches.findLast(([first]) => first?.operation === action.operation && first.node === action.node);
+    const isSeparate = (other: TimedAction) =>
+      other.resource === action.resource || hasFailed(other) !== hasFailed(action);
+    const follows = ({ end = action.start }: TimedAction) => action.start - end <= MAX_GAP_MS;
+    if (batch?.some(follows) && !batch.some(isSeparate)) batch.push(action);
+    else batches.push([action]);
+  }
+  return batches.flatMap(toPhase);
+}
+
+function hasFailed({ state }: TimedAction): boolean {
+  return state === "failed" || state === "interrupted";
+}
+
+function toPhase(batch: readonly TimedAction[]): IncidentPhase[] {
+  const [first] = batch;
+  if (!first) return [];
+  const { operation, node, start } = first;
+  const verb = operation.replace(/_(to|from)$/, "").replace(/^./, (letter) => letter.toUpperCase());
+  const label = `${verb} ${listResources(batch.map(({ resource }) => resource))} ${MIGRATION_DIRECTIONS[operation] ?? "on"} ${node}`;
+  const kind = operation === "start" || operation === "stop" ? operation : "other";
+  if (batch.some(({ state }) => state === "running")) return [{ kind, label, start, state: "running" }];
+  return [{ kind, label, start, end: Math.max(...batch.map(({ end }) => end ?? start)), state: first.state }];
+}

@@ -1,0 +1,154 @@
+/** States what happened in an incident, what the cluster did about it, and how it ended. */
+
+import { isFailedOperation } from "../../core/cib/operation-result.js";
+import type { JournalEntry } from "../../core/journal/entry.js";
+import { describeExitCode } from "../../core/model/ocf.js";
+import { operationName } from "../history.js";
+import { describeEntry, type FindEntry } from "../text/journal-entries.js";
+import { type EventOf, isFencingConfirmation } from "./grouping.js";
+import type { EntryGroup, Incident, IncidentOutcome, IncidentPhase } from "./incident.js";
+import { listResources, type TimedAction, timedActions } from "./phases.js";
+
+type Summary = Pick<Incident, "title" | "result" | "severity" | "outcome">;
+
+const PAST_TENSE: Readonly<Record<string, string>> = {
+  start: "started",
+  stop: "stopped",
+  promote: "promoted",
+  demote: "demoted",
+  reload: "reloaded",
+  "reload-agent": "reloaded",
+  migrate_from: "migrated",
+};
+
+export function summarize(group: EntryGroup, phases: readonly IncidentPhase[], findEntry: FindEntry): Summary {
+  const actions = finalActions(timedActions(group));
+  const outcome = findOutcome(group, phases, actions);
+  const result = [...describeFencing(group, phases), ...describeActions(actions), ...describeEnd(group)];
+  const restart = group.entries.find(({ event }) => event.kind === "awaited" && event.announced);
+  if (restart?.event.kind === "awaited" && phases.every(({ kind }) => kind === "detection"))
+    return { title: `${restart.event.peer} announced a restart of its daemon`, result: "", severity: "info", outcome };
+  const title = findTitle(group, findEntry);
+  return { title, result: result.join("; "), severity: findSeverity(group, phases, outcome), outcome };
+}
+
+function findTitle({ kind, first, entries }: EntryGroup, findEntry: FindEntry): string {
+  const { event, node } = first;
+  switch (event.kind) {
+    case "view":
+      return describeView(event, kind === "quorum-loss");
+    case "operation":
+      return describeFailure(event);
+    case "fencing":
+      return `Fencing of ${event.record.target} requested by ${event.record.origin}`;
+    case "decided":
+      return `Rescheduled: ${event.why}`;
+    case "stopping":
+      return `${node} ${entries.some((entry) => entry.event.kind === "view") ? "shut down" : "is shutting down"}`;
+    default:
+      return describeEntry(first, findEntry).text;
+  }
+}
+
+function describeView({ members, lost, left, joined }: EventOf<"view">, lostQuorum: boolean): string {
+  const [nodes, change] = lost.length > 0 ? [lost, "lost"] : left.length > 0 ? [left, "shut down"] : [joined, "joined"];
+  return `${nodes.join(", ")} ${change}${lostQuorum ? `; no quorum on ${members.join(", ")}` : ""}`;
+}
+
+function describeFailure(event: EventOf<"operation">): string {
+  const { resource, node, outcome, rc, exitReason } = event;
+  const reason = exitReason || (outcome === "timed-out" ? "timed out" : describeExitCode(rc));
+  return `${resource} ${operationName(event)} failed on ${node} (${reason})`;
+}
+
+/** The action that decides each resource's fate: its last one, except for the stop that ends a move or a failure. */
+function finalActions(actions: readonly TimedAction[]): TimedAction[] {
+  const final = new Map<string, TimedAction>();
+  for (const action of actions) {
+    const previous = final.get(action.resource);
+    const isCleanup = action.operation === "stop" && action.state === "done" && previous?.operation !== "stop";
+    const keepsPrevious = previous && isCleanup && (previous.node !== action.node || previous.state === "failed");
+    if (!keepsPrevious) final.set(action.resource, action);
+  }
+  return [...final.values()];
+}
+
+function describeActions(actions: readonly TimedAction[]): string[] {
+  const byText = new Map<string, string[]>();
+  for (const { resource, operation, node, state } of actions) {
+    const verb = state === "done" ? (PAST_TENSE[operation] ?? `${operation} done`) : `${operation} ${state}`;
+    const text = `${verb} ${verb === "migrated" ? "to" : "on"} ${node}`;
+    byText.set(text, [...(byText.get(text) ?? []), resource]);
+  }
+  return [...byText].map(([text, resources]) => `${listResources(resources)} ${text}`);
+}
+
+/** The last attempt to fence each node. */
+function finalFencing(phases: readonly IncidentPhase[]): IncidentPhase[] {
+  return [...new Map(phases.filter(({ kind }) => kind === "fencing").map((phase) => [phase.label, phase])).values()];
+}
+
+function describeFencing({ kind, entries }: EntryGroup, phases: readonly IncidentPhase[]): string[] {
+  if (entries.some(isFencingConfirmation)) return ["confirmed down"];
+  const texts = { running: "fencing", done: "fenced", failed: "fencing failed", interrupted: "fencing interrupted" };
+  const fencing = finalFencing(phases);
+  const namesTarget = fencing.length > 1 || (kind !== "node-loss" && kind !== "fencing");
+  return [
+    ...(phases.some((phase) => phase.kind === "lease-expiry") ? ["lease expired"] : []),
+    ...fencing.map(({ label, state }) => (namesTarget ? label.replace(/^Fence (.*)/, "$1 ") : "") + texts[state]),
+  ];
+}
+
+function describeEnd({ kind, entries, quorumRegained }: EntryGroup): string[] {
+  if (quorumRegained) return ["quorum regained"];
+  if (kind === "fault" && entries.some(endsFault)) return ["working again"];
+  return entries
+    .flatMap(({ event }) => (event.kind === "awaited" && kind !== "fault" ? "daemon exited" : []))
+    .slice(0, 1);
+}
+
+function endsFault({ event }: JournalEntry): boolean {
+  if (event.kind === "link") return event.up;
+  if (event.kind === "disk") return event.condition === "works";
+  return event.kind === "scheduler" && event.error === undefined;
+}
+
+function findOutcome(
+  group: EntryGroup,
+  phases: readonly IncidentPhase[],
+  actions: readonly TimedAction[],
+): IncidentOutcome {
+  const { kind, first, entries, supersededAt } = group;
+  const transition = entries.findLast(({ event }) => event.kind === "decided" || event.kind === "transition-ended");
+  const isInTransition = transition?.event.kind === "decided" && supersededAt === undefined;
+  if (isInTransition || phases.some(({ state }) => state === "running")) return "ongoing";
+  if (kind === "quorum-loss") return group.quorumRegained ? "recovered" : "unresolved";
+  const steps = [...actions, ...(entries.some(isFencingConfirmation) ? [] : finalFencing(phases))];
+  if (steps.some(({ state }) => state === "interrupted")) return "interrupted";
+  if (steps.some(({ state }) => state === "failed")) return "unresolved";
+  if (kind === "fault") return faultOutcome(first, entries);
+  if (kind !== "node-loss" && kind !== "resource-failure") return "completed";
+  if (actions.some(({ operation }) => operation === "stop")) return "unresolved";
+  if (actions.length > 0) return "recovered";
+  return kind === "node-loss" ? "completed" : "unresolved";
+}
+
+function faultOutcome({ event }: JournalEntry, entries: readonly JournalEntry[]): IncidentOutcome {
+  if (event.kind === "repair") return event.how === "repaired" ? "recovered" : "unresolved";
+  if (entries.some(endsFault)) return "recovered";
+  const lasts =
+    event.kind === "link" || event.kind === "scheduler" || (event.kind === "disk" && event.condition === "refuses");
+  return lasts ? "unresolved" : "completed";
+}
+
+function findSeverity(
+  { kind, entries }: EntryGroup,
+  phases: readonly IncidentPhase[],
+  outcome: IncidentOutcome,
+): Incident["severity"] {
+  if (kind === "node-loss" || kind === "quorum-loss" || phases.some((phase) => phase.kind === "fencing"))
+    return "critical";
+  if (kind === "fault") return "warning";
+  if (outcome === "unresolved") return "critical";
+  return entries.some(({ event }) => event.kind === "operation" && isFailedOperation(event)) ? "warning" : "info";
+}
