@@ -14,7 +14,7 @@ const BUNDLES = join(ROOT, "dist", "bundles");
 const COMMANDS = {
   quorated: { module: "dist/src/daemon/main.js", name: "quorated" },
   "quorate-witness": { module: "dist/src/daemon/witness/main.js", name: "quorateWitness" },
-  "quorate-metrics": { module: "dist/src/cli/metrics/main.js", name: "quorateMetrics" },
+  "quorate-web": { module: "dist/src/cli/web/main.js", name: "quorateWeb" },
   crm: { module: "dist/src/cli/crm/main.js", name: "crm" },
   crm_mon: { module: "dist/src/cli/crm-mon/main.js", name: "crmMon" },
   crm_simulate: { module: "dist/src/cli/crm-simulate/main.js", name: "crmSimulate" },
@@ -52,6 +52,7 @@ const COMMANDS = {
   "vip-handover": { module: "dist/src/daemon/handover/main.js", name: "vipHandover" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
+  "web-analysis": { module: "dist/src/web/analysis-worker.js", name: "runAnalysisWorker" },
 };
 
 /** The exit code of Node.js for a program that exits while a promise is still pending. */

@@ -19,6 +19,8 @@ const BUNDLED = [
   "store-worker",
   "crm",
   "crm_mon",
+  "quorate-web",
+  "web-analysis",
   "stonith_admin",
   "crm_simulate",
   "crm_attribute",

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { renderMetrics } from "../../src/cli/metrics/metrics.js";
+import { renderMetrics } from "../../src/web/metrics.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { checkHealth } from "../../src/status/health.js";

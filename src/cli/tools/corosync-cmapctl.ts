@@ -33,8 +33,8 @@ const CMAPCTL: Tool = {
     ["-p, --load <file>", CHANGE_ADVICE],
     ["-t, --track", TRACK_ADVICE],
     ["-T, --track-prefix", TRACK_ADVICE],
-    ["-m, --map <map>", "use `quorate-metrics` for statistics"],
-    ["-C, --clear-statistics", "use `quorate-metrics` for statistics"],
+    ["-m, --map <map>", "use `quorate-web` for statistics"],
+    ["-C, --clear-statistics", "use `quorate-web` for statistics"],
   ],
   run,
 };

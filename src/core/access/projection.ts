@@ -62,7 +62,7 @@ export function projectJournal(entries: readonly JournalEntry[], projection: Pro
   }));
 }
 
-function projectState(state: ClusterState, projection: Projection): ClusterState {
+export function projectState(state: ClusterState, projection: Projection): ClusterState {
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
     ...pick(state, "links", "witness", "stalls", "peers", "faults", "keyRotation"),

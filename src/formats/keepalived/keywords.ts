@@ -39,7 +39,7 @@ const GRATUITOUS_ARP = unneeded(
 const DAEMON_INTERNAL = unneeded("not needed: applies only to the keepalived daemon");
 const ROUTER_ID = unneeded("not needed: nodes are identified by their names");
 const MONITORING = unsupported(
-  "keepalived reports its state this way; Quorate does not: use crm_mon --output-as=json, quorate-metrics or an alert instead",
+  "keepalived reports its state this way; Quorate does not: use crm_mon --output-as=json, quorate-web or an alert instead",
 );
 const STATIC_NETWORK = unsupported(
   "keepalived adds these when it starts; Quorate does not: put static addresses, routes and rules in each node's network configuration",

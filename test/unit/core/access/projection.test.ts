@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reportProjection } from "../../../../src/cli/crm/report/redaction.js";
-import { renderMetrics } from "../../../../src/cli/metrics/metrics.js";
+import { renderMetrics } from "../../../../src/web/metrics.js";
 import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/projection.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";

@@ -1,4 +1,4 @@
-/** Scrapes a `quorate-metrics` process, with and without a daemon. */
+/** Scrapes a `quorate-web` process, with and without a daemon. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -8,7 +8,7 @@ import { freePort } from "../unit/daemon/loopback.js";
 import { clusterState, member, running, VIP } from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
 
-const LAUNCHER = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/quorate-metrics.js");
+const LAUNCHER = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/quorate-web.js");
 
 function startExporter(context: TestContext, socket: string, ...argv: readonly string[]) {
   const env = { ...process.env, QUORATE_SOCKET: socket };
@@ -55,7 +55,7 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
     .split("\n")
     .filter((line) => line !== "" && !line.startsWith("#"));
   assert.deepEqual(seriesWithoutDaemon, ["quorate_up 0"]);
-  assert.match(String((await errorOutput)[0]), /^quorate-metrics: cannot connect to quorated at /);
+  assert.match(String((await errorOutput)[0]), /^quorate-web: cannot connect to quorated at /);
   child.kill("SIGTERM");
   assert.deepEqual(await once(child, "close"), [0, null]);
 });
@@ -65,7 +65,7 @@ test("an invalid listen address is a usage error", async (context) => {
   const [message] = await once(child.stderr, "data");
   assert.equal(
     String(message),
-    "quorate-metrics: invalid listen address 'lb1:http': use [ADDRESS:]PORT, such as 127.0.0.1:9665\n",
+    "quorate-web: invalid listen address 'lb1:http': use [ADDRESS:]PORT, such as 127.0.0.1:9665\n",
   );
   assert.deepEqual(await once(child, "close"), [64, null]);
 });

@@ -6,16 +6,16 @@
  */
 
 import { Gauge, Registry } from "prom-client";
-import { lastConfirmedFencing } from "../../core/fencing/summary.js";
-import { MISMATCH_SETTINGS } from "../../core/protocol/client-api.js";
-import { type InstanceView, instanceViews } from "../../core/scheduler/current.js";
-import { nodeBackends } from "../../status/backends.js";
-import { DEFAULT_DISPLAY } from "../../status/display-options.js";
-import { checkHealth } from "../../status/health.js";
-import { failureBans, nodeHistory } from "../../status/history.js";
-import { voteCounts } from "../../status/membership.js";
-import type { StatusModel } from "../../status/model.js";
-import { takeoverProblems } from "../../status/readiness.js";
+import { lastConfirmedFencing } from "../core/fencing/summary.js";
+import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
+import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
+import { nodeBackends } from "../status/backends.js";
+import { DEFAULT_DISPLAY } from "../status/display-options.js";
+import { checkHealth } from "../status/health.js";
+import { failureBans, nodeHistory } from "../status/history.js";
+import { voteCounts } from "../status/membership.js";
+import type { StatusModel } from "../status/model.js";
+import { takeoverProblems } from "../status/readiness.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 

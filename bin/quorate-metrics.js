@@ -1,2 +1,0 @@
-#!/usr/bin/env node
-require("./command.js").runCommand("quorate-metrics");

@@ -1,0 +1,48 @@
+/** The thread that runs the scheduler for explanations and failure simulations (analysis.ts). */
+import { parentPort } from "node:worker_threads";
+import { buildSchedulerInput } from "../client/scheduler-input.js";
+import { StatusEditor } from "../core/planner/status-editor.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import { explainPlacement } from "../core/scheduler/explain/explain.js";
+import { outages } from "../core/scheduler/explain/outages.js";
+import { summarize, transitionSummary } from "../core/scheduler/explain/summary.js";
+import type { ScheduleInput } from "../core/scheduler/input.js";
+import { runScheduler } from "../core/scheduler/pipeline.js";
+
+export interface AnalysisJob {
+  readonly kind: "explanation" | "failure-simulation";
+  /** A resource id or a node name, which the caller has checked. */
+  readonly subject: string;
+  readonly state: ClusterState;
+  readonly time: number;
+}
+
+/** Answers each job with a JSON text. An exception ends the thread. */
+export function runAnalysisWorker(): void {
+  parentPort?.on("message", ({ kind, subject, state, time }: AnalysisJob) => {
+    const input = buildSchedulerInput(state, time);
+    const result = kind === "explanation" ? explain(input, subject) : simulateFailure(input, subject);
+    parentPort?.postMessage(JSON.stringify(result));
+  });
+}
+
+function explain(input: ScheduleInput, resource: string) {
+  const paragraphs = explainPlacement(runScheduler(input), resource).map(({ heading, points }) => ({
+    heading,
+    points: points.map(({ text, command }) => ({ text, command })),
+  }));
+  return { resource, command: `crm explain ${resource}`, paragraphs };
+}
+
+function simulateFailure(input: ScheduleInput, node: string) {
+  const editor = new StatusEditor(input);
+  editor.setMembership(node, "lost");
+  const run = runScheduler(editor.result());
+  return {
+    node,
+    command: `crm simulate --fail ${node}`,
+    changes: summarize(run).map(({ change, subject, from, to }) => ({ change, subject, from, to })),
+    outages: outages(run),
+    lines: transitionSummary(run, { why: true }),
+  };
+}

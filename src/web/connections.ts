@@ -1,0 +1,40 @@
+import { BlockList, isIP, type Server, type Socket } from "node:net";
+
+export const MAX_CONNECTIONS = 512;
+
+const LOOPBACK = new BlockList();
+LOOPBACK.addSubnet("127.0.0.0", 8);
+LOOPBACK.addAddress("::1", "ipv6");
+
+/** `host` is a name or an IP address without brackets. */
+export function isLoopback(host: string): boolean {
+  const family = isIP(host);
+  return family === 0 ? host.toLowerCase() === "localhost" : LOOPBACK.check(host, family === 4 ? "ipv4" : "ipv6");
+}
+
+/**
+ * Bounds the number of connections by closing the oldest one of the address that has the most. Refusing new connections
+ * instead would let idle ones lock out health checks. Returns a function that closes all connections.
+ */
+export function limitConnections(server: Server): () => void {
+  const byAddress = new Map<string, Set<Socket>>();
+  let count = 0;
+  const forget = (address: string, socket: Socket) => {
+    const sockets = byAddress.get(address);
+    if (sockets?.delete(socket)) count -= 1;
+    if (sockets?.size === 0) byAddress.delete(address);
+  };
+  server.on("connection", (socket) => {
+    const address = socket.remoteAddress ?? "";
+    byAddress.set(address, (byAddress.get(address) ?? new Set<Socket>()).add(socket));
+    count += 1;
+    socket.once("close", () => forget(address, socket));
+    if (count <= MAX_CONNECTIONS) return;
+    const [busiest, [oldest = socket]] = [...byAddress].reduce((a, b) => (b[1].size > a[1].size ? b : a));
+    forget(busiest, oldest);
+    oldest.destroy();
+  });
+  return () => {
+    for (const sockets of byAddress.values()) for (const socket of sockets) socket.destroy();
+  };
+}

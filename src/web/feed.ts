@@ -1,0 +1,111 @@
+/**
+ * The server's only connection to the daemon. The daemon's load does not depend on the number of HTTP clients.
+ *
+ * A frozen daemon keeps its sockets open and sends nothing, just like an idle one. The feed therefore polls the newest
+ * journal entry, which only the daemon's main process can supply, and withdraws the state while an answer is overdue.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import { ClusterClient } from "../client/cluster-client.js";
+import { PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
+import { entryKey, type JournalEntry } from "../core/journal/entry.js";
+import type { Millis } from "../core/model/duration.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import { Snapshot } from "./snapshot.js";
+
+const POLL_MS = 500;
+const RECONNECT_MS = 1000;
+const REQUEST_TIMEOUT_MS = 30_000;
+/** The status depends on the time too, for example when a constraint expires. */
+const SNAPSHOT_LIFETIME_MS = 5000;
+export const JOURNAL_ENTRIES = 1000;
+
+export interface FeedOptions {
+  /** Serve everything that the daemon shows to this account, instead of the public view (SECURITY.md). */
+  readonly showDetails: boolean;
+  readonly staleAfterMs: Millis;
+  readonly log: (message: string) => void;
+}
+
+export type Reading =
+  | { readonly snapshot: Snapshot; readonly error?: undefined }
+  | { readonly snapshot?: undefined; readonly error: string };
+
+export class Feed {
+  private client: ClusterClient | undefined;
+  private state: ClusterState | undefined;
+  private journal: readonly JournalEntry[] = [];
+  private snapshot: Snapshot | undefined;
+  private error = "connecting to quorated";
+  /** When the last answered poll was sent, by the monotonic clock. Undefined until a connection's first answer. */
+  private confirmedAt: number | undefined;
+  private stopped = false;
+
+  constructor(private readonly options: FeedOptions) {}
+
+  /** The current state, or the reason why there is none. Never returns a stale state. */
+  read(): Reading {
+    const { state, confirmedAt } = this;
+    if (!state || confirmedAt === undefined) return { error: this.error };
+    if (performance.now() - confirmedAt > this.options.staleAfterMs) return { error: "quorated is not responding" };
+    const now = Date.now();
+    if (!this.snapshot || Math.abs(now - this.snapshot.time) > SNAPSHOT_LIFETIME_MS) {
+      const visible = this.options.showDetails ? state : projectState(state, PUBLIC_PROJECTION);
+      this.snapshot = new Snapshot(visible, this.journal, now);
+    }
+    return { snapshot: this.snapshot };
+  }
+
+  stop(): void {
+    this.stopped = true;
+    this.client?.close();
+  }
+
+  /** Connects, and reconnects until `stop` is called. Never rejects. */
+  async run(): Promise<void> {
+    while (!this.stopped) {
+      try {
+        this.client = await ClusterClient.open();
+        if (!this.stopped) await Promise.all([this.watch(this.client), this.poll(this.client)]);
+      } catch (error) {
+        const { message } = error as Error;
+        if (message !== this.error && !this.stopped) this.options.log(message);
+        this.error = message;
+      }
+      this.client?.close();
+      this.state = this.confirmedAt = this.snapshot = undefined;
+      await delay(RECONNECT_MS, undefined, { ref: false });
+    }
+  }
+
+  private async watch(client: ClusterClient): Promise<void> {
+    for await (const state of client.watch()) {
+      this.state = state;
+      this.snapshot = undefined;
+    }
+  }
+
+  private async poll(client: ClusterClient): Promise<void> {
+    let fetched: string | undefined;
+    for (;;) {
+      const sentAt = performance.now();
+      const [newest] = await readJournal(client, 1);
+      const key = newest ? entryKey(newest.id) : "";
+      if (key !== fetched) {
+        const entries = await readJournal(client, JOURNAL_ENTRIES);
+        this.journal = this.options.showDetails ? entries : projectJournal(entries, PUBLIC_PROJECTION);
+        this.snapshot = undefined;
+        fetched = key;
+      }
+      if (this.confirmedAt === undefined) this.options.log("connected to quorated");
+      this.confirmedAt = sentAt;
+      this.error = "connecting to quorated";
+      await delay(POLL_MS, undefined, { ref: false });
+    }
+  }
+}
+
+/** An account that ACLs do not allow to read the journal gets an empty one. */
+async function readJournal(client: ClusterClient, limit: number): Promise<readonly JournalEntry[]> {
+  const response = await client.request({ kind: "get-journal", limit }, REQUEST_TIMEOUT_MS);
+  return response.kind === "journal" ? response.entries : [];
+}

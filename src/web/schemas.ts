@@ -1,0 +1,53 @@
+/** The shapes of the API's responses. */
+import { z } from "zod";
+
+export const HEALTHY = z.object({ node: z.string() });
+
+export const OVERVIEW = z.looseObject({});
+
+export const INCIDENTS = z.array(z.looseObject({}));
+
+export const EVENTS = z.array(
+  z.object({
+    id: z.string().describe("The same on all nodes."),
+    cause: z.string().nullable().describe("The id of the event that led to this one."),
+    time: z.string().describe("ISO 8601, by the clock of `node`."),
+    node: z.string(),
+    kind: z.string(),
+    text: z.string(),
+    details: z.array(z.string()),
+  }),
+);
+
+const COMMAND = z.string().describe("The command that gives the same answer.");
+
+export const EXPLANATION = z.object({
+  resource: z.string(),
+  command: COMMAND,
+  paragraphs: z.array(
+    z.object({
+      heading: z.string(),
+      points: z.array(
+        z.object({ text: z.string(), command: z.string().optional().describe("A command that removes this cause.") }),
+      ),
+    }),
+  ),
+});
+
+export const FAILURE_SIMULATION = z.object({
+  node: z.string(),
+  command: COMMAND,
+  changes: z.array(
+    z.object({ change: z.string(), subject: z.string(), from: z.string().optional(), to: z.string().optional() }),
+  ),
+  outages: z.array(
+    z.object({
+      resource: z.string(),
+      duration: z
+        .union([z.number(), z.enum(["unknown", "indefinite"])])
+        .describe("Milliseconds, without the time for detection and for fencing or lease expiry."),
+      fencing: z.array(z.string()).describe("The nodes that must be fenced first."),
+    }),
+  ),
+  lines: z.array(z.string()).describe("The changes with their reasons, as text."),
+});
