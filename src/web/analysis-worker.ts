@@ -1,4 +1,4 @@
-/** The thread that runs the scheduler for explanations and failure simulations (analysis.ts). */
+/** The thread that runs the scheduler for overviews, explanations and failure simulations (analysis.ts). */
 import { parentPort } from "node:worker_threads";
 import { buildSchedulerInput } from "../client/scheduler-input.js";
 import { StatusEditor } from "../core/planner/status-editor.js";
@@ -8,10 +8,12 @@ import { outages } from "../core/scheduler/explain/outages.js";
 import { summarize, transitionSummary } from "../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
+import { buildStatusModel } from "../status/model.js";
+import { buildOverview } from "../status/overview.js";
 
 export interface AnalysisJob {
-  readonly kind: "explanation" | "failure-simulation";
-  /** A resource id or a node name, which the caller has checked. */
+  readonly kind: "overview" | "explanation" | "failure-simulation";
+  /** A resource id or a node name, which the caller has checked. Empty for the overview. */
   readonly subject: string;
   readonly state: ClusterState;
   readonly time: number;
@@ -19,11 +21,13 @@ export interface AnalysisJob {
 
 /** Answers each job with a JSON text. An exception ends the thread. */
 export function runAnalysisWorker(): void {
-  parentPort?.on("message", ({ kind, subject, state, time }: AnalysisJob) => {
-    const input = buildSchedulerInput(state, time);
-    const result = kind === "explanation" ? explain(input, subject) : simulateFailure(input, subject);
-    parentPort?.postMessage(JSON.stringify(result));
-  });
+  parentPort?.on("message", (job: AnalysisJob) => parentPort?.postMessage(JSON.stringify(analyse(job))));
+}
+
+function analyse({ kind, subject, state, time }: AnalysisJob): object {
+  if (kind === "overview") return buildOverview(buildStatusModel(state, time));
+  const input = buildSchedulerInput(state, time);
+  return kind === "explanation" ? explain(input, subject) : simulateFailure(input, subject);
 }
 
 function explain(input: ScheduleInput, resource: string) {

@@ -1,5 +1,5 @@
 /**
- * Runs explanations and failure simulations in a thread, one at a time, so that they cannot delay health checks. The
+ * Runs everything that needs the scheduler in a thread, one job at a time, so that it cannot delay health checks. The
  * queue, the thread's heap and the time for each job are bounded.
  */
 import { once } from "node:events";
@@ -22,7 +22,7 @@ export class Analyst {
   private jobs = 0;
 
   /** Resolves to a JSON text, which is cached in the snapshot. Throws HttpError 429 if the queue is full. */
-  analyse(snapshot: Snapshot, kind: AnalysisJob["kind"], subject: string): Promise<string> {
+  analyse(snapshot: Snapshot, kind: AnalysisJob["kind"], subject = ""): Promise<string> {
     return snapshot.cached(`${kind}/${subject}`, () => {
       if (this.jobs >= MAX_JOBS) throw new HttpError(429, "too many simulations are waiting; try again shortly");
       this.jobs += 1;
@@ -48,7 +48,7 @@ export class Analyst {
       this.stop();
       const { name, message } = error as Error;
       const reason = name === "AbortError" ? `it took longer than ${JOB_TIMEOUT_MS / 1000} s` : message;
-      throw new HttpError(503, `the ${job.kind} of ${job.subject} failed: ${reason}`);
+      throw new HttpError(503, `the ${job.kind} failed: ${reason}`);
     } finally {
       this.idleTimer = setTimeout(() => this.stop(), IDLE_MS).unref();
     }

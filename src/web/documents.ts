@@ -1,13 +1,8 @@
 /** The JSON documents that the API derives from a snapshot. */
 import { entryKey, formatEntryId } from "../core/journal/entry.js";
 import { findIncidents } from "../status/incidents.js";
-import { buildOverview } from "../status/overview.js";
 import { describeEntry } from "../status/text/journal-entries.js";
 import type { Snapshot } from "./snapshot.js";
-
-export function overviewOf(snapshot: Snapshot) {
-  return snapshot.cached("overview", () => buildOverview(snapshot.model));
-}
 
 export function incidentsOf(snapshot: Snapshot) {
   return snapshot.cached("incidents", () => findIncidents(snapshot.journal));

@@ -6,7 +6,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
-import { PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
+import { PUBLIC_PROJECTION, type Projection, projectJournal, projectState } from "../core/access/projection.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -20,7 +20,7 @@ const SNAPSHOT_LIFETIME_MS = 5000;
 export const JOURNAL_ENTRIES = 1000;
 
 export interface FeedOptions {
-  /** Serve everything that the daemon shows to this account, instead of the public view (SECURITY.md). */
+  /** Add exit reasons and comments to the public view (SECURITY.md), which is otherwise all that is served. */
   readonly showDetails: boolean;
   readonly staleAfterMs: Millis;
   readonly log: (message: string) => void;
@@ -49,8 +49,8 @@ export class Feed {
     if (performance.now() - confirmedAt > this.options.staleAfterMs) return { error: "quorated is not responding" };
     const now = Date.now();
     if (!this.snapshot || Math.abs(now - this.snapshot.time) > SNAPSHOT_LIFETIME_MS) {
-      const visible = this.options.showDetails ? state : projectState(state, PUBLIC_PROJECTION);
-      this.snapshot = new Snapshot(visible, this.journal, now);
+      const projection = this.options.showDetails ? detailedProjection(state) : PUBLIC_PROJECTION;
+      this.snapshot = new Snapshot(projectState(state, projection), projectJournal(this.journal, projection), now);
     }
     return { snapshot: this.snapshot };
   }
@@ -91,8 +91,7 @@ export class Feed {
       const [newest] = await readJournal(client, 1);
       const key = newest ? entryKey(newest.id) : "";
       if (key !== fetched) {
-        const entries = await readJournal(client, JOURNAL_ENTRIES);
-        this.journal = this.options.showDetails ? entries : projectJournal(entries, PUBLIC_PROJECTION);
+        this.journal = await readJournal(client, JOURNAL_ENTRIES);
         this.snapshot = undefined;
         fetched = key;
       }
@@ -102,6 +101,10 @@ export class Feed {
       await delay(POLL_MS, undefined, { ref: false });
     }
   }
+}
+
+function detailedProjection(_state: ClusterState): Projection {
+  return { ...PUBLIC_PROJECTION, comment: (text) => text, output: (text) => text };
 }
 
 /** An account that ACLs do not allow to read the journal gets an empty one. */

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { statusJson } from "../status/json.js";
 import type { Analyst } from "./analysis.js";
-import { eventsOf, incidentsOf, overviewOf } from "./documents.js";
+import { eventsOf, incidentsOf } from "./documents.js";
 import { type Feed, JOURNAL_ENTRIES } from "./feed.js";
 import { CHECKED_ROLES, type CheckedResource, checkNode, checkResource, indexResources } from "./health.js";
 import { HttpError } from "./http-error.js";
@@ -15,6 +15,7 @@ import { MAX_STREAMS, type Streams } from "./stream.js";
 export interface Services {
   readonly feed: Feed;
   readonly analyst: Analyst;
+  readonly overviews: Analyst;
   readonly streams: Streams;
   readonly version: string;
 }
@@ -75,7 +76,7 @@ function healthRoutes({ feed }: Services): Route[] {
   ];
 }
 
-function statusRoutes({ feed, streams }: Services): Route[] {
+function statusRoutes({ feed, overviews, streams }: Services): Route[] {
   const document = (name: string, summary: string, response: Route["response"], build: (from: Snapshot) => unknown) =>
     route({
       path: `/api/v1/${name}`,
@@ -101,7 +102,13 @@ function statusRoutes({ feed, streams }: Services): Route[] {
       },
     }),
     document("status", "The status, as from `crm_mon --output-as=json`", "status", ({ model }) => statusJson(model)),
-    document("overview", "The verdict and the tables of the dashboard", OVERVIEW, overviewOf),
+    route({
+      path: "/api/v1/overview",
+      summary: "The verdict and the tables of the dashboard",
+      response: OVERVIEW,
+      errors: ANALYSIS_ERRORS,
+      handle: () => overviews.analyse(requireSnapshot(feed), "overview"),
+    }),
     document("events", `The newest ${JOURNAL_ENTRIES} journal entries, oldest first`, EVENTS, eventsOf),
     document("incidents", "The events, grouped into failovers and other incidents", INCIDENTS, incidentsOf),
     route({

@@ -41,8 +41,10 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
   const app = createApp(options);
   const closeConnections = limitConnections(app.server);
   guardRequests(app, options, closeConnections);
-  const [feed, analyst] = [new Feed(options), new Analyst()];
-  addRoutes(app, apiRoutes({ feed, analyst, streams: new Streams(feed), version }));
+  const feed = new Feed(options);
+  // Overviews have a thread of their own, so that simulations cannot hold up the dashboard.
+  const [analyst, overviews] = [new Analyst(), new Analyst()];
+  addRoutes(app, apiRoutes({ feed, analyst, overviews, streams: new Streams(feed, overviews), version }));
   addDashboard(app);
   app.setNotFoundHandler(() => {
     throw new HttpError(404, "no such path; see /api/v1/openapi.json");
@@ -62,6 +64,7 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
     closeConnections();
     feed.stop();
     analyst.stop();
+    overviews.stop();
   };
 }
 

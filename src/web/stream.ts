@@ -1,7 +1,9 @@
 /** Server-sent events for the dashboard. Each event is complete, so a slow reader simply skips to the newest one. */
 import type { ServerResponse } from "node:http";
-import { incidentsOf, overviewOf } from "./documents.js";
-import type { Feed, Reading } from "./feed.js";
+import type { Analyst } from "./analysis.js";
+import { incidentsOf } from "./documents.js";
+import type { Feed } from "./feed.js";
+import type { Snapshot } from "./snapshot.js";
 
 export const MAX_STREAMS = 100;
 const INTERVAL_MS = 200;
@@ -17,9 +19,12 @@ interface Sent {
 export class Streams {
   private readonly clients = new Map<ServerResponse, Sent | undefined>();
   private timer: NodeJS.Timeout | undefined;
-  private errorEvent: { readonly error: string; readonly event: Buffer } | undefined;
+  private event: Buffer | undefined;
+  /** The snapshot or error of the newest event, which may still be in preparation. */
+  private source: Snapshot | string | undefined;
+  private isPreparing = false;
 
-  constructor(private readonly feed: Pick<Feed, "read">) {}
+  constructor(private readonly feed: Pick<Feed, "read">, private readonly overviews: Pick<Analyst, "analyse">) {}
 
   get isFull(): boolean {
     return this.clients.size >= MAX_STREAMS;
@@ -28,6 +33,8 @@ export class Streams {
   /** The caller has written the headers. */
   add(response: ServerResponse): void {
     response.write("retry: 1000\n\n");
+    // Events are not kept up to date while nobody listens.
+    if (this.clients.size === 0) this.event = this.source = undefined;
     this.clients.set(response, undefined);
     this.timer ??= setInterval(() => this.broadcast(), INTERVAL_MS).unref();
     // A pipelined response that never got its turn emits no close event, but its request's socket does.
@@ -38,7 +45,13 @@ export class Streams {
   /** `now` is in milliseconds, by the monotonic clock. */
   broadcast(now = performance.now()): void {
     if (this.clients.size === 0) return;
-    const event = this.eventFor(this.feed.read());
+    this.refresh();
+    this.send(now);
+  }
+
+  private send(now: number): void {
+    const { event } = this;
+    if (!event) return;
     for (const [response, sent] of this.clients) {
       const age = sent ? now - sent.time : 0;
       if (response.writableNeedDrain) {
@@ -50,18 +63,32 @@ export class Streams {
     }
   }
 
-  private eventFor({ snapshot, error }: Reading): Buffer {
-    if (snapshot) {
-      return snapshot.cached("event", () =>
-        encode({ connected: true, overview: overviewOf(snapshot), incidents: incidentsOf(snapshot) }),
-      );
+  /** Starts preparing the next event if the state has changed. The previous event stays current meanwhile. */
+  private refresh(): void {
+    const { snapshot, error } = this.feed.read();
+    if (this.source === (snapshot ?? error) || (snapshot && this.isPreparing)) return;
+    this.source = snapshot ?? error;
+    if (snapshot) void this.prepare(snapshot);
+    else this.event = errorEvent(error);
+  }
+
+  private async prepare(snapshot: Snapshot): Promise<void> {
+    this.isPreparing = true;
+    let event: Buffer;
+    try {
+      const overview = await this.overviews.analyse(snapshot, "overview");
+      const incidents = JSON.stringify(incidentsOf(snapshot));
+      event = Buffer.from(`data: {"connected":true,"overview":${overview},"incidents":${incidents}}\n\n`);
+    } catch (error) {
+      event = errorEvent((error as Error).message);
     }
-    if (this.errorEvent?.error !== error)
-      this.errorEvent = { error, event: encode({ connected: false, error, overview: null, incidents: [] }) };
-    return this.errorEvent.event;
+    this.isPreparing = false;
+    if (this.source !== snapshot) return;
+    this.event = event;
+    this.send(performance.now());
   }
 }
 
-function encode(data: object): Buffer {
-  return Buffer.from(`data: ${JSON.stringify(data)}\n\n`);
+function errorEvent(error: string): Buffer {
+  return Buffer.from(`data: ${JSON.stringify({ connected: false, error, overview: null, incidents: [] })}\n\n`);
 }
