@@ -32,7 +32,9 @@ export function readKeyPair(certificateFile: string, keyFile: string): KeyPair {
     createSecureContext(pair);
     return pair;
   } catch (error) {
-    throw new Error(`${certificateFile} and ${keyFile} are not a PEM certificate and its key: ${(error as Error).message}`);
+    throw new Error(
+      `${certificateFile} and ${keyFile} are not a PEM certificate and its key: ${(error as Error).message}`,
+    );
   }
 }
 
@@ -61,7 +63,11 @@ export function watchCredential<T>(initial: T, read: () => T, apply: (value: T) 
 export function isAuthorized(header: string | undefined, token: string): boolean {
   const [, scheme = "", value = ""] = /^(bearer|basic) +(\S+)$/i.exec(header ?? "") ?? [];
   const isBasic = scheme.toLowerCase() === "basic";
-  const given = isBasic ? Buffer.from(value, "base64").toString().replace(/^[^:]*:/, "") : value;
+  const given = isBasic
+    ? Buffer.from(value, "base64")
+        .toString()
+        .replace(/^[^:]*:/, "")
+    : value;
   return timingSafeEqual(sha256(given), sha256(token));
 }
 

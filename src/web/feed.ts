@@ -6,7 +6,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
-import { PUBLIC_PROJECTION, type Projection, projectJournal, projectState } from "../core/access/projection.js";
+import { type Projection, PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { ClusterState } from "../core/protocol/client-api.js";

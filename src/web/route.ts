@@ -85,7 +85,12 @@ export function openApiDocument(routes: readonly Route[], version: string) {
 
 function pathItem({ path, summary, isHealthCheck, query, contentType = "application/json", response, errors }: Route) {
   const parameters = [
-    ...[...path.matchAll(/:(\w+)/g)].map(([, name]) => ({ name, in: "path", required: true, schema: { type: "string" } })),
+    ...[...path.matchAll(/:(\w+)/g)].map(([, name]) => ({
+      name,
+      in: "path",
+      required: true,
+      schema: { type: "string" },
+    })),
     ...Object.entries(query?.shape ?? {}).map(([name, type]) => ({ name, in: "query", schema: jsonSchema(type) })),
   ];
   const failures = {

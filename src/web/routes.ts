@@ -21,7 +21,10 @@ export interface Services {
 }
 
 const NO_DAEMON = { 503: "The daemon is unreachable, frozen, or denies access." };
-const ANALYSIS_ERRORS = { 429: "Too many simulations are waiting.", 503: "There is no state, or the scheduler failed." };
+const ANALYSIS_ERRORS = {
+  429: "Too many simulations are waiting.",
+  503: "There is no state, or the scheduler failed.",
+};
 
 export function apiRoutes(services: Services): readonly Route[] {
   const routes = [

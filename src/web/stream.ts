@@ -24,7 +24,10 @@ export class Streams {
   private source: Snapshot | string | undefined;
   private isPreparing = false;
 
-  constructor(private readonly feed: Pick<Feed, "read">, private readonly overviews: Pick<Analyst, "analyse">) {}
+  constructor(
+    private readonly feed: Pick<Feed, "read">,
+    private readonly overviews: Pick<Analyst, "analyse">,
+  ) {}
 
   get isFull(): boolean {
     return this.clients.size >= MAX_STREAMS;

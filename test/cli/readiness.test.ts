@@ -3,13 +3,13 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { renderMetrics } from "../../src/web/metrics.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { checkHealth } from "../../src/status/health.js";
 import { failedActions } from "../../src/status/history.js";
 import { statusJson } from "../../src/status/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
+import { renderMetrics } from "../../src/web/metrics.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
 

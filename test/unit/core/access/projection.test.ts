@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { reportProjection } from "../../../../src/cli/crm/report/redaction.js";
-import { renderMetrics } from "../../../../src/web/metrics.js";
 import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/projection.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
@@ -9,6 +8,7 @@ import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
 import { summariseCommand } from "../../../../src/core/node/journal/dc-events.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
+import { renderMetrics } from "../../../../src/web/metrics.js";
 import {
   CONFIGURATION,
   clusterState,
