@@ -1,10 +1,11 @@
 /** The JSON documents that the API derives from a snapshot. */
 import { entryKey, formatEntryId } from "../core/journal/entry.js";
+import { findIncidents } from "../status/incidents.js";
 import { describeEntry } from "../status/text/journal-entries.js";
 import type { Snapshot } from "./snapshot.js";
 
 export function incidentsOf(snapshot: Snapshot) {
-  return snapshot.cached("incidents", () => []);
+  return snapshot.cached("incidents", () => findIncidents(snapshot.journal));
 }
 
 /** Oldest first. */
