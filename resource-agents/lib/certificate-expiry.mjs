@@ -1,5 +1,6 @@
 // certificate-expiry.mjs DAYS: reads paths of PEM files, or of directories of them, from standard input. Prints a warning
-// about the certificate that expires first, if that is within DAYS days.
+// about the certificate that expires first, if that is within DAYS days. Skips managed files, which the cluster
+// reports once for all nodes.
 import { X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -20,8 +21,10 @@ function readCertificates(path, isTopLevel) {
   }
 }
 
+const managedFiles = (process.env.QUORATE_MANAGED_FILES ?? "").split("\n");
 const [first] = [...new Set(readFileSync(0, "utf8").split("\n"))]
   .flatMap((path) => readCertificates(path, true))
+  .filter(({ path }) => !managedFiles.includes(path))
   .sort((a, b) => a.expiresAt - b.expiresAt);
 if (first && first.expiresAt < Date.now() + Number(process.argv[2]) * DAY_MS) {
   const verb = first.expiresAt < Date.now() ? "expired" : "expires";

@@ -114,7 +114,8 @@ save_last_good() {
 # Called by monitor. Reloads a changed configuration, or adds a warning if it cannot be activated.
 watch_configuration() {
   ! is_probe || return 0
-  if [ "$OCF_RESKEY_watch_conf" = true ] && [ -s "$active_conf" ]; then
+  # An edit of a managed file must wait for its rollout, which validates it everywhere and tries the standbys first.
+  if [ "$OCF_RESKEY_watch_conf" = true ] && ! is_managed_file "$OCF_RESKEY_conf" && [ -s "$active_conf" ]; then
     reload_if_changed || add_warning "$error_message; still using the last good configuration"
   elif load_state fallback; then
     add_warning "$state_value"

@@ -125,6 +125,10 @@ url_is_served() {
 server_ready() {
   read_server_state
   ! is_proposed || check_proposal
+  if is_candidate; then
+    could_start "$OCF_RESKEY_conf" || fail "$OCF_ERR_GENERIC" "$error_message"
+    return 0
+  fi
   usable_conf=$OCF_RESKEY_conf
   if ! could_start "$usable_conf" || was_rejected; then
     conf_error=$error_message usable_conf=$good_conf

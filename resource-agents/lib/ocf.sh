@@ -67,6 +67,19 @@ is_proposed() {
   [ "${OCF_RESKEY_CRM_meta_proposed:-}" = true ]
 }
 
+# True if ready is validating a new version of a managed file, which this process sees in place of the live one.
+is_candidate() {
+  [ "${OCF_RESKEY_CRM_meta_candidate:-}" = true ]
+}
+
+# is_managed_file PATH: true if the cluster distributes the file, and reloads this resource when it changes.
+is_managed_file() {
+  case $newline${QUORATE_MANAGED_FILES:-}$newline in
+    *"$newline$1$newline"*) ;;
+    *) return 1 ;;
+  esac
+}
+
 add_warning() {
   warnings="${warnings:+$warnings; }$1"
 }

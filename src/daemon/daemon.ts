@@ -6,6 +6,7 @@
  * are queued in the loop.
  */
 
+import { dirname, resolve } from "node:path";
 import type { AddressRepair } from "../core/cib/address-repair.js";
 import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
@@ -200,8 +201,14 @@ export class Daemon {
         gate.track(resource, addresses);
       },
     };
-    const { runDir, stateDir } = this.settings.config;
-    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir) };
+    const { runDir, stateDir, keyFile } = this.settings.config;
+    const ownFiles = [
+      resolve(this.settings.configFile),
+      keyFile,
+      dirname(DEFAULT_PATHS.configFile),
+      COROSYNC_DIRECTORY,
+    ];
+    const paths = { runDirectory: runDir, stateDirectory: stateDir, socket: IpcServer.socketPath(runDir), ownFiles };
     const executor = new ExecutorProxy(paths, events, this.logger, this.callbacks.onFatal);
     this.closers.unshift(() => executor.close());
     return executor;
@@ -294,6 +301,7 @@ export class Daemon {
       persist: (record) => store.persist(record),
       runOperation: (operation) => components.gate.around(operation, () => executor.runOperation(operation)),
       checkReadiness: (operation) => executor.checkReadiness(operation),
+      runFileTask: (task) => executor.runFileTask(task),
       probeNetwork: (probe) => executor.probeNetwork(probe),
       runFenceAgent: (run) => executor.runFenceAgent(run),
       runScheduler: (job) => store.runScheduler(job),

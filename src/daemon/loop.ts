@@ -24,6 +24,7 @@ import type { TraceEvent } from "../core/model/trace.js";
 import { clusterState, createNode, type NodeState, newestRevision, nextDeadline, stepNode } from "../core/node/node.js";
 import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
 import type { ClusterState, Response } from "../core/protocol/client-api.js";
+import type { FileTask, FileTaskResult } from "../core/protocol/file-tasks.js";
 import type {
   DiskRecord,
   DiskState,
@@ -59,6 +60,7 @@ export interface EffectHost {
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
   readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
+  readonly runFileTask: (task: FileTask) => Promise<FileTaskResult>;
   readonly probeNetwork: (probe: NetworkProbe) => Promise<NetworkProbeResult>;
   readonly runFenceAgent: (run: FenceAgentSpec) => Promise<FenceAgentResult>;
   readonly runScheduler: (job: SchedulerJob) => Promise<SchedulerResult>;
@@ -249,11 +251,11 @@ export class Loop {
           return { kind: "preflight-finished", correlationId: effect.correlationId, ...(problem ? { problem } : {}) };
         });
         break;
-      case "run-file-task": {
-        const result = { error: "this daemon cannot manage files" };
-        this.input({ kind: "file-task-finished", correlationId: effect.correlationId, result });
+      case "run-file-task":
+        this.inputWhenDone(host.runFileTask(effect.task), (result) => {
+          return { kind: "file-task-finished", correlationId: effect.correlationId, result };
+        });
         break;
-      }
       case "generate-key":
         this.input({ kind: "key-generated", key: randomBytes(32).toString("hex") });
         break;

@@ -14,6 +14,7 @@ import type { JournalEntry } from "../journal/entry.js";
 import type { JournalEvent } from "../journal/event.js";
 import { mapValues, pick } from "../model/records.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
+import { projectFileAttributes, projectFiles } from "./file-projection.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
 
 /** Filters for the fields that can contain parameter values. Each class of readers has its own projection. */
@@ -79,10 +80,12 @@ function projectMembership(membership: MembershipConfig): MembershipConfig {
 }
 
 function projectRevision(revision: Revision, projection: Projection): Revision {
+  const configuration = projection.configuration(revision.configuration);
   return {
     ...pick(revision, "version", "parent", "author", "time", "featureLevel", "timing"),
     comment: projection.comment(revision.comment),
-    configuration: projection.configuration(revision.configuration),
+    configuration,
+    ...(revision.files && { files: projectFiles(revision.files, configuration, projection.output) }),
     ...(revision.layout && { layout: projectMembership(revision.layout) }),
     ...(revision.layoutBefore && { layoutBefore: projectMembership(revision.layoutBefore) }),
   };
@@ -101,7 +104,10 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
   const attributes = Object.entries(node.attributes).filter(([name]) => !name.startsWith("#digests-"));
   return {
     ...pick(node, "state", "incarnation", "epoch", "wasQuorate", "awaited", "restartTimeoutMs", "watchdogMs"),
-    attributes: projection.attributes(Object.fromEntries(attributes), configuration),
+    attributes: {
+      ...projection.attributes(Object.fromEntries(attributes), configuration),
+      ...projectFileAttributes(node.attributes, projection.output),
+    },
     operations: mapValues(node.operations, (record) => projectOperation(record, projection)),
   };
 }

@@ -100,11 +100,19 @@ export function withoutContent(file: ManagedFile): ManagedFile {
   return { ...file, content: "" };
 }
 
-export function withoutContents({ current, previous, rollout, results }: ManagedFiles): ManagedFiles {
+export function withoutContents(files: ManagedFiles): ManagedFiles {
+  return mapFiles(files, withoutContent);
+}
+
+/** Applies `change` to every version of every file. */
+export function mapFiles(
+  { current, previous, rollout, results }: ManagedFiles,
+  change: (file: ManagedFile) => ManagedFile,
+): ManagedFiles {
   return {
-    current: current.map(withoutContent),
-    previous: previous.map(withoutContent),
-    ...(rollout && { rollout: { ...rollout, files: rollout.files.map(withoutContent) } }),
+    current: current.map(change),
+    previous: previous.map(change),
+    ...(rollout && { rollout: { ...rollout, files: rollout.files.map(change) } }),
     results,
   };
 }

@@ -10,6 +10,7 @@ import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import type {
   NetworkProbe,
   NetworkProbeResult,
@@ -66,6 +67,13 @@ export class ExecutorProxy {
     return this.worker
       .use((worker) => worker.call("checkReadiness", spec))
       .catch((error) => ({ ...interrupted(error), method: "none", kind: "not-run" }));
+  }
+
+  /** Never rejects. */
+  runFileTask(task: FileTask): Promise<FileTaskResult> {
+    return this.worker
+      .use((worker) => worker.call("runFileTask", task))
+      .catch((error) => ({ error: errorSummary(error) }));
   }
 
   /** Never rejects. */

@@ -12,7 +12,13 @@ import { ToolProcess } from "./tool-process.js";
 export interface ExecutorService
   extends Pick<
     Executor,
-    "runOperation" | "checkReadiness" | "runFenceAgent" | "announceAddresses" | "storeHandoverData" | "close"
+    | "runOperation"
+    | "checkReadiness"
+    | "runFileTask"
+    | "runFenceAgent"
+    | "announceAddresses"
+    | "storeHandoverData"
+    | "close"
   > {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
   alert(run: AlertRun): void;
@@ -34,6 +40,7 @@ export function runExecutorWorker(): void {
     },
     runOperation: (operation) => requireExecutor().runOperation(operation),
     checkReadiness: (operation) => requireExecutor().checkReadiness(operation),
+    runFileTask: (task) => requireExecutor().runFileTask(task),
     runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
     announceAddresses: () => requireExecutor().announceAddresses(),
     storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),

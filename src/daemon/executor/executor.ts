@@ -20,7 +20,7 @@
 
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { agentPath, isInstalled, ocfAgentPath } from "../../agents/agent-files.js";
+import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
@@ -29,7 +29,11 @@ import { buildMonitorSpec } from "../../core/fencing/device.js";
 import { assertNever, errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
+import type { InView } from "../files/candidate-view.js";
+import { FileTasks } from "../files/file-tasks.js";
+import { validationOperation } from "../files/validator.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { setLauncherLockFile } from "./agent-launcher.js";
 import { type AgentResult, terminateRunningAgents } from "./agent-process.js";
@@ -80,6 +84,8 @@ export interface ExecutorPaths {
   readonly stateDirectory: string;
   /** The daemon's socket, for agents that call cluster tools. */
   readonly socket: string;
+  /** Quorate's files and directories outside the two above, which cannot be managed files. */
+  readonly ownFiles?: readonly string[];
   /** Serves the tool calls of agents. Without it, each call starts its own process. */
   readonly tools?: ToolProcess;
 }
@@ -95,6 +101,7 @@ export class Executor {
   private readonly announced = new Map<ResourceId, { spec: OperationSpec; addresses: readonly WatchedAddress[] }>();
   private readonly restartParameters = new RestartParameters();
   private readonly handoverFiles: HandoverFiles;
+  private readonly files: FileTasks;
   private readonly traces: RunTraces;
   private readonly throttle = new AgentThrottle();
   private readonly systemd = new SystemdExecutor();
@@ -102,7 +109,7 @@ export class Executor {
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
 
   constructor(
-    { runDirectory, stateDirectory, socket, tools }: ExecutorPaths,
+    { runDirectory, stateDirectory, socket, ownFiles = [], tools }: ExecutorPaths,
     private readonly callbacks: ExecutorCallbacks,
     private readonly activeDevices = new Set<ResourceId>(),
   ) {
@@ -116,6 +123,11 @@ export class Executor {
     };
     this.tools = tools;
     this.handoverFiles = new HandoverFiles(this.directories.handoverData);
+    this.files = new FileTasks({
+      ...{ runDirectory, stateDirectory, warn: callbacks.warn },
+      reserved: [...ownFiles, PACKAGE_ROOT],
+      validate: (spec, inView) => this.validateCandidates(spec, inView),
+    });
     this.traces = new RunTraces(join(stateDirectory, "trace"), callbacks.warn);
     this.processes = new ProcessWatch(callbacks.processGone);
     this.addresses = new AddressWatch({
@@ -159,6 +171,11 @@ export class Executor {
   }
 
   /** Never rejects. */
+  runFileTask(task: FileTask): Promise<FileTaskResult> {
+    return this.files.run(task);
+  }
+
+  /** Never rejects. */
   runFenceAgent(spec: FenceAgentSpec): Promise<FenceAgentResult> {
     return runFenceAgent(spec);
   }
@@ -179,6 +196,19 @@ export class Executor {
     this.addresses.close();
     this.systemd.close();
     terminateRunningAgents();
+  }
+
+  /** Resolves with the reason if the resource rejects the files. A node without the agent cannot run it anyway. */
+  private async validateCandidates(spec: OperationSpec, inView: InView): Promise<string | undefined> {
+    const { agent, timeoutMs } = spec;
+    if (agent.class === "ocf" && !isInstalled(agent)) return undefined;
+    const metadata = agent.class === "ocf" ? await this.restartParameters.metadata(agent) : undefined;
+    const operation = validationOperation(spec, metadata);
+    if (!operation) return undefined;
+    const result = await this.runOcfAgent(operation, inView);
+    const { rc } = toOutcome(result);
+    if (rc === OcfRc.ok || rc === OcfRc.degraded) return undefined;
+    return exitReason(result, timeoutMs) || `${operation.operation} failed with exit code ${rc}`;
   }
 
   private prepareDirectories(): void {
@@ -242,17 +272,21 @@ export class Executor {
     }
   }
 
-  private async runOcfAgent(spec: OperationRun): Promise<AgentResult> {
+  private async runOcfAgent(spec: OperationRun, inView: InView = (run) => run): Promise<AgentResult> {
     const path = ocfAgentPath(spec.agent);
     if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} is not a valid agent name`);
     if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} is not a valid resource id`);
     this.prepareDirectories();
-    const environment = ocfEnvironment(spec, { ...this.directories, sbin: this.sbin.path() });
+    const environment = ocfEnvironment(
+      spec,
+      { ...this.directories, sbin: this.sbin.path() },
+      this.files.pathsOf(spec.resource),
+    );
     if (!environment.ok) return notRun(environment.reason);
     this.tools?.ensureListening();
     const { timeoutMs, operation } = spec;
     const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs };
-    const result = await this.traces.run(run, spec);
+    const result = await this.traces.run(inView(run), spec);
     const handoverData = this.handoverFiles.readIfChanged(spec.resource);
     if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
     return result.kind === "not-run" && result.code === "ENOENT"

@@ -31,7 +31,12 @@ export type Environment =
   | { readonly ok: true; readonly variables: Readonly<Record<string, string>> }
   | { readonly ok: false; readonly reason: string };
 
-export function ocfEnvironment(spec: OperationSpec, directories: AgentDirectories): Environment {
+/** `managedFiles` become QUORATE_MANAGED_FILES, one path per line: the cluster reloads the resource when they change. */
+export function ocfEnvironment(
+  spec: OperationSpec,
+  directories: AgentDirectories,
+  managedFiles: readonly string[] = [],
+): Environment {
   const invalid = Object.entries(spec.params).find(([name, value]) => !PARAMETER.test(name) || value.includes("\0"));
   if (invalid)
     return {
@@ -41,7 +46,8 @@ export function ocfEnvironment(spec: OperationSpec, directories: AgentDirectorie
   const params = Object.entries(spec.params).map(([name, value]) => {
     return [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const;
   });
-  return { ok: true, variables: { ...Object.fromEntries(params), ...standardVariables(spec, directories) } };
+  const files = managedFiles.length > 0 && { QUORATE_MANAGED_FILES: managedFiles.join("\n") };
+  return { ok: true, variables: { ...Object.fromEntries(params), ...standardVariables(spec, directories), ...files } };
 }
 
 export function watchFile(resource: string, directories: Pick<AgentDirectories, "watch">): string {

@@ -39,6 +39,7 @@ import { type ClusterState, confirmationRequest, type Request, type Response } f
 import { configurationElement } from "../../formats/cib-xml/printer.js";
 import { readConfigurationElement } from "../../formats/cib-xml/reader.js";
 import { childOf, element, type XmlElement } from "../../formats/xml/element.js";
+import { checkFileRequest, withoutFileHashes } from "./file-access.js";
 import type { Caller } from "./peer-credentials.js";
 import { withWrittenMatches } from "./written-permissions.js";
 
@@ -65,6 +66,8 @@ export class AccessControl {
     const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
+    const fileRefusal = checkFileRequest(caller, request, () => this.state().revision);
+    if (fileRefusal) return fileRefusal;
     if (
       request.kind === "replace-configuration" &&
       isRedacted(request.configuration) &&
@@ -112,7 +115,7 @@ export class AccessControl {
     const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
-    const response = withoutStashedValues(unfiltered, this.state().revision);
+    const response = withoutStashedValues(withoutFileHashes(caller, unfiltered), this.state().revision);
     if (!permissions || (canWriteCib(permissions) && canReadAll(permissions))) return response;
     if (accessAt(permissions, "cib", "status") === "deny") return denied(name, "see the status", "read status");
     if (response.kind === "journal" && this.hiddenResourceIds(name, permissions).size > 0)

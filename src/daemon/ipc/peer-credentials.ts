@@ -28,6 +28,10 @@ export interface Caller {
   readonly isAuthenticated: boolean;
 }
 
+export function isRoot({ name, isAuthenticated }: Caller): boolean {
+  return isAuthenticated && name === "root";
+}
+
 export class ClientAuthenticator {
   private constructor(private readonly directories: readonly string[]) {}
 

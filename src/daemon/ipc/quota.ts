@@ -1,7 +1,7 @@
 /** Limits on what one user's connections may consume together. SECURITY.md lists them. */
 import { MAX_FRAME_BYTES } from "../../wire/framing.js";
 import type { JobOwner, UserQueue } from "./fair-queue.js";
-import type { Caller } from "./peer-credentials.js";
+import { type Caller, isRoot } from "./peer-credentials.js";
 
 const MIB = 1024 * 1024;
 
@@ -23,7 +23,7 @@ const ROOT: Limits = { connections: 256, frameBytes: MAX_FRAME_BYTES, bufferedBy
 export function limitsFor(readOnly: boolean, caller: Caller | undefined): Limits {
   if (!caller) return BEFORE_HELLO;
   if (readOnly) return READER;
-  return caller.isAuthenticated && caller.name === "root" ? ROOT : ADMINISTRATOR;
+  return isRoot(caller) ? ROOT : ADMINISTRATOR;
 }
 
 /** Clients that cannot prove their name share one quota per socket, whatever name they claim. */

@@ -34,6 +34,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     runOperation: () => Promise.reject(new Error("unexpected operation")),
     probeNetwork: () => new Promise(() => undefined),
     checkReadiness: () => new Promise(() => undefined),
+    runFileTask: async () => ({}),
     runFenceAgent: () => Promise.reject(new Error("unexpected fence agent run")),
     runScheduler: (job) => Promise.resolve(runSchedulerJob(job)),
     reply: noop,

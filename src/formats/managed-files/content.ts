@@ -1,0 +1,42 @@
+/** What the content of a managed file says about itself: its hash, private keys and certificates (RFC 7468). */
+import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
+import type { FileData } from "../../core/cib/managed-files.js";
+
+const PRIVATE_KEY_HEADER = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----/;
+const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
+const DER_SEQUENCE = 0x30;
+
+/** SHA-256, in hexadecimal. */
+export function contentHash(content: Buffer): string {
+  return createHash("sha256").update(content).digest("hex");
+}
+
+export function toFileData(content: Buffer): FileData {
+  const expiries = [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => expiryOf(pem));
+  const data = { content: content.toString("base64"), hash: contentHash(content) };
+  // The server's certificate comes first. A chain may include an expired cross-signed root that no client needs.
+  return expiries[0] === undefined ? data : { ...data, expires: expiries[0] };
+}
+
+/** Recognizes PEM anywhere in the content, and an unencrypted key in DER. */
+export function containsPrivateKey(content: Buffer): boolean {
+  if (PRIVATE_KEY_HEADER.test(content.toString("latin1"))) return true;
+  return content[0] === DER_SEQUENCE && (["pkcs8", "pkcs1", "sec1"] as const).some((type) => isDerKey(content, type));
+}
+
+function isDerKey(key: Buffer, type: "pkcs8" | "pkcs1" | "sec1"): boolean {
+  try {
+    return createPrivateKey({ key, format: "der", type }).type === "private";
+  } catch {
+    return false;
+  }
+}
+
+function expiryOf(pem: string): number[] {
+  try {
+    return [Date.parse(new X509Certificate(pem).validTo)].filter(Number.isFinite);
+  } catch {
+    // The resource's validation reports a certificate that it cannot use.
+    return [];
+  }
+}
