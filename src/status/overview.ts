@@ -7,7 +7,7 @@
 import { formatVersion } from "../core/cib/revision.js";
 import { clusterName } from "./cluster-name.js";
 import type { StatusModel } from "./model.js";
-import { backendRows } from "./overview/backend-rows.js";
+import { backendRows, serverRows } from "./overview/backend-rows.js";
 import { simulateNodeLosses } from "./overview/node-loss.js";
 import { linkRows, nodeRows } from "./overview/node-rows.js";
 import { resourceRows } from "./overview/resource-rows.js";
@@ -35,5 +35,6 @@ export function buildOverview(model: StatusModel): Overview {
     links: linkRows(model),
     resources,
     backends,
+    servers: serverRows(model),
   };
 }

@@ -1,4 +1,5 @@
 /** The data of the overview (status/overview.ts). */
+import type { BackendServer } from "../backends.js";
 import type { HealthProblem } from "../health.js";
 
 /** `quiet` is a state that needs no attention and is not active either, such as a disabled resource. */
@@ -26,6 +27,8 @@ export interface Overview {
   /** In configuration order. The members of a group follow it. */
   readonly resources: readonly ResourceRow[];
   readonly backends: readonly BackendRow[];
+  /** The servers of HAProxy's backends. Other proxies report only `backends`. */
+  readonly servers: readonly ServerRow[];
 }
 
 export interface Verdict {
@@ -111,4 +114,9 @@ export interface BackendRow {
   readonly total: number;
   /** For example `2/3 up`. */
   readonly state: Label;
+}
+
+export interface ServerRow extends BackendServer {
+  /** Combines `state` and `health`, for example `up`, `DOWN`, `down on lb2`, `draining` or `disabled`. */
+  readonly status: Label;
 }
