@@ -50,6 +50,7 @@ const COMMANDS = {
   "executor-worker": { module: "dist/src/daemon/executor/executor-worker.js", name: "runExecutorWorker" },
   "tool-server": { module: "dist/src/cli/tools/tool-server.js", name: "serveTools" },
   "vip-handover": { module: "dist/src/daemon/handover/main.js", name: "vipHandover" },
+  "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
   "web-analysis": { module: "dist/src/web/analysis-worker.js", name: "runAnalysisWorker" },
@@ -69,9 +70,10 @@ async function runCommand(command, args = process.argv.slice(2)) {
 /** The path of the command's bundle, or undefined if there is none or one of its inputs is newer. */
 function currentBundle(command) {
   const manifest = join(BUNDLES, `${command}.json`);
-  const bundle = join(BUNDLES, `${command}.cjs`);
-  if (!existsSync(manifest) || !existsSync(bundle)) return undefined;
-  const { made, inputs } = JSON.parse(readFileSync(manifest, "utf8"));
+  if (!existsSync(manifest)) return undefined;
+  const { file, made, inputs } = JSON.parse(readFileSync(manifest, "utf8"));
+  const bundle = `${BUNDLES}/${file}`;
+  if (!existsSync(bundle)) return undefined;
   return inputs.every((input) => modificationTime(`${ROOT}/${input}`) <= made) ? bundle : undefined;
 }
 

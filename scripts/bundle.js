@@ -1,42 +1,55 @@
 /**
  * Bundles tsc's output into the files that bin/command.js loads. Usage: node scripts/bundle.js
  *
- * For each command, dist/bundles gets COMMAND.cjs and a manifest, COMMAND.json, with its inputs and build time. Bundles
- * are not minified, so stack traces are readable without a source map.
+ * For each command, dist/bundles gets a manifest, COMMAND.json, with its bundle, inputs and build time. The packages
+ * ship only that directory, so bundles must not load anything from node_modules or dist/src. They are not minified, so
+ * stack traces are readable without a source map.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { build } from "esbuild";
 import { BUNDLES, COMMANDS, currentBundle, ROOT } from "../bin/command.js";
 
-/** The programs whose start-up time matters. The others start from their modules. */
-const BUNDLED = [
-  "quorated",
-  "executor-worker",
-  "tool-server",
-  "vip-handover",
-  "ipc-worker",
-  "store-worker",
-  "crm",
-  "crm_mon",
-  "quorate-web",
-  "web-analysis",
-  "stonith_admin",
-  "crm_simulate",
-  "crm_attribute",
-  "crm_master",
-  "attrd_updater",
-  "crm_node",
-  "crm_failcount",
-  "crm_resource",
-  "cibadmin",
-  "pacemakerd",
-  "corosync-cfgtool",
-  "corosync-quorumtool",
-];
+/** Rarely used programs share one bundle, which starts a little slower but keeps the build and the package small. */
+const SHARED_BUNDLE = "tools";
+const SHARING = Object.keys(COMMANDS).filter((command) =>
+  /^(crm_(standby|error|verify|diff|ticket|rule|shadow|report)|crmadmin|cibsecret|iso8601|corosync-cmapctl|pacemaker-.*)$/.test(
+    command,
+  ),
+);
 
-/** blessed and pino load files by computed names. dbus-native is large, and only systemd resources need it. */
-const NOT_BUNDLED = ["blessed", "pino", "dbus-native"];
+/** Programs with the same module share a bundle too. */
+function bundleName(command) {
+  if (SHARING.includes(command)) return SHARED_BUNDLE;
+  return Object.keys(COMMANDS).find((other) => COMMANDS[other].module === COMMANDS[command].module);
+}
+
+const sharedEntry = {
+  name: "the entry point of the shared bundle",
+  setup({ onLoad, onResolve }) {
+    const exports = SHARING.map((each) => `export { ${COMMANDS[each].name} } from "./${COMMANDS[each].module}";`);
+    onResolve({ filter: /^shared:/ }, () => ({ path: SHARED_BUNDLE, namespace: "shared" }));
+    onLoad({ filter: /./, namespace: "shared" }, () => ({ contents: exports.join("\n"), resolveDir: ROOT }));
+  },
+};
+
+/** Optional dependencies of our libraries, for features that Quorate does not use. Everything else must be bundled. */
+const NOT_BUNDLED = ["term.js", "pty.js"];
+
+/** blessed's description of xterm, which it uses if the system has none for the terminal. */
+const TERMINAL_FILES = ["xterm", "xterm.termcap"];
+
+/** blessed loads its widgets by computed names, which esbuild resolves only with an extension. */
+const blessedFiles = {
+  name: "blessed's widgets and terminal descriptions",
+  setup({ onLoad }) {
+    onLoad({ filter: /\/blessed\/lib\/(widget|tput)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8")
+        .replace("'./widgets/' + file", "'./widgets/' + file + '.js'")
+        .replaceAll("'/../usr/", "'/"),
+    }));
+  },
+};
 
 /** Commander needs child_process only for external subcommands, which Quorate does not use. Omitting it saves 4 ms. */
 const omitChildProcess = {
@@ -64,8 +77,8 @@ const moduleUrls = {
 const lazyRe2 = {
   name: "re2js on first use",
   setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^re2js$/ }, ({ path, namespace }) =>
-      namespace === "lazy" ? { path, external: true } : { path, namespace: "lazy" },
+    onResolve({ filter: /^re2js$/ }, ({ path, namespace, kind }) =>
+      namespace === "lazy" || kind === "entry-point" ? undefined : { path, namespace: "lazy" },
     );
     onLoad({ filter: /./, namespace: "lazy" }, () => ({
       contents: 'export const RE2JS = { compile: (source) => require("re2js").RE2JS.compile(source) };',
@@ -83,6 +96,10 @@ const LIBRARIES = {
   "protobufjs/minimal.js": "protobuf",
   xpath: "xpath",
   "@xmldom/xmldom": "xmldom",
+  re2js: "re2js",
+  pino: "pino",
+  blessed: "blessed",
+  "dbus-native": "dbus",
 };
 
 const separateLibraries = {
@@ -98,15 +115,17 @@ const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
 const bundleInputs = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
-const written = outputFiles.flatMap(({ path, contents }) => {
-  const command = basename(path, ".js");
-  const inputs = [command, ...Object.values(LIBRARIES)].flatMap(bundleInputs);
-  writeAtomically(`${command}.cjs`, contents);
-  writeAtomically(`${command}.json`, JSON.stringify({ made, inputs: trackedInputs(inputs) }));
+const written = outputFiles.map(({ path, contents }) => writeAtomically(`${basename(path, ".js")}.cjs`, contents));
+for (const file of TERMINAL_FILES) {
+  written.push(writeAtomically(file, readFileSync(join(ROOT, "node_modules/blessed/usr", file))));
+}
+for (const command of Object.keys(COMMANDS)) {
+  const name = bundleName(command);
+  const inputs = trackedInputs([name, ...Object.values(LIBRARIES)].flatMap(bundleInputs));
+  written.push(writeAtomically(`${command}.json`, JSON.stringify({ file: `${name}.cjs`, made, inputs })));
   if (!currentBundle(command))
     console.error(`${command} will not use its bundle: some of its modules have a modification time in the future`);
-  return [`${command}.cjs`, `${command}.json`];
-});
+}
 for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
 
 function bundle() {
@@ -114,7 +133,8 @@ function bundle() {
     absWorkingDir: ROOT,
     entryPoints: Object.fromEntries([
       ...Object.entries(LIBRARIES).map(([specifier, name]) => [name, specifier]),
-      ...BUNDLED.map((command) => [command, COMMANDS[command].module]),
+      ...Object.entries(COMMANDS).map(([command, { module }]) => [bundleName(command), module]),
+      [SHARED_BUNDLE, "shared:"],
     ]),
     write: false,
     outdir: BUNDLES,
@@ -126,21 +146,22 @@ function bundle() {
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
     metafile: true,
-    plugins: [separateLibraries, lazyRe2, omitChildProcess, moduleUrls],
+    plugins: [sharedEntry, lazyRe2, separateLibraries, omitChildProcess, blessedFiles, moduleUrls],
     logLevel: "warning",
   });
 }
 
 /** The files whose mtimes reveal a stale bundle. npm's lock file stands in for packages, whose mtimes are fixed. */
 function trackedInputs(inputs) {
-  const own = inputs.filter((input) => !input.split("/").includes("node_modules") && !/^(none|lazy):/.test(input));
+  const own = inputs.filter((input) => !input.split("/").includes("node_modules") && !/^(none|lazy|shared):/.test(input));
   const packages = "node_modules/.package-lock.json";
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];
 }
 
-/** Commands may be starting during a build, and must never read a partial file. */
+/** Commands may be starting during a build, and must never read a partial file. Returns the name. */
 function writeAtomically(name, text) {
   const temporary = join(BUNDLES, `${name}.${process.pid}`);
   writeFileSync(temporary, text);
   renameSync(temporary, join(BUNDLES, name));
+  return name;
 }

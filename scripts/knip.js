@@ -8,7 +8,6 @@ export default {
     ...commands,
     "scripts/*.{js,cjs}",
     "{src,lab,test,scripts}/**/main.ts",
-    "src/daemon/scheduler/scheduler-thread.ts",
     "src/sim/fuzz/seed-worker.ts",
     "lab/programs/*.ts",
     "test/**/*.test.ts",

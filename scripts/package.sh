@@ -1,56 +1,85 @@
 #!/bin/bash
-# package.sh [DIRECTORY]: packages the last build as quorate_VERSION_all.deb in DIRECTORY (default: dist). Does not need
-# root. `npm run package` builds first.
+# package.sh [--deb] [--rpm] [--fast] [DIRECTORY]: packages the last build into DIRECTORY (default: dist), and prints
+# the path of each package. The default is --deb. --fast compresses less. Does not need root. `npm run package` builds
+# first.
 #
-# The programs go to /usr/lib/quorate, in the layout of this checkout, and are linked from /usr/sbin like Pacemaker's.
+# The packages contain the Node.js executable $QUORATE_NODE (default: the one in PATH), and have its architecture.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+fail() {
+  echo "package.sh: $*" >&2
+  exit 1
+}
+
+formats=() fast='' output=dist
+for argument; do
+  case $argument in
+    --deb | --rpm) formats+=("${argument#--}") ;;
+    --fast) fast=yes ;;
+    -*) fail "unknown option $argument; usage: package.sh [--deb] [--rpm] [--fast] [DIRECTORY]" ;;
+    *) output=$argument ;;
+  esac
+done
+[ -d "$output" ] || fail "$output is not a directory"
+output=$(realpath "$output")
 version=$(node -p 'require("./package.json").version')
-root=$(mktemp -d)
-trap 'rm -rf "$root"' EXIT
-home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate
-mkdir -p "$home" "$doc" "$root"/{DEBIAN,etc/quorate,etc/corosync/uidgid.d,usr/sbin,usr/lib/pacemaker,usr/lib/systemd/system,var/lib/quorate}
+node=$("${QUORATE_NODE:-node}" -p process.execPath)
+node_version=$("$node" -p process.versions.node)
+[ "${node_version%%.*}" -ge 20 ] || fail "$node is version $node_version, but Quorate needs Node.js 20 or newer"
+scripts/package/check-node.sh "$node"
 
-copy_programs() {
-  cp -a --parents package.json bin dist/{src,bundles} proto/generated resource-agents alert-agents node_modules/.package-lock.json "$home"
-  # Installed files do not change, so commands can skip the check for a stale bundle.
-  sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
-  production_packages | xargs cp -a --parents -t "$home"
-  # The simulator and the lab fence agent are for developers.
-  rm -rf "$home"/dist/src/sim "$home"/resource-agents/fence_lab "$home"/node_modules/*/.[a-z]*
-  remove_stale_output
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+umask 022
+
+# Prints the Debian packages, with minimum versions, of the libraries that Node.js needs.
+library_dependencies() {
+  touch "$work/debian/control"
+  (cd "$work" && dpkg-shlibdeps --warnings=0 -O debian/quorate/usr/lib/quorate/bin/node) | sed -n 's/^shlibs:Depends=//p'
 }
 
-# tsc never deletes the output of a source file that was moved or removed.
-remove_stale_output() {
-  find dist/src -name '*.js' | while read -r file; do
-    module=${file#dist/}
-    [ -e "${module%.js}.ts" ] || rm -f "$home/$file" "$home/$file.map"
+build_deb() {
+  command -v dpkg-shlibdeps >/dev/null || fail "dpkg-shlibdeps not found (as root: apt-get install dpkg-dev)"
+  local root=$work/debian/quorate architecture libraries file
+  architecture=$(dpkg --print-architecture)
+  file=$output/quorate_${version}_$architecture.deb
+  mkdir "$work/debian"
+  cp -al "$work/root" "$root"
+  install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
+  install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
+  libraries=$(library_dependencies)
+  (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2) >"$root/DEBIAN/md5sums"
+  sed -e "s/@VERSION@/$version/; s/@NODE@/$node_version/; s/@ARCHITECTURE@/$architecture/; s/@LIBRARIES@/$libraries/" \
+    -e "s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f 1)/" deploy/debian/control >"$root/DEBIAN/control"
+  dpkg-deb --root-owner-group ${fast:+-Zzstd -z1} --build "$root" "$file" >/dev/null
+  echo "$file"
+}
+
+# Lists the staged files, and the directories that belong to no other package.
+rpm_file_list() {
+  cd "$work/root"
+  find . -type d \( -path '*/quorate*' -o -path './etc/*' -o -name pacemaker \) -printf '%%dir "/%P"\n'
+  find . ! -type d \( -path '*/licenses/*' -printf '%%license ' -o -true \) -printf '"/%P"\n'
+}
+
+build_rpm() {
+  command -v rpmbuild >/dev/null || fail "rpmbuild not found (as root: apt-get install rpm, or dnf install rpm-build)"
+  local payload=w6.xzdio script
+  [ -z "$fast" ] || payload=w1.zstdio
+  (rpm_file_list) >"$work/files"
+  # deb-systemd-invoke is systemctl with Debian's policy for starting services. In a spec file, % begins a macro.
+  for script in postinst prerm postrm; do
+    sed '1d; s/deb-systemd-invoke/systemctl/; s/%/%%/g' "deploy/debian/$script" >"$work/$script"
   done
-  find "$home/dist" -type d -empty -delete
+  rpmbuild -bb --quiet --define "_topdir $work/rpm" --define "_rpmdir $work/rpm" --define "_dbpath $work/rpm/db" \
+    --define "work $work" --define "quorate_version $version" --define "node_version $node_version" \
+    --define "_binary_payload $payload" deploy/rpm/quorate.spec >&2
+  for file in "$work"/rpm/*/*.rpm; do
+    mv "$file" "$output"
+    echo "$output/${file##*/}"
+  done
 }
 
-production_packages() {
-  node -p 'Object.entries(require("./package-lock.json").packages).flatMap(([path, { dev }]) => (path && !dev ? path : [])).join("\n")'
-}
-
-link_commands() {
-  node -p 'Object.entries(require("./package.json").bin).flat().join("\n")' |
-    while read -r command && read -r file; do ln -s "../lib/quorate/$file" "$root/usr/sbin/$command"; done
-  for file in bin/pacemaker/*; do ln -s "../quorate/$file" "$root/usr/lib/pacemaker"; done
-}
-
-copy_programs
-link_commands
-cp systemd/*.{service,target} "$root/usr/lib/systemd/system"
-# postinst creates this copy of the programs.
-sed -i 's|^ExecStart=quorated|ExecStart=/usr/lib/quorate-runtime/current/bin/quorated.js|' "$root/usr/lib/systemd/system/quorated.service"
-install -D -t "$root/usr/lib/systemd/system-generators" systemd/quorate-generator
-cp -r README.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md NOTICE benchmarks docs examples deploy/debian/copyright "$doc"
-gzip -9n <CHANGELOG.md >"$doc/changelog.gz"
-sed "s/@VERSION@/$version/" deploy/debian/control >"$root/DEBIAN/control"
-install deploy/debian/{postinst,prerm,postrm} "$root/DEBIAN"
-chmod -R u=rwX,go=rX "$root"
-chmod 750 "$root/var/lib/quorate"
-dpkg-deb --root-owner-group --build "$root" "${1:-dist}/quorate_${version}_all.deb"
+scripts/package/stage.sh "$work/root" "$node"
+for format in "${formats[@]:-deb}"; do "build_$format"; done

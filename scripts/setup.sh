@@ -53,9 +53,13 @@ test_packages=(
   "php-cgi php-cgi"
   "ansible-core ansible-playbook"
   "openssh-server sshd"
+  "dpkg-dev dpkg-shlibdeps"
+  "lintian lintian"
+  "rpm rpmbuild"
+  "man-db man"
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
-systemd_packages=("debootstrap debootstrap")
+systemd_packages=("debootstrap debootstrap" "dpkg-dev dpkg-shlibdeps")
 peer_packages=(
   "pacemaker-cli-utils /usr/sbin/crm_simulate"
   "pacemaker pacemakerd"

@@ -2,7 +2,7 @@
 cluster:
   vars:
     ansible_user: root
-    quorate_package: ../../dist/quorate_0.1.0_all.deb
+    quorate_package: ../../dist/quorate_0.1.0_amd64.deb
     quorate_resources: "{{ inventory_dir }}/resources.yaml"
   hosts:
     lb1: { ansible_host: 192.0.2.11, quorate_id: 1 }

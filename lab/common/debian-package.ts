@@ -1,13 +1,10 @@
-/** Builds the Debian package from the latest build, for machines with a private root file system. */
-import { spawnSync } from "node:child_process";
+/** Builds the packages from the latest build, for machines with a private root file system. */
+import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runOrFail } from "./command.js";
 import { PROJECT } from "./project.js";
-
-/** Fast compression, because the package size does not matter here. */
-const FAST_COMPRESSION = { DPKG_DEB_COMPRESSOR_TYPE: "gzip", DPKG_DEB_COMPRESSOR_LEVEL: "1" };
 
 /** False for the root of a user namespace. */
 export function isRealRoot(): boolean {
@@ -16,15 +13,26 @@ export function isRealRoot(): boolean {
 
 /** Returns why the package cannot be installed in the lab, or false if it can. */
 export function whyPackageUnavailable(): string | false {
-  if (!isRealRoot()) return "installing packages requires root";
-  const nodejs = spawnSync("dpkg-query", ["--show", "nodejs"]);
-  return nodejs.status === 0 ? false : "Node.js is not installed as a Debian package";
+  return isRealRoot() ? whyNodejsUnsuitable() : "installing packages requires root";
+}
+
+/** Returns why the running Node.js cannot be put into a package, or false if it can. */
+export function whyNodejsUnsuitable(): string | false {
+  const { status, stderr } = spawnSync(join(PROJECT, "scripts/package/check-node.sh"), [process.execPath]);
+  return status === 0 ? false : stderr.toString().split("\n", 1).join();
+}
+
+/** Returns the path of an image, see scripts/debian-image.sh. Call it outside the lab, which cannot reach a mirror. */
+export function debianImage(kind: "systemd" | "minimal"): string {
+  const script = join(PROJECT, "scripts/debian-image.sh");
+  return execFileSync(script, [kind], { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
 }
 
 /** Returns the package's path. Each call uses a new directory, because test files run concurrently. */
-export async function makePackage(): Promise<string> {
+export async function makePackage(format: "deb" | "rpm" = "deb"): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
   process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const output = await runOrFail([join(PROJECT, "scripts/package.sh"), folder], { env: FAST_COMPRESSION });
-  return /in '(.*)'/.exec(output)?.[1] ?? "";
+  const env = { QUORATE_NODE: process.execPath };
+  const argv = [join(PROJECT, "scripts/package.sh"), "--fast", `--${format}`, folder];
+  return (await runOrFail(argv, { env, timeoutMs: 300_000 })).trim();
 }

@@ -7,6 +7,7 @@
  * retried. A connection that is closed between requests is replaced.
  */
 import { connect, type Socket } from "node:net";
+import { timerDelay } from "../../src/core/model/timer-delay.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { LoadResult } from "../measure/load.js";
 
@@ -94,7 +95,7 @@ function sendDueRequests(): void {
   const now = monotonicMs();
   result.lateMs = Math.max(result.lateMs, now - startMs - scheduledCount * periodMs);
   for (; startMs + scheduledCount * periodMs <= now; scheduledCount++) takeConnection().sendRequest();
-  setTimeout(sendDueRequests, startMs + scheduledCount * periodMs - monotonicMs());
+  setTimeout(sendDueRequests, timerDelay(startMs + scheduledCount * periodMs - monotonicMs()));
 }
 
 /** Returns the longest-idle connection, or opens a new one. */

@@ -7,6 +7,7 @@
  * delay.
  */
 import { connect } from "node:net";
+import { timerDelay } from "../../src/core/model/timer-delay.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { ProbeResult } from "../measure/probe-result.js";
 
@@ -18,7 +19,7 @@ let sent = 0;
 function sendDueRequests(): void {
   const now = monotonicMs();
   for (; startMs + sent * periodMs <= now; sent++) probe(startMs + sent * periodMs);
-  setTimeout(sendDueRequests, startMs + sent * periodMs - monotonicMs());
+  setTimeout(sendDueRequests, timerDelay(startMs + sent * periodMs - monotonicMs()));
 }
 
 function probe(dueMs: number): void {

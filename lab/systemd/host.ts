@@ -2,13 +2,12 @@
  * The systemd lab's prerequisites on the host: the base image, the package and a cgroup. They are prepared before the lab
  * is entered, because the lab cannot reach a mirror, and are passed to it in the environment.
  */
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { accessSync, constants, existsSync, mkdtempSync, readFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { LabError } from "../common/command.js";
-import { isRealRoot, makePackage } from "../common/debian-package.js";
-import { PROJECT } from "../common/project.js";
+import { debianImage, isRealRoot, makePackage, whyPackageUnavailable } from "../common/debian-package.js";
 
 const VARIABLE = "QUORATE_LAB_SYSTEMD";
 
@@ -34,6 +33,8 @@ export interface SystemdHost {
 export function whySystemdLabUnavailable(): string | undefined {
   if (!isRealRoot()) return "booting systemd requires root";
   if (!existsSync("/usr/sbin/debootstrap")) return "debootstrap not found (as root: apt-get install debootstrap)";
+  const packageProblem = whyPackageUnavailable();
+  if (packageProblem) return packageProblem;
   try {
     accessSync(ownCgroup(), constants.W_OK);
     return undefined;
@@ -44,8 +45,7 @@ export function whySystemdLabUnavailable(): string | undefined {
 
 /** Call before `runIsolated`. Creating the image takes a few minutes the first time. */
 export async function prepareSystemdLab(): Promise<void> {
-  const script = join(PROJECT, "scripts/systemd-image.sh");
-  const image = execFileSync(script, { encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] }).trim();
+  const image = debianImage("systemd");
   const host: SystemdHost = { image, packageFile: await makePackage(), cgroup: createTemporaryCgroup() };
   process.env[VARIABLE] = JSON.stringify(host);
   // Programs on the nodes inherit the environment, but do not have the host's files.

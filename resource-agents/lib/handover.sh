@@ -20,7 +20,7 @@ run_handover() {
   parse_centiseconds "$OCF_RESKEY_drain_timeout"
   handover_action=$1
   shift
-  handover_output=$(nice -n -10 node "$handover_launcher" vip-handover "$handover_action" "$handover_state" \
+  handover_output=$(nice -n -10 "$ocf_nodejs" "$handover_launcher" vip-handover "$handover_action" "$handover_state" \
     "$((cs * 10))" "$@")
   set -- "$?"
   [ "$1" = 0 ] || : "${handover_output:=moved without connection handover (plain move): node exited with code $1}"
@@ -50,7 +50,7 @@ pause_drainer() {
 resume_drainer() {
   [ -e "$handover_state" ] && drainer_gone || return 0
   # The delay leaves the processor to the rest of the move, for which clients are waiting.
-  setsid sh -c 'sleep 0.5; exec node "$@"' sh "$handover_launcher" vip-handover drain "$handover_state" \
+  setsid sh -c 'sleep 0.5; exec "$@"' sh "$ocf_nodejs" "$handover_launcher" vip-handover drain "$handover_state" \
     </dev/null >/dev/null 2>&1 &
   ! read_process "$!" || replace_file "$ocf_state_dir/vip-$ocf_instance.drainer" "$! $process_start" || kill "$!"
 }

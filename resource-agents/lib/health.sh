@@ -96,7 +96,7 @@ request_url() {
   if have_command curl; then
     response=$(curl -gs -m 1 -o /dev/null -w '%{http_code}' ${1:+--http1.1 -H "$1: $2"} "$OCF_RESKEY_url")
   else
-    response=$(node -e 'const [, url, name, value] = process.argv;
+    response=$("$ocf_nodejs" -e 'const [, url, name, value] = process.argv;
       setTimeout(() => process.exit(28), 1000);
       require(url.split(":")[0])
         .get(url, { headers: name ? { [name]: value } : {} }, (r) => { console.log(r.statusCode); process.exit() })
@@ -182,6 +182,7 @@ was_rejected() {
 check_certificates() {
   certificates=$(print_configuration "$1" | list_certificates)
   [ -n "$certificates" ] || return 0
-  expiry=$(printf '%s\n' "$certificates" | node "${self%/*}/lib/certificate-expiry.mjs" "$CERTIFICATE_WARNING_DAYS")
+  expiry=$(printf '%s\n' "$certificates" |
+    "$ocf_nodejs" "${self%/*}/lib/certificate-expiry.mjs" "$CERTIFICATE_WARNING_DAYS")
   [ -z "$expiry" ] || add_warning "$expiry"
 }

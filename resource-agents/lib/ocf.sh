@@ -41,6 +41,10 @@ OCF_DEGRADED=190
 newline='
 '
 
+# Use this instead of `node`. The packages carry their own Node.js, and only a checkout takes it from PATH.
+ocf_nodejs=${self%/*}/../bin/node
+[ -x "$ocf_nodejs" ] || ocf_nodejs=node
+
 ocf_instance=${OCF_RESOURCE_INSTANCE:-default}
 ocf_state_dir=${HA_RSCTMP:-/run/quorate/agents}
 

@@ -9,9 +9,6 @@ import { globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
-/** `crm` has its own page, and tickets are not supported. */
-const OMITTED_PROGRAMS = ["crm", "crm_ticket"];
-
 export async function crmPage(): Promise<string[]> {
   const levels = Object.entries(SUPPORTED_LEVELS);
   const blocks = [
@@ -65,7 +62,7 @@ async function unsupportedCommandList(): Promise<string> {
 export function programsPage(): string[] {
   const manifest: { bin: Record<string, string> } = JSON.parse(readFileSync("package.json", "utf8"));
   const programs = Object.keys(manifest.bin)
-    .filter((name) => !OMITTED_PROGRAMS.includes(name))
+    .filter((name) => name !== "crm")
     .sort();
   return [
     "# Programs",

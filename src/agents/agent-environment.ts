@@ -22,8 +22,11 @@ export function agentEnvironment(agent: AgentName, instance: string): Record<str
   };
 }
 
-/** The tools need `node`. Adds the directory of the running Node.js if it is not on the standard path. */
+/**
+ * In a checkout, the tools need `node`: adds the directory of the running Node.js if it is not on the standard path. A
+ * package's own Node.js is never added, so that it cannot become the runtime of a user's service.
+ */
 function nodejsDirectory(): readonly string[] {
   const directory = dirname(process.execPath);
-  return SEARCH_PATH.split(":").includes(directory) ? [] : [directory];
+  return directory === dirname(AGENT_TOOLS) || SEARCH_PATH.split(":").includes(directory) ? [] : [directory];
 }

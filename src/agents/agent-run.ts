@@ -3,6 +3,7 @@
  * whole process group is killed. Cluster operations use daemon/executor instead.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { timerDelay } from "../core/model/timer-delay.js";
 import { trySpawn } from "./try-spawn.js";
 
 export interface AgentRun {
@@ -42,7 +43,7 @@ export function runAgent({ path, args, env, timeLimitMs }: AgentRun): Promise<Ru
       if (size > MAX_OUTPUT_BYTES) abort("the agent printed more than 1 MiB");
       else chunks.push(chunk);
     };
-    const timer = setTimeout(() => abort(`the agent did not finish within ${timeLimitMs} ms`), timeLimitMs);
+    const timer = setTimeout(() => abort(`the agent did not finish within ${timeLimitMs} ms`), timerDelay(timeLimitMs));
     child.stdout.on("data", collect(output));
     child.stderr.on("data", collect(errors));
     child.once("error", (error) => finish({ kind: "failed", reason: `cannot run the agent: ${error.message}` }));

@@ -7,6 +7,7 @@
  * The client proves its user by creating a directory whose owner the daemon checks (daemon/ipc/peer-credentials.ts).
  */
 import { randomUUID } from "node:crypto";
+import { timerDelay } from "../core/model/timer-delay.js";
 import { mkdirSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { userInfo } from "node:os";
@@ -86,7 +87,7 @@ export class ClusterClient {
     if (timeoutMs === undefined) return response;
     const timer = setTimeout(
       () => this.disconnect(`the daemon at ${this.path} did not respond within ${timeoutMs} ms`),
-      timeoutMs,
+      timerDelay(timeoutMs),
     );
     return response.finally(() => clearTimeout(timer));
   }

@@ -8,6 +8,7 @@
  * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
+import { timerDelay } from "../core/model/timer-delay.js";
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
@@ -49,8 +50,6 @@ import { isSliceUsedUp, startSlice } from "./time-slice.js";
 /** The monotonic clock of the node, and so of the deadlines in its effects. */
 export const clock = new SteadyClock();
 
-/** Longer delays make setTimeout fire immediately. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Executes the node's effects. */
 export interface EffectHost {
@@ -191,7 +190,7 @@ export class Loop {
     this.timer = undefined;
     this.timerDeadline = deadline;
     if (deadline === Number.POSITIVE_INFINITY) return;
-    const delay = Math.min(Math.max(0, Math.ceil(deadline - clock.now())), MAX_TIMER_MS);
+    const delay = timerDelay(Math.ceil(deadline - clock.now()));
     this.timer = setTimeout(() => {
       this.timer = undefined;
       this.input({ kind: "time" });

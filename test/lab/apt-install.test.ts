@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { whyPackageUnavailable } from "../../lab/common/debian-package.js";
+import { isRealRoot } from "../../lab/common/debian-package.js";
 import { PROJECT } from "../../lab/common/project.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
@@ -41,7 +41,7 @@ await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
   test("apt-install.sh neither enables nor starts new services, and leaves existing ones enabled", {
-    skip: whyPackageUnavailable(),
+    skip: !isRealRoot() && "installing packages requires root",
   }, async () => {
     const machine = lab().addMachine("lb1", "node");
     machine.boot = () => mountPrivateRoot(machine);

@@ -1,12 +1,11 @@
-/** Installs, runs, upgrades, removes and purges the Debian package, on a copy of this host and on a fresh Debian. */
+/** Installs, runs, upgrades and removes the packages. The systemd lab installs the Debian package on Debian 13. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { makePackage, whyPackageUnavailable } from "../../lab/common/debian-package.js";
+import { debianImage, makePackage, whyPackageUnavailable } from "../../lab/common/debian-package.js";
 import { insideLab } from "../../lab/namespaces/isolation.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
-import { makeFreshDebian } from "./support/fresh-debian.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** A mock systemctl that logs its arguments, reports every unit as active, and can start the daemon. */
@@ -23,32 +22,81 @@ const LIST_FILES = "find /etc /opt /usr ! -name '*-'; ls -d /var/lib/*";
 const CHECK_UNITS =
   "! command -v systemd-analyze >/dev/null || systemd-analyze verify /usr/lib/systemd/system/quorate*.service 2>&1";
 
+/** Runs every program, which loads its bundle, and looks up its man page and its completion. */
+const CHECK_PROGRAMS = `
+for program in $(find /usr/sbin/ -lname '../lib/quorate/*' -printf '%f '); do
+  "$program" --help >/dev/null
+  ls "/usr/share/man/man8/$program.8.gz" "/usr/share/bash-completion/completions/$program"
+done
+/usr/lib/pacemaker/pacemaker-fenced metadata`;
+/** Prints the bash completions of the command line in $0. $1 and $2 are the last two words as bash splits them. */
+const COMPLETE = `
+program=\${0%% *} COMP_LINE=$0 COMP_POINT=\${#0}
+. "/usr/share/bash-completion/completions/$program"
+"_quorate_$program" "$program" "$2" "$1"
+echo "\${COMPREPLY[@]}"`;
+
+interface PackageManager {
+  readonly format: "deb" | "rpm";
+  readonly install: string;
+  readonly upgrade: string;
+  readonly remove: string;
+  readonly purge: string;
+}
+
+const APT: PackageManager = {
+  format: "deb",
+  install: "apt-get install -qy --no-install-recommends /tmp/quorate.deb",
+  upgrade: "dpkg --install /tmp/quorate.deb",
+  remove: "apt-get remove -qy quorate",
+  purge: "dpkg --purge quorate",
+};
+
+/** On Debian, rpm knows of no installed packages, so it cannot check dependencies. It has no purge. */
+const RPM_OPTIONS = "--force-debian --nodeps --dbpath /tmp/rpmdb";
+const RPM: PackageManager = {
+  format: "rpm",
+  install: `rpm ${RPM_OPTIONS} --install /tmp/quorate.rpm`,
+  upgrade: `rpm ${RPM_OPTIONS} --reinstall /tmp/quorate.rpm`,
+  remove: `rpm ${RPM_OPTIONS} --erase quorate`,
+  purge: "rm -r /etc/quorate /var/lib/quorate",
+};
+
 const skip = whyPackageUnavailable();
-const skipFresh = skip || (!process.env.TEST_DEBOOTSTRAP && "optional: TEST_DEBOOTSTRAP=1 downloads a minimal Debian");
-if (!insideLab() && !skipFresh) process.env.FRESH_DEBIAN = makeFreshDebian();
+if (!insideLab() && !skip) process.env.MINIMAL_DEBIAN = debianImage("minimal");
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("the package installs, works, is upgraded, and leaves nothing when it is purged", { skip }, async () => {
-    await testLifecycle(lab().addMachine("lb1", "node"), "/");
+  async function boot(name: string, baseTree: string): Promise<Machine> {
+    const machine = lab().addMachine(name, "node");
+    machine.boot = () => mountPrivateRoot(machine, baseTree);
+    await machine.powerOn();
+    return machine;
+  }
+
+  test("on a minimal Debian 12, the package works, is upgraded, and leaves nothing when purged", { skip }, async () => {
+    const machine = await boot("minimal1", process.env.MINIMAL_DEBIAN ?? "");
+    await machine.runOrFail(["sh", "-ec", "! test -e /usr/bin/node"]);
+    await testLifecycle(machine, APT);
   });
 
-  test("the package also works on a fresh Debian", { skip: skipFresh }, async () => {
-    await testLifecycle(lab().addMachine("fresh1", "node"), process.env.FRESH_DEBIAN ?? "");
+  test("on a copy of this host, the RPM does the same and ignores the node in PATH", { skip }, async () => {
+    const machine = await boot("lb1", "/");
+    await machine.runOrFail(["sh", "-ec", "dpkg --purge --force-depends corosync crmsh pacemaker pacemaker-cli-utils"]);
+    await machine.runOrFail(["ln", "-sf", "/bin/false", process.execPath]);
+    await testLifecycle(machine, RPM);
   });
 });
 
-async function testLifecycle(machine: Machine, baseTree: string): Promise<void> {
-  const sh = (script: string, input = "") => machine.runOrFail(["sh", "-ec", script], { input });
-  machine.boot = () => mountPrivateRoot(machine, baseTree);
-  await machine.powerOn();
-  await copyPackage(machine);
+async function testLifecycle(machine: Machine, manager: PackageManager): Promise<void> {
+  const sh = (script: string, input = "") => machine.runOrFail(["sh", "-ec", script], { input, timeoutMs: 300_000 });
+  await copyPackage(machine, manager.format);
 
   const before = await sh(LIST_FILES);
-  await sh("apt-get install -qy --no-install-recommends /tmp/quorate.deb");
+  await sh(manager.install);
   assert.match(await sh("crm --version"), /^crm \d+\.\d+\.\d+/);
-  assert.match(await sh("ls /usr/lib/quorate/dist/bundles"), /^crm\.cjs$/m, "the command bundles are installed");
+  assert.match(await sh(CHECK_PROGRAMS), /quorate-witness\.8\.gz/);
   assert.equal(await sh(CHECK_UNITS), "");
   assert.equal(await runningDaemon(machine), "", "the daemon does not start without a configuration");
 
@@ -61,22 +109,26 @@ async function testLifecycle(machine: Machine, baseTree: string): Promise<void> 
   await sh("crm cluster start");
   const daemon = await runningDaemon(machine);
   assert.notEqual(daemon, "");
+  await sh("crm --wait configure primitive site ocf:quorate:Dummy");
+  assert.match(await sh("crm_resource --locate --resource site"), new RegExp(machine.name));
+  await testCompletion(machine);
 
   await sh(
     "mkdir -p /run/systemd/system; cat >/usr/local/bin/systemctl; chmod 755 /usr/local/bin/systemctl",
     SYSTEMCTL,
   );
-  await sh("PATH=/usr/local/bin:$PATH dpkg --install /tmp/quorate.deb");
+  await sh(`PATH=/usr/local/bin:$PATH ${manager.upgrade}`);
   const calls = (await sh("cat /run/systemctl.log; rm -r /run/systemd /usr/local/bin/systemctl")).trim().split("\n");
   assert.ok(calls.includes("start quorated.service"), calls.join("; "));
   assert.ok(!calls.some((line) => /kill|stop/.test(line)), calls.join("; "));
   assert.match(await sh("cat /run/quorate/quorated.log"), /exiting: announced restart/);
   assert.notEqual(await runningDaemon(machine), daemon);
+  assert.match(await sh("readlink /proc/$(pgrep -of 'bin/[q]uorated')/exe"), /^\/usr\/lib\/quorate-runtime\//);
 
-  await sh("apt-get remove -qy quorate");
+  await sh(manager.remove);
   assert.equal(await runningDaemon(machine), "");
   await sh("test -s /etc/quorate/key && test -d /var/lib/quorate");
-  await sh("dpkg --purge quorate");
+  await sh(manager.purge);
   const originalFiles = new Set(before.split("\n"));
   assert.deepEqual(
     (await sh(LIST_FILES)).split("\n").filter((file) => !originalFiles.has(file)),
@@ -84,10 +136,20 @@ async function testLifecycle(machine: Machine, baseTree: string): Promise<void> 
   );
 }
 
+async function testCompletion(machine: Machine): Promise<void> {
+  const complete = async (line: string, previous: string, current: string) =>
+    (await machine.runOrFail(["bash", "-c", COMPLETE, line, previous, current])).trim();
+  assert.equal(await complete("crm --wait resource stop s", "stop", "s"), "site");
+  assert.equal(await complete("crm configure primitive a ocf:quorate:hap", ":", "hap"), "haproxy");
+  assert.equal(await complete("crm --vers", "crm", "--vers"), "--version");
+  assert.equal(await complete("crm_mon --one", "crm_mon", "--one"), "--one-shot");
+  assert.equal(await complete("crm_resource -r ", "-r", ""), "site");
+}
+
 /** Copies the package through standard input, because the machine has its own root file system. */
-async function copyPackage(machine: Machine): Promise<void> {
-  const file = await makePackage();
-  await machine.runOrFail(["sh", "-ec", "base64 -d >/tmp/quorate.deb"], { input: readFileSync(file, "base64") });
+async function copyPackage(machine: Machine, format: PackageManager["format"]): Promise<void> {
+  const file = await makePackage(format);
+  await machine.runOrFail(["sh", "-ec", `base64 -d >/tmp/quorate.${format}`], { input: readFileSync(file, "base64") });
 }
 
 async function runningDaemon(machine: Machine): Promise<string> {

@@ -1,7 +1,8 @@
 /** The test runner behind scripts/test.sh: `main.js fast|full [FILE...]`. Exits with 1 unless the run succeeded. */
 import { setMaxListeners } from "node:events";
-import { availableParallelism } from "node:os";
-import { relative, resolve } from "node:path";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { availableParallelism, tmpdir } from "node:os";
+import { join, relative, resolve } from "node:path";
 import { run } from "node:test";
 import { Argument } from "commander";
 import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
@@ -19,6 +20,11 @@ parseOrExit((args) => command.parse(args, { from: "user" }));
 const [suite, named] = command.processedArgs as ["fast" | "full", string[]];
 const files = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
 const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
+
+// Collects the warnings of every Node.js process that inherits the environment, including daemons and commands.
+const warningsDirectory = mkdtempSync(join(tmpdir(), "quorate-warnings-"));
+const warningsFile = join(warningsDirectory, "warnings.log");
+process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ""} --trace-warnings --redirect-warnings="${warningsFile}"`;
 
 const interruption = new AbortController();
 setMaxListeners(Number.POSITIVE_INFINITY, interruption.signal);
@@ -42,5 +48,7 @@ await runFiles(
 );
 await runFiles("lab test files", files.filter(isLabTest), CONCURRENT_LABS);
 if (interruption.signal.aborted) console.log("Interrupted: the counts are incomplete");
+report.addWarnings(readFileSync(warningsFile, { encoding: "utf8", flag: "a+" }));
+rmSync(warningsDirectory, { recursive: true });
 report.printSummary(performance.now());
 process.exitCode = report.succeeded && !interruption.signal.aborted ? 0 : 1;

@@ -9,10 +9,13 @@ const EXPECTED_SKIPS = [
   /^real-time scheduling is not permitted/,
   /^loop devices need/,
   /^other users cannot run this checkout/,
-  /^Node\.js is not installed as a Debian package/,
+  /^this Node\.js cannot be packaged/,
   ...(process.arch === "x64" ? [] : [/user-mode-linux/]),
   ...(process.getuid?.() === 0 ? [] : [/\broot\b/]),
 ];
+
+/** Only tests use mock timers. */
+const EXPECTED_WARNING = /^ExperimentalWarning: The MockTimers API/;
 
 const SLOWEST_FILES = 5;
 const MAX_DETAIL_LINES = 60;
@@ -46,6 +49,16 @@ export class Report {
     if (type === "test:fail") this.addError(data, data.details.error);
     else if (data.skip !== undefined) this.addSkip(data);
     else if (data.details.type !== "suite") this.passed++;
+  }
+
+  /** Fails the run if Node.js has warned. `log` is the content of the file given to `--redirect-warnings`. */
+  addWarnings(log: string): void {
+    const warnings = log.split(/^(?=\(node:\d+\) )/m).map((text) => text.replace(/^\S+ /, "").trim());
+    for (const warning of new Set(warnings)) {
+      if (warning === "" || EXPECTED_WARNING.test(warning)) continue;
+      this.failures.push(`process warning: ${warning.split("\n")[0]}`);
+      this.print(`FAIL process warning: ${warning}`);
+    }
   }
 
   printSummary(elapsedMs: number): void {

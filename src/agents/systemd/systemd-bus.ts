@@ -5,6 +5,7 @@
  * BusFailure by its deadline (in `performance.now` time). `DBUS_SYSTEM_BUS_ADDRESS` selects another bus.
  */
 import type { Message, MessageBus } from "dbus-native";
+import { timerDelay } from "../../core/model/timer-delay.js";
 
 const SYSTEM_BUS = "unix:path=/var/run/dbus/system_bus_socket";
 const SYSTEMD = "org.freedesktop.systemd1";
@@ -16,7 +17,6 @@ const SIGNAL = 4;
 const NO_AUTO_START = 2;
 /** Generous: connecting to a healthy bus takes about a millisecond. */
 const CONNECT_TIMEOUT_MS = 5000;
-const MAX_TIMER_MS = 2 ** 31 - 1;
 /** The properties of one unit take some tens of kilobytes. */
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
@@ -128,7 +128,7 @@ async function subscribe(bus: MessageBus): Promise<void> {
 }
 
 async function callSystemd(bus: MessageBus, { body, ...method }: Method, deadline: number): Promise<unknown> {
-  const timeout = Math.min(deadline - performance.now(), MAX_TIMER_MS);
+  const timeout = timerDelay(deadline - performance.now());
   if (timeout <= 0) throw timedOut();
   const message = {
     ...MANAGER,
@@ -172,7 +172,7 @@ function disconnect({ connection }: MessageBus): void {
 export async function withDeadline<T>(promise: Promise<T>, deadline: number): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const expired = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(timedOut()), Math.min(Math.max(deadline - performance.now(), 0), MAX_TIMER_MS));
+    timer = setTimeout(() => reject(timedOut()), timerDelay(deadline - performance.now()));
   });
   return Promise.race([promise, expired]).finally(() => clearTimeout(timer));
 }

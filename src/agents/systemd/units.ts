@@ -6,6 +6,7 @@
  * produce a wrong result.
  */
 import { EventEmitter } from "node:events";
+import { timerDelay } from "../../core/model/timer-delay.js";
 import { DAEMON_UNIT, JobOrder } from "./job-order.js";
 import { SystemdBus, withDeadline } from "./systemd-bus.js";
 
@@ -211,7 +212,7 @@ class UnitListener {
   /** Resolves with whether an event arrived before the timeout. */
   next(timeoutMs: number): Promise<boolean> {
     return new Promise((resolve) => {
-      const timer = setTimeout(() => this.wake(false), timeoutMs);
+      const timer = setTimeout(() => this.wake(false), timerDelay(timeoutMs));
       this.wake = (received) => {
         clearTimeout(timer);
         resolve(received);

@@ -1,5 +1,6 @@
 /** `crm_mon`: shows the status once, after every change, or as a live screen. */
 
+import { timerDelay } from "../../core/model/timer-delay.js";
 import { spawn } from "node:child_process";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -105,7 +106,7 @@ async function* watchStates(session: Session, { intervalMs }: MonOptions): Async
     } catch (error) {
       if (!process.env[DAEMONIZED_VARIABLE] || asCommandError(error).exitCode !== ExitCode.disconnected) throw error;
     }
-    await delay(intervalMs);
+    await delay(timerDelay(intervalMs));
   }
 }
 

@@ -5,6 +5,7 @@
  * Some work never finishes, such as fencing an unreachable node, so the wait times out and names that work.
  */
 
+import { timerDelay } from "../../core/model/timer-delay.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { sortedKeys } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -78,7 +79,7 @@ export async function waitUntilQuiet(
 export async function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T | "timed-out"> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<"timed-out">((resolve) => {
-    timer = setTimeout(() => resolve("timed-out"), Math.max(0, timeoutMs));
+    timer = setTimeout(() => resolve("timed-out"), timerDelay(timeoutMs));
   });
   try {
     return await Promise.race([promise, timeout]);

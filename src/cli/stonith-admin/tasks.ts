@@ -1,5 +1,6 @@
 /** The commands of `stonith_admin`. */
 import { setTimeout } from "node:timers/promises";
+import { timerDelay } from "../../core/model/timer-delay.js";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { installedAgents } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
@@ -212,7 +213,7 @@ async function fence(session: Session, task: FenceTask, timeoutMs: number): Prom
   const lastFencing = lastConfirmedFencing(state.status.fencing, node);
   const { toleranceMs, delayMs, tag } = task.fencing;
   if (task.action !== "on" && lastFencing && Date.now() - lastFencing.time < toleranceMs) return ExitCode.ok;
-  await setTimeout(delayMs);
+  await setTimeout(timerDelay(delayMs));
   const record = await fenceNode(session, {
     node,
     action: task.action,

@@ -6,6 +6,7 @@
  * may inherit the pipes, so the result does not wait for the pipes to close; later output is read and discarded.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { timerDelay } from "../../core/model/timer-delay.js";
 import { type ExitStatus, type LaunchEvents, launch, signalGroup } from "./agent-launcher.js";
 import { BoundedOutput } from "./bounded-output.js";
 
@@ -14,8 +15,6 @@ const KILL_GRACE_MS = 1000;
 const DRAIN_MS = 50;
 /** Bytes kept from each end of a shell trace. */
 const TRACE_BYTES = 128 * 1024;
-/** Longer delays make setTimeout fire immediately. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface AgentRun {
   readonly path: string;
@@ -156,7 +155,7 @@ class TimeLimit {
     timeoutMs: number,
   ) {
     // Deferred, so that a daemon that was paused sees a pending exit before the timeout.
-    this.timer = setTimeout(() => setImmediate(() => this.terminate()), Math.min(timeoutMs, MAX_TIMER_MS));
+    this.timer = setTimeout(() => setImmediate(() => this.terminate()), timerDelay(timeoutMs));
   }
 
   finish(): void {

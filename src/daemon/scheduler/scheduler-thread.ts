@@ -5,6 +5,8 @@ import { WARM_UP_JOB } from "./warm-up.js";
 
 export type Reply = { readonly result: SchedulerResult } | { readonly error: unknown };
 
+/** The entry point in bin/command.js. The thread keeps running after it returns. */
+export function runSchedulerThread(): number {
 runSchedulerJob(WARM_UP_JOB);
 
 parentPort?.on("message", (job: SchedulerJob) => {
@@ -14,3 +16,5 @@ parentPort?.on("message", (job: SchedulerJob) => {
     parentPort?.postMessage({ error } satisfies Reply);
   }
 });
+return 0;
+}

@@ -17,7 +17,7 @@ const DEFAULTS = {
   timeoutMs: 30_000,
   /** Low enough that the thread hits this limit before the kernel kills the daemon. */
   heapMiB: Math.min(2048, Math.floor(Math.min(totalmem(), process.constrainedMemory() || totalmem()) / 2 ** 21)),
-  script: new URL("./scheduler-thread.js", import.meta.url),
+  script: new URL("../../../../bin/tool.js", import.meta.url),
 };
 
 export class SchedulerWorker {
@@ -75,7 +75,7 @@ export class SchedulerWorker {
 
   private startWorker(): Worker {
     const { script, heapMiB } = this.settings;
-    const worker = new Worker(script, { resourceLimits: { maxOldGenerationSizeMb: heapMiB } });
+    const worker = new Worker(script, { argv: ["scheduler-thread"], resourceLimits: { maxOldGenerationSizeMb: heapMiB } });
     const onFailure = (error: Error) => this.worker === worker && this.abort(error);
     worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));
     worker.on("error", onFailure).on("messageerror", onFailure);

@@ -9,12 +9,14 @@ import { temporaryDirectory } from "../daemon/temporary-directory.js";
 
 const RUNNER = fileURLToPath(new URL("../../runner/main.js", import.meta.url));
 const SKIP = 'test("a", { skip: "needs tmux" })';
+const WARN = `test("a"); require("child_process").execFileSync(process.execPath, ["-e", "process.emitWarning('careful')"])`;
 
 const CASES = [
   { name: "a pass", code: 'describe("s", () => { test("a") })', counts: [1, 0, 0] },
   { name: "a failure", code: 'describe("s", () => { test("a", () => boom) })', counts: [0, 1, 0], shows: /boom/ },
   { name: "a crash while loading", code: "boom", counts: [0, 1, 0], shows: /boom is not defined/ },
   { name: "a bad exit code", code: 'test("a"); process.exitCode = 3', counts: [1, 1, 0] },
+  { name: "a warning in a child process", code: WARN, counts: [1, 1, 0], shows: /process warning: Warning: careful/ },
   { name: "a skip", code: SKIP, counts: [0, 0, 1], shows: /needs tmux/ },
   { name: "an unexpected skip under CI", code: SKIP, CI: "true", counts: [0, 1, 0] },
   { name: "a skipped suite under CI", code: 'describe.skip("s")', CI: "true", counts: [0, 1, 0] },

@@ -235,7 +235,15 @@ export function globalHelp(): string {
 
 /** The long options that a command accepts, such as `--force`. */
 export function optionNames(command: Command): readonly string[] {
-  const options = [...(command.options ?? []), ...COMMON_OPTIONS];
+  return longNames([...(command.options ?? []), ...COMMON_OPTIONS]);
+}
+
+/** The long options that may precede the command. */
+export function topLevelOptionNames(): readonly string[] {
+  return longNames([...COMMON_OPTIONS, ...GLOBAL_OPTIONS]);
+}
+
+function longNames(options: readonly { readonly flags: string }[]): string[] {
   return options.flatMap(({ flags }) => /--[\w-]+/.exec(flags)?.[0] ?? []);
 }
 

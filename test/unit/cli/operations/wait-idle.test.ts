@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { describeActivity } from "../../../../src/cli/operations/wait-idle.js";
+import { setTimeout as delay } from "node:timers/promises";
+import { describeActivity, withTimeout } from "../../../../src/cli/operations/wait-idle.js";
 import { clusterState, member, NOW, record, running, VIP } from "../../status/cluster-states.js";
+
+test("a timeout of a month does not expire at once", async () => {
+  assert.equal(await withTimeout(delay(20, "done"), 30 * 86_400_000), "done");
+});
 
 test("work in flight is described", () => {
   assert.equal(describeActivity(clusterState()), undefined);

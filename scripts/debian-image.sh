@@ -1,13 +1,25 @@
 #!/bin/bash
-# Prints the path of the root file system that the systemd lab boots, and creates it first if necessary. Needs root.
+# Prints the path of a Debian root file system without Node.js, and creates it first if necessary. Needs root.
+#
+#   debian-image.sh systemd   Debian 13, which the systemd lab boots
+#   debian-image.sh minimal   Debian 12 with little more than the package's dependencies, to reveal undeclared ones
 #
 # The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
 # that depends on its contents. Delete that directory to get newer packages.
 set -euo pipefail
 
-suite=trixie
-packages=adduser,conntrack,curl,dbus,haproxy,ifupdown,iproute2,iputils-arping,iputils-ping,nftables,nodejs,openssl
-packages+=,procps,socat,systemd,systemd-sysv
+case "$*" in
+  systemd)
+    suite=trixie
+    packages=adduser,conntrack,curl,dbus,haproxy,ifupdown,iproute2,iputils-arping,iputils-ping,nftables,openssl
+    packages+=,procps,socat,systemd,systemd-sysv
+    ;;
+  minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
+  *)
+    echo "usage: debian-image.sh systemd|minimal" >&2
+    exit 64
+    ;;
+esac
 
 cache=${QUORATE_LAB_CACHE:-/var/cache/quorate-lab}
 image=$cache/$suite-$(sha256sum <<<"$packages" | cut -c 1-12)

@@ -1,0 +1,51 @@
+# scripts/package.sh builds this from the same staged files and maintainer scripts as the Debian package.
+
+# Package the files as they are.
+%global debug_package %{nil}
+%global __os_install_post %{nil}
+%global _build_id_links none
+# Derive dependencies only from the libraries of Node.js.
+%global __requires_exclude ^(/|perl)
+%global __requires_exclude_from ^/usr/share/
+
+Name: quorate
+Version: %{quorate_version}
+Release: 1
+Summary: High-availability cluster manager
+License: Apache-2.0 AND MIT AND BSD-3-Clause AND ISC
+AutoProv: no
+Requires: gawk, iproute, nftables, util-linux
+Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
+Requires(posttrans): coreutils, findutils, shadow-utils
+Recommends: iputils, procps-ng, resource-agents
+Conflicts: corosync, crmsh, pacemaker, pacemaker-cli
+Provides: bundled(nodejs) = %{node_version}
+
+%description
+Quorate keeps services running when nodes fail. It provides membership, quorum
+and fencing (STONITH), and starts, monitors, recovers and moves resources such
+as virtual IP addresses, HAProxy, nginx and any service with an OCF agent.
+
+It replaces Pacemaker, corosync and crmsh and provides their commands. The
+daemon is not started until the node is configured with "crm cluster init".
+
+%install
+cp -al %{work}/root/. %{buildroot}
+
+%files -f %{work}/files
+
+# Not in the post scriptlet, which runs while the files of the previous version still exist.
+%posttrans
+set -- configure
+%include %{work}/postinst
+
+# The argument is the number of versions that remain installed.
+%preun
+[ "$1" = 0 ] || exit 0
+set -- remove
+%include %{work}/prerm
+
+%postun
+[ "$1" = 0 ] || exit 0
+set -- remove
+%include %{work}/postrm

@@ -1,0 +1,24 @@
+/** The license texts of the npm packages that the bundles may contain: all except the development dependencies. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+export function npmLicenses(): string {
+  const lock: { packages: Record<string, { dev?: boolean }> } = JSON.parse(readFileSync("package-lock.json", "utf8"));
+  return Object.entries(lock.packages)
+    .filter(([directory, { dev }]) => directory !== "" && !dev && existsSync(directory))
+    .map(([directory]) => packageLicense(directory))
+    .join(`\n${"-".repeat(80)}\n\n`);
+}
+
+/** Throws if the package states no license. */
+function packageLicense(directory: string): string {
+  const { name, version, license, author } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+  const texts = readdirSync(directory)
+    .filter((file) => /^(licen[sc]e|copying|notice)/i.test(file))
+    .map((file) => readFileSync(join(directory, file), "utf8").trim());
+  if (texts.length === 0) {
+    if (!license) throw new Error(`${directory} states no license, so it cannot be distributed`);
+    texts.push(`License: ${license}. Author: ${author?.name ?? author ?? "not stated"}. It has no license file.`);
+  }
+  return `${[`${name} ${version}`, ...texts].join("\n\n")}\n`;
+}

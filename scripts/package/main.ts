@@ -1,0 +1,24 @@
+/**
+ * `main.js ROOT`: writes the man pages, the bash completions and the licenses of the npm packages below ROOT.
+ * scripts/package/stage.sh runs it from the repository root.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { toolCompletion } from "./completion.js";
+import { npmLicenses } from "./licenses.js";
+import { manPages, programHelp } from "./man-pages.js";
+
+function write(path: string, content: string | Buffer): void {
+  const file = join(process.argv[2] ?? "", "usr/share", path);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, content);
+}
+
+const programs = programHelp();
+for (const { name, section, text } of manPages(programs)) {
+  write(`man/man${section}/${name}.${section}.gz`, gzipSync(text, { level: 9 }));
+}
+write("bash-completion/completions/crm", readFileSync("deploy/bash-completion/crm"));
+for (const [name, help] of programs) write(`bash-completion/completions/${name}`, toolCompletion(name, help));
+write("doc/quorate/licenses/npm-packages", npmLicenses());

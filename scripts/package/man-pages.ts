@@ -1,0 +1,83 @@
+/**
+ * The man pages. Their source is docs/reference, whose pages on commands, options and agents are generated from the
+ * definitions in the code. Reading those is much faster than running every program.
+ */
+import { readFileSync } from "node:fs";
+import { escapeRoff, literalLines, markdownToRoff } from "./roff.js";
+
+export interface ManPage {
+  readonly name: string;
+  readonly section: number;
+  readonly text: string;
+}
+
+/** Name, section, page in docs/reference, and summary. */
+const REFERENCE_PAGES = [
+  ["crm", 8, "crm", "configure and control a Quorate cluster"],
+  ["quorate.yaml", 5, "quorate-yaml", "configuration file of a Quorate node"],
+  ["quorate-witness.yaml", 5, "witness-yaml", "configuration file of the Quorate witness"],
+  ["quorate-cluster.yaml", 5, "cluster-yaml", "YAML format of a Quorate cluster's resources"],
+  ["quorate-crm-syntax", 7, "crm-syntax", "syntax of the crm configuration language"],
+  ["quorate-options", 7, "options", "cluster properties, meta-attributes and operation options"],
+  ["quorate-agents", 7, "resource-agents", "resource agents included with Quorate"],
+  ["quorate-exit-codes", 7, "exit-codes", "exit codes of Quorate's commands"],
+] as const;
+
+const referencePage = (name: string) => readFileSync(`docs/reference/${name}.md`, "utf8");
+
+/** The `--help` output of every program except crm, by name. */
+export function programHelp(): Map<string, string> {
+  const sections = referencePage("programs").matchAll(/^## (\S+)\n\n```text\n(.*?)^```/gms);
+  return new Map([...sections].map(([, name = "", help = ""]) => [name, help]));
+}
+
+export function manPages(programs: ReadonlyMap<string, string>): ManPage[] {
+  return [
+    ...REFERENCE_PAGES.map(([name, section, page, summary]) =>
+      manPage(name, section, summary, `.SH DESCRIPTION\n${markdownToRoff(referencePage(page))}`),
+    ),
+    ...[...programs].map(([name, help]) => programPage(name, help)),
+  ];
+}
+
+/** Help consists of the usage, a description, and lists under headings that end in a colon. */
+function programPage(name: string, help: string): ManPage {
+  const [usage = "", description = "", ...blocks] = help.trim().split("\n\n");
+  const summary = description.replace(/\s+/g, " ").replace(/\.( .*|$)/, "");
+  const body = [
+    ".SH SYNOPSIS",
+    literalLines(usage.replace(/^Usage: |^ +/gm, "")),
+    ".SH DESCRIPTION",
+    ...[description, ...blocks].map(helpBlock),
+  ];
+  return manPage(name, 8, summary, body.join("\n"));
+}
+
+function helpBlock(block: string): string {
+  const [, heading, list] = /^(\S.*):\n(.*(?:\n.*)*)/.exec(block) ?? [];
+  if (heading === undefined || list === undefined) return `.PP\n${escapeRoff(block)}`;
+  const items = list.split(/\n(?= {2}\S)/).map((item) => {
+    const [term = "", ...text] = item.trim().split(/\s{2,}/);
+    return `.TP\n\\fB${escapeRoff(term)}\\fR\n\\&${escapeRoff(text.join(" "))}`;
+  });
+  return [".SH", escapeRoff(heading.toUpperCase()), ...items].join("\n");
+}
+
+function manPage(name: string, section: number, summary: string, body: string): ManPage {
+  const { version } = JSON.parse(readFileSync("package.json", "utf8"));
+  const related = REFERENCE_PAGES.filter(([other]) => other !== name);
+  const lines = [
+    `.TH ${escapeRoff(name.toUpperCase())} ${section} "" "Quorate ${version}" "Quorate Manual"`,
+    // No hyphenation or justification, which would garble option names.
+    ".nh",
+    ".ad l",
+    ".SH NAME",
+    `${escapeRoff(name)} \\- ${escapeRoff(summary)}`,
+    body,
+    '.SH "SEE ALSO"',
+    related.map(([other, otherSection]) => `\\fB${escapeRoff(other)}\\fR(${otherSection})`).join(", "),
+    ".PP",
+    "The complete documentation is in /usr/share/doc/quorate/docs.",
+  ];
+  return { name, section, text: `${lines.join("\n")}\n` };
+}
