@@ -153,7 +153,9 @@ function bundle() {
 
 /** The files whose mtimes reveal a stale bundle. npm's lock file stands in for packages, whose mtimes are fixed. */
 function trackedInputs(inputs) {
-  const own = inputs.filter((input) => !input.split("/").includes("node_modules") && !/^(none|lazy|shared):/.test(input));
+  const own = inputs.filter(
+    (input) => !input.split("/").includes("node_modules") && !/^(none|lazy|shared):/.test(input),
+  );
   const packages = "node_modules/.package-lock.json";
   return ["bin/command.js", ...own, ...(existsSync(join(ROOT, packages)) ? [packages] : [])];
 }

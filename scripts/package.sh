@@ -39,6 +39,11 @@ library_dependencies() {
   (cd "$work" && dpkg-shlibdeps --warnings=0 -O debian/quorate/usr/lib/quorate/bin/node) | sed -n 's/^shlibs:Depends=//p'
 }
 
+debian_changelog() {
+  printf 'quorate (%s) unstable; urgency=medium\n\n  * The changes are listed in NEWS.gz.\n\n -- %s  %s\n' "$version" \
+    "$(sed -n 's/^Maintainer: //p' deploy/debian/control)" "$(date -R -r CHANGELOG.md)"
+}
+
 build_deb() {
   command -v dpkg-shlibdeps >/dev/null || fail "dpkg-shlibdeps not found (as root: apt-get install dpkg-dev)"
   local root=$work/debian/quorate architecture libraries file
@@ -48,11 +53,12 @@ build_deb() {
   cp -al "$work/root" "$root"
   install -D -m 644 deploy/debian/lintian-overrides "$root/usr/share/lintian/overrides/quorate"
   install -D -t "$root/DEBIAN" deploy/debian/{postinst,prerm,postrm}
+  debian_changelog | gzip -9n >"$root/usr/share/doc/quorate/changelog.gz"
   libraries=$(library_dependencies)
   (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2) >"$root/DEBIAN/md5sums"
   sed -e "s/@VERSION@/$version/; s/@NODE@/$node_version/; s/@ARCHITECTURE@/$architecture/; s/@LIBRARIES@/$libraries/" \
     -e "s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f 1)/" deploy/debian/control >"$root/DEBIAN/control"
-  dpkg-deb --root-owner-group ${fast:+-Zzstd -z1} --build "$root" "$file" >/dev/null
+  dpkg-deb --root-owner-group ${fast:+-Zgzip -z1} --build "$root" "$file" >/dev/null
   echo "$file"
 }
 

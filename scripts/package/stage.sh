@@ -48,7 +48,7 @@ copy_units() {
 
 copy_documentation() {
   cp -r README.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md NOTICE benchmarks docs examples deploy/debian/copyright "$doc"
-  gzip -9n <CHANGELOG.md >"$doc/changelog.gz"
+  gzip -9n <CHANGELOG.md >"$doc/NEWS.gz"
   node dist/scripts/package/main.js "$root"
 }
 

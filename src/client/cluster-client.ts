@@ -7,11 +7,11 @@
  * The client proves its user by creating a directory whose owner the daemon checks (daemon/ipc/peer-credentials.ts).
  */
 import { randomUUID } from "node:crypto";
-import { timerDelay } from "../core/model/timer-delay.js";
 import { mkdirSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
+import { timerDelay } from "../core/model/timer-delay.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { type ClientFrame, PROOF_DIRECTORIES, PROTOCOL, type ServerFrame } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";

@@ -8,7 +8,6 @@
  * A backlog is processed in time slices (time-slice.ts). Heartbeats and the timer do not queue behind it.
  */
 
-import { timerDelay } from "../core/model/timer-delay.js";
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
@@ -21,6 +20,7 @@ import type { Heartbeat } from "../core/membership/heartbeat.js";
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { Now, Step } from "../core/model/step.js";
+import { timerDelay } from "../core/model/timer-delay.js";
 import type { TraceEvent } from "../core/model/trace.js";
 import { clusterState, createNode, type NodeState, newestRevision, nextDeadline, stepNode } from "../core/node/node.js";
 import type { SchedulerJob, SchedulerResult } from "../core/planner/scheduler-job.js";
@@ -49,7 +49,6 @@ import { isSliceUsedUp, startSlice } from "./time-slice.js";
 
 /** The monotonic clock of the node, and so of the deadlines in its effects. */
 export const clock = new SteadyClock();
-
 
 /** Executes the node's effects. */
 export interface EffectHost {

@@ -1,9 +1,9 @@
 /** `crm_mon`: shows the status once, after every change, or as a live screen. */
 
-import { timerDelay } from "../../core/model/timer-delay.js";
 import { spawn } from "node:child_process";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { refuseUnsupportedEnvironment } from "../common/cib-environment.js";
 import { asCommandError, CommandError, errorLines } from "../common/command-error.js";

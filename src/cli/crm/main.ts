@@ -13,7 +13,8 @@ import type { ShellOptions } from "./shell/shell.js";
 export async function crm(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
   try {
-    if (argv[0] === "--complete") return await (await import("./shell/bash.js")).printCompletions(argv[1] ?? "", terminal);
+    if (argv[0] === "--complete")
+      return await (await import("./shell/bash.js")).printCompletions(argv[1] ?? "", terminal);
     const { show, words, options, file } = parseTopLevelArguments(argv);
     if (show === "version") {
       terminal.print(`crm ${await (await import("../common/installation.js")).packageVersion()}`);

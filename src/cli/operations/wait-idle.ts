@@ -5,9 +5,9 @@
  * Some work never finishes, such as fencing an unreachable node, so the wait times out and names that work.
  */
 
-import { timerDelay } from "../../core/model/timer-delay.js";
 import { describeSchedulerError } from "../../core/cib/status.js";
 import { sortedKeys } from "../../core/model/names.js";
+import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { describeRequest } from "../../status/text/request-lines.js";
 import { CommandError } from "../common/command-error.js";

@@ -1,6 +1,5 @@
 /** The commands of `stonith_admin`. */
 import { setTimeout } from "node:timers/promises";
-import { timerDelay } from "../../core/model/timer-delay.js";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { installedAgents } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
@@ -10,6 +9,7 @@ import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { checkTarget, type DeviceAnswers, withAnswer } from "../../core/fencing/targets.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
+import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { DEFAULT_DISPLAY, withFencingLevel } from "../../status/display-options.js";

@@ -7,14 +7,14 @@ export type Reply = { readonly result: SchedulerResult } | { readonly error: unk
 
 /** The entry point in bin/command.js. The thread keeps running after it returns. */
 export function runSchedulerThread(): number {
-runSchedulerJob(WARM_UP_JOB);
+  runSchedulerJob(WARM_UP_JOB);
 
-parentPort?.on("message", (job: SchedulerJob) => {
-  try {
-    parentPort?.postMessage({ result: runSchedulerJob(job) } satisfies Reply);
-  } catch (error) {
-    parentPort?.postMessage({ error } satisfies Reply);
-  }
-});
-return 0;
+  parentPort?.on("message", (job: SchedulerJob) => {
+    try {
+      parentPort?.postMessage({ result: runSchedulerJob(job) } satisfies Reply);
+    } catch (error) {
+      parentPort?.postMessage({ error } satisfies Reply);
+    }
+  });
+  return 0;
 }

@@ -75,7 +75,10 @@ export class SchedulerWorker {
 
   private startWorker(): Worker {
     const { script, heapMiB } = this.settings;
-    const worker = new Worker(script, { argv: ["scheduler-thread"], resourceLimits: { maxOldGenerationSizeMb: heapMiB } });
+    const worker = new Worker(script, {
+      argv: ["scheduler-thread"],
+      resourceLimits: { maxOldGenerationSizeMb: heapMiB },
+    });
     const onFailure = (error: Error) => this.worker === worker && this.abort(error);
     worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));
     worker.on("error", onFailure).on("messageerror", onFailure);
