@@ -15,6 +15,7 @@ import { nodeBackends } from "./backends.js";
 import { activeCliConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
 import { assessClusterFencing } from "./fencing-readiness.js";
+import { fileProblems } from "./files.js";
 import { failedActions, failureBans } from "./history.js";
 import { failedLinks, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
@@ -71,6 +72,7 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
     ...blocked.map(({ id, historyId }) => resourceProblem(`blocked resource: ${id}`, historyId, true)),
     ...stoppedResources(view).filter(({ critical }) => critical),
     ...downBackends(model),
+    ...managedFileProblems(model).filter(({ critical }) => critical),
   ];
 }
 
@@ -87,6 +89,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...stoppedResources(view).filter(({ critical }) => !critical),
     ...recoveryWarnings(model),
     ...readinessWarnings(model),
+    ...managedFileProblems(model).filter(({ critical }) => !critical),
     ...state.stalls.map(({ node, lateMs, tokenMs }) =>
       nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
     ),
@@ -151,6 +154,13 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];
+}
+
+/** An expired certificate is critical, because clients refuse it. */
+function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
+  return fileProblems(state, now).map(({ kind, node, text }) =>
+    node === undefined ? { critical: kind === "expired", text } : nodeProblem(text, node),
+  );
 }
 
 function clusterWarning(text: string): HealthProblem {

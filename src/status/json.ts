@@ -20,6 +20,7 @@ import { nodeAttributes } from "./attributes.js";
 import { clusterName } from "./cluster-name.js";
 import { activeCliConstraints, negativeConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
+import { describeRolloutStep, fileProblems, fileRows } from "./files.js";
 import { checkHealth } from "./health.js";
 import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { voteCounts } from "./membership.js";
@@ -46,6 +47,7 @@ export function statusJson(model: StatusModel) {
     bans: negativeConstraints(model),
     failureBans: failureBans(model).map(failureBanJson),
     readiness: takeoverProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
+    ...(state.revision.files ? { files: filesJson(model) } : {}),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
     fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: isoTime(record.time) })),
   };
@@ -89,6 +91,22 @@ function quorumJson(state: ClusterState) {
     options,
     voters,
     reconfiguring: revision.layoutBefore !== undefined,
+  };
+}
+
+function filesJson({ state, now }: StatusModel) {
+  const rollout = state.revision.files?.rollout;
+  return {
+    managed: fileRows(state).map(({ mode, time, expires, ...row }) => ({
+      ...row,
+      mode: mode.toString(8).padStart(3, "0"),
+      time: isoTime(time),
+      expires: expires === undefined ? null : isoTime(expires),
+    })),
+    problems: fileProblems(state, now),
+    rollout: rollout
+      ? { paths: rollout.files.map(({ path }) => path), step: describeRolloutStep(state, rollout.id) }
+      : null,
   };
 }
 

@@ -8,6 +8,7 @@
 import type { ClusterClient } from "../../client/cluster-client.js";
 import type { JoinTokenInfo } from "../../core/cib/credentials.js";
 import { NO_REVISION } from "../../core/cib/history.js";
+import type { ManagedFile } from "../../core/cib/managed-files.js";
 import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Pattern } from "../../core/model/pattern.js";
@@ -197,6 +198,13 @@ export class Session {
     const response = await this.exchange(request);
     if (response.kind === "operation") return response;
     throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected an operation result");
+  }
+
+  /** The current or the previous version of a managed file, with its content. Only root may read it. */
+  async managedFile(path: string, previous = false): Promise<ManagedFile> {
+    const response = await this.exchange({ kind: "get-file", path, previous });
+    if (response.kind === "file") return response.file;
+    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a managed file");
   }
 
   async joinTokens(): Promise<readonly JoinTokenInfo[]> {

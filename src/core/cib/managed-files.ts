@@ -24,7 +24,7 @@ export interface FileData {
   readonly content: string;
   /** SHA-256 of the decoded content, in hexadecimal. The core cannot compute it: the receiving host must verify it. */
   readonly hash: string;
-  /** When the first of the certificates in the content expires, in milliseconds since 1970. */
+  /** When the first certificate in the content expires, in milliseconds since 1970. */
   readonly expires?: number;
 }
 

@@ -7,6 +7,7 @@ import { attributeLines } from "./attribute-lines.js";
 import { backendLines } from "./backend-lines.js";
 import { banLines, cliConstraintLines } from "./constraint-lines.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";
+import { fileLines } from "./file-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
 import { heading, item, joinSections, type Line } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
@@ -30,6 +31,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     failureLines(model, options),
     failureBanLines(model, options),
     readinessLines(model, options),
+    fileLines(model, options),
     failedFencingLines(model, options),
     banLines(model, options),
     fencingLines(model, options),

@@ -11,6 +11,7 @@ import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
+import { fileProblems } from "../../../status/files.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { describeTakeoverProblem, takeoverProblems } from "../../../status/readiness.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
@@ -49,6 +50,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
+    ...checkFiles(state),
     checkToken(state),
     {
       subject: "key",
@@ -148,6 +150,13 @@ function checkTakeover(state: ClusterState): HealthCheck {
     problems: problems.map(describeTakeoverProblem),
     okText: isEnabled ? "no online node reports an obstacle to a takeover" : "not checked (readiness-check-interval=0)",
   };
+}
+
+/** Omitted in a cluster without managed files. */
+function checkFiles(state: ClusterState): HealthCheck[] {
+  if (!state.revision.files?.current.length) return [];
+  const problems = fileProblems(state, Date.now()).map(({ text, remedy }) => `${text}; ${remedy}`);
+  return [{ subject: "files", problems, okText: "identical on all online nodes, and no certificate expires soon" }];
 }
 
 function checkDisk({ freeBytes, config }: LocalHealth): readonly string[] {

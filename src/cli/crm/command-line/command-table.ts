@@ -24,7 +24,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
   },
   resource: {
     status: ["show", "list"],
-    ...withoutAliases("locate start stop restart promote demote manage unmanage maintenance"),
+    ...withoutAliases("locate start stop restart reload promote demote manage unmanage maintenance"),
     move: ["migrate"],
     ban: [],
     clear: ["unmove", "unmigrate", "unban"],
@@ -34,6 +34,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
       "failcount param meta utilization constraints operations scores trace untrace secret explain why",
     ),
   },
+  file: { ...withoutAliases("add push show diff history rollback restore"), list: ["status"], remove: ["delete"] },
   configure: {
     primitive: ["resource"],
     ...withoutAliases(

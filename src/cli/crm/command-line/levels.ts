@@ -17,6 +17,10 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     description: "Start, stop, move and inspect resources.",
     load: async () => (await import("../resource/commands.js")).RESOURCE,
   },
+  file: {
+    description: "Roll out proxy configurations and certificates.",
+    load: async () => (await import("../file/commands.js")).FILE,
+  },
   configure: {
     description: "Show and change the configuration.",
     load: async () => (await import("../configure/commands.js")).CONFIGURE,

@@ -54,6 +54,12 @@ export const RESOURCE: Commands = {
     run: (call) => setRole(call, "Unpromoted"),
   },
   restart: { arguments: "<rsc...>", summary: "Stop and start resources, and wait for the result.", run: restart },
+  reload: {
+    arguments: "<rsc> [node]",
+    summary:
+      "Make a running resource read its configuration and certificates again: one node at a time, standbys first.",
+    run: async (call) => (await import("./reload.js")).reloadCommand(call),
+  },
   manage: {
     arguments: "<rsc...>",
     summary: "Let the cluster manage resources again (sets is-managed=true).",

@@ -1,0 +1,107 @@
+/** The commands of `crm file` that change something. */
+import { resolve } from "node:path";
+import { type FileSettings, type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
+import { deepEqual } from "../../../core/model/deep-equal.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { toFileData } from "../../../formats/managed-files/content.js";
+import { fileRows } from "../../../status/files.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { requireResource } from "../../operations/object-names.js";
+import type { Session } from "../../operations/session.js";
+import type { Invocation } from "../command.js";
+import { clusterState, managedFiles, requireFile, selectFiles } from "./paths.js";
+import { rollOut } from "./rollout.js";
+import { applyOptions, defaultSettings, protectSecret, settingsOf } from "./settings.js";
+import { assignSources, readContent } from "./sources.js";
+
+export async function addFiles(call: Invocation): Promise<number> {
+  const { args, options, session } = call;
+  const state = await clusterState(session);
+  const paths = args.map((name) => resolve(name));
+  const updates: FileUpdate[] = [];
+  for (const [index, sources] of assignSources(paths, options.from).entries()) {
+    const path = paths[index] ?? "";
+    const current = findFile(managedFiles(state), path);
+    const content = await readNewContent(state, path, sources);
+    const requested = applyOptions(current ? settingsOf(current) : await defaultSettings(path, sources), options);
+    const settings = secure(session, path, requested, content);
+    if (options.mode !== undefined && settings.mode !== requested.mode)
+      throw usageError(`${path} is secret, so others must have no access: use --mode ${settings.mode.toString(8)}`);
+    const resources = settings.resources.map((id) => requireResource(state, id));
+    if (resources.length === 0) session.warn(`without --resource, nothing validates ${path} or is reloaded for it`);
+    updates.push({ path, settings: { ...settings, resources }, data: toFileData(content) });
+  }
+  return rollOut(call, updates);
+}
+
+export async function pushFiles(call: Invocation): Promise<number> {
+  const { args, options, session } = call;
+  const state = await clusterState(session);
+  if (args.length === 0 && options.from !== undefined) throw usageError("--from needs the path of a managed file");
+  const files = selectFiles(state, args);
+  const sources = assignSources(
+    files.map(({ path }) => path),
+    options.from,
+  );
+  const updates: FileUpdate[] = [];
+  for (const [index, file] of files.entries()) {
+    const content = await readNewContent(state, file.path, sources[index] ?? []);
+    const data = toFileData(content);
+    if (data.hash === file.hash) continue;
+    const settings = secure(session, file.path, settingsOf(file), content);
+    updates.push({ path: file.path, data, ...(!deepEqual(settings, settingsOf(file)) && { settings }) });
+  }
+  if (updates.length === 0) {
+    session.info(files.length > 0 ? "nothing to push: the cluster already has this content" : "no files are managed");
+    return ExitCode.ok;
+  }
+  const exitCode = await rollOut(call, updates);
+  if (exitCode === ExitCode.invalidConfiguration && options.from === undefined) {
+    const restore = `crm file restore ${updates.map(({ path }) => path).join(" ")}`;
+    session.warn(`your edit is still on ${state.self}: correct it and push again, or run: ${restore}`);
+  }
+  return exitCode;
+}
+
+export async function rollBackFiles(call: Invocation): Promise<number> {
+  const files = selectFiles(await clusterState(call.session), call.args);
+  return rollOut(
+    call,
+    files.map(({ path }) => ({ path, previous: true })),
+  );
+}
+
+export async function restoreFiles(call: Invocation): Promise<number> {
+  const files = selectFiles(await clusterState(call.session), call.args);
+  return rollOut(
+    call,
+    files.map(({ path }) => ({ path })),
+  );
+}
+
+export async function removeFiles({ args, line, session }: Invocation): Promise<number> {
+  const state = await clusterState(session);
+  const paths = args.map((name) => requireFile(state, name).path);
+  await session.request({ kind: "unregister-files", paths, comment: session.options.comment ?? line });
+  session.info(`no longer managed, but still on the nodes: ${paths.join(" ")}`);
+  return ExitCode.ok;
+}
+
+/** The file of a node that has not caught up is an old version, and pushing it would undo a rollout. */
+function readNewContent(state: ClusterState, path: string, sources: readonly string[]): Promise<Buffer> {
+  const local = fileRows(state)
+    .find((row) => row.path === path)
+    ?.nodes.find(({ node }) => node === state.self);
+  if (sources.length > 0 || !local || local.state === "current" || local.state === "drifted")
+    return readContent(path, sources);
+  const reason = `${state.self} does not have the cluster's current version of ${path}`;
+  throw new CommandError(ExitCode.temporary, `${reason}: try again later, use another node, or use --from`);
+}
+
+function secure(session: Session, path: string, settings: FileSettings, content: Buffer): FileSettings {
+  const secured = protectSecret(settings, content);
+  if (secured.secret && !settings.secret)
+    session.info(`${path} contains a private key: it is secret, and gets mode ${secured.mode.toString(8)}`);
+  return secured;
+}

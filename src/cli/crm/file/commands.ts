@@ -1,0 +1,53 @@
+/** `crm file`: keeps proxy configurations, certificates and other files identical on all nodes. */
+import type { Commands } from "../command.js";
+import { addFiles, pushFiles, removeFiles, restoreFiles, rollBackFiles } from "./changes.js";
+import { diffFiles, listFiles, showFile, showHistory } from "./queries.js";
+
+const FROM_OPTION = {
+  flags: "--from <source...>",
+  summary:
+    "Read the content from this file (- is standard input) instead of the path. Repeat it to concatenate the sources of one path, or to give one source for each path.",
+};
+
+export const FILE: Commands = {
+  add: {
+    arguments: "<path...>",
+    summary: "Start managing files, or change their settings, and roll out this node's content.",
+    options: [
+      { flags: "--resource <rsc...>", summary: "A resource that validates the files and is reloaded. Repeatable." },
+      FROM_OPTION,
+      { flags: "--owner <user[:group]>", summary: "The owner on all nodes (default: as on this node, or root)." },
+      { flags: "--mode <mode>", summary: "The permissions in octal (default: as on this node)." },
+      { flags: "--secret", summary: "Never show the content. Files with a private key are always secret." },
+    ],
+    run: addFiles,
+  },
+  push: {
+    arguments: "[path...]",
+    summary:
+      "Roll out the files changed on this node: validate everywhere, reload the standbys first, and roll back on failure.",
+    options: [FROM_OPTION],
+    run: pushFiles,
+  },
+  list: { arguments: "", summary: "List the managed files and their state on each node.", run: listFiles },
+  show: {
+    arguments: "<path>",
+    summary: "Print the cluster's version of a file, unless it is secret.",
+    options: [{ flags: "--previous", summary: "Print the version before it." }],
+    run: showFile,
+  },
+  diff: {
+    arguments: "[path...]",
+    summary: "Show what `crm file push` would change. Exits with 1 if there are differences.",
+    options: [{ flags: "--previous", summary: "Show what the last rollout has changed instead." }],
+    run: diffFiles,
+  },
+  history: { arguments: "[path]", summary: "List the rollouts and their outcomes.", run: showHistory },
+  rollback: { arguments: "<path...>", summary: "Roll out the previous version of files.", run: rollBackFiles },
+  restore: {
+    arguments: "<path...>",
+    summary: "Undo local changes: install the cluster's version of files on all nodes again.",
+    run: restoreFiles,
+  },
+  remove: { arguments: "<path...>", summary: "Stop managing files. They stay on the nodes.", run: removeFiles },
+};

@@ -1,0 +1,30 @@
+import { resolve } from "node:path";
+import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+
+/** Managed files are not part of the CIB, so a shadow CIB or a CIB file cannot stand in for the cluster. */
+export function clusterState(session: Session): Promise<ClusterState> {
+  session.refuseFile();
+  if (session.isLive) return session.liveState();
+  throw new CommandError(ExitCode.usage, "a shadow CIB has no managed files; to leave it, run: crm cib use live");
+}
+
+export function managedFiles(state: ClusterState): readonly ManagedFile[] {
+  return state.revision.files?.current ?? [];
+}
+
+/** `name` may be relative to the working directory. Throws CommandError if the file is not managed. */
+export function requireFile(state: ClusterState, name: string): ManagedFile {
+  const path = resolve(name);
+  const file = findFile(managedFiles(state), path);
+  if (file) return file;
+  throw noSuchObject(`${path} is not a managed file; to manage it, run: crm file add ${path} --resource RSC`);
+}
+
+/** The named files, or all of them. */
+export function selectFiles(state: ClusterState, names: readonly string[]): readonly ManagedFile[] {
+  return names.length > 0 ? names.map((name) => requireFile(state, name)) : managedFiles(state);
+}

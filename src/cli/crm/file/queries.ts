@@ -1,0 +1,119 @@
+/** The commands of `crm file` that change nothing. They never print the content or the hash of a secret file. */
+import { existsSync } from "node:fs";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
+import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
+import { containsPrivateKey } from "../../../formats/managed-files/content.js";
+import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/files.js";
+import { formatDate } from "../../../status/text/date.js";
+import { printable } from "../../../status/text/lines.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import { runProcess } from "../cluster/ssh.js";
+import { formatTable } from "../columns.js";
+import type { Invocation } from "../command.js";
+import { clusterState, requireFile, selectFiles } from "./paths.js";
+import { readContent } from "./sources.js";
+
+/** One side of a comparison. */
+interface Version {
+  readonly label: string;
+  readonly content: Buffer;
+  readonly secret: boolean;
+}
+
+export async function listFiles({ session }: Invocation): Promise<number> {
+  const state = await clusterState(session);
+  const rows = fileRows(state);
+  const header = ["PATH", "VERSION", "OWNER", "MODE", "RESOURCES", "EXPIRES", "STATE"];
+  if (rows.length === 0) session.info("no files are managed; to add one, run: crm file add PATH --resource RSC");
+  else session.print(formatTable([header, ...rows.map(listCells)]).map(printable));
+  for (const { text, remedy } of fileProblems(state, Date.now())) session.warn(printable(`${text}; ${remedy}`));
+  return ExitCode.ok;
+}
+
+function listCells({ path, version, owner, group, mode, secret, resources, expires, nodes }: FileRow): string[] {
+  const exceptions = nodes.filter(({ state }) => state !== "current").map(({ node, state }) => `${node} ${state}`);
+  return [
+    secret ? `${path} (secret)` : path,
+    String(version),
+    `${owner}:${group}`,
+    mode.toString(8).padStart(3, "0"),
+    resources.join(",") || "-",
+    expires === undefined ? "-" : formatExpiry(expires),
+    exceptions.join(", ") || "in sync",
+  ];
+}
+
+export async function showFile({ args, options, session }: Invocation): Promise<number> {
+  const { path } = requireFile(await clusterState(session), args[0] ?? "");
+  const { content, secret } = await fetchVersion(session, path, options.previous === true);
+  if (secret) throw new CommandError(ExitCode.notPermitted, `${path} is secret: read it on a node's disk instead`);
+  const text = content.toString();
+  if (!Buffer.from(text).equals(content))
+    throw new CommandError(ExitCode.data, `${path} is not UTF-8 text: read it on a node's disk instead`);
+  session.print(splitLines(text));
+  return ExitCode.ok;
+}
+
+export async function diffFiles({ args, options, session }: Invocation): Promise<number> {
+  const state = await clusterState(session);
+  const hasPrevious = ({ path }: ManagedFile) => findFile(state.revision.files?.previous ?? [], path) !== undefined;
+  const files = selectFiles(state, args).filter((file) => !options.previous || args.length > 0 || hasPrevious(file));
+  const lines: string[] = [];
+  for (const { path } of files) {
+    const current = await fetchVersion(session, path, false);
+    const differences = options.previous
+      ? compare(path, await fetchVersion(session, path, true), current)
+      : compare(path, current, await localVersion(path, state.self));
+    lines.push(...(await differences));
+  }
+  session.print(lines);
+  return lines.length === 0 ? ExitCode.ok : ExitCode.error;
+}
+
+export async function showHistory({ args, session }: Invocation): Promise<number> {
+  await clusterState(session);
+  const [path] = args.map((name) => resolve(name));
+  const lines = (await session.journal()).flatMap(({ time, event }) => {
+    if (event.kind !== "rollout" || event.step === "started" || event.step === "installing") return [];
+    return path === undefined || event.paths.includes(path)
+      ? `${formatDate(time)}  ${describeRolloutEvent(event)}`
+      : [];
+  });
+  if (lines.length === 0) session.info(`the journal has no rollouts${path === undefined ? "" : ` of ${path}`}`);
+  session.print(lines.map(printable));
+  return ExitCode.ok;
+}
+
+async function fetchVersion(session: Session, path: string, previous: boolean): Promise<Version> {
+  const { version, content, secret } = await session.managedFile(path, previous);
+  return { label: `version ${version}`, content: Buffer.from(content, "base64"), secret };
+}
+
+async function localVersion(path: string, node: string): Promise<Version> {
+  if (!existsSync(path)) return { label: `missing on ${node}`, content: Buffer.alloc(0), secret: false };
+  const content = await readContent(path, []);
+  return { label: `on ${node}`, content, secret: containsPrivateKey(content) };
+}
+
+async function compare(path: string, before: Version, after: Version): Promise<string[]> {
+  if (before.content.equals(after.content)) return [];
+  if (before.secret || after.secret) return [`Secret files ${path} (${before.label}) and (${after.label}) differ`];
+  const directory = await mkdtemp(join(tmpdir(), "crm-"));
+  try {
+    await writeFile(join(directory, "before"), before.content);
+    const labels = [before, after].flatMap(({ label }) => ["--label", `${path} (${label})`]);
+    const { stdout } = await runProcess("diff", ["-u", ...labels, join(directory, "before"), "-"], after.content);
+    return splitLines(stdout.toString());
+  } finally {
+    await rm(directory, { recursive: true });
+  }
+}
+
+function splitLines(text: string): string[] {
+  return text === "" ? [] : text.replace(/\n$/, "").split("\n");
+}

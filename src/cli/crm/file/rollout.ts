@@ -1,0 +1,53 @@
+/** Starts a rollout, and reports its progress and outcome. The cluster finishes it even if the command is interrupted. */
+import { randomUUID } from "node:crypto";
+import type { FileUpdate } from "../../../core/cib/managed-files.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { describeRolloutStep, fileProblems, fileRows } from "../../../status/files.js";
+import { printable } from "../../../status/text/lines.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Session } from "../../operations/session.js";
+import { waitUntilQuiet } from "../../operations/wait-idle.js";
+import type { Invocation } from "../command.js";
+
+/** Returns 0 if the rollout was committed, 78 if validation rejected it, and 1 if it was rolled back. */
+export async function rollOut({ line, session }: Invocation, files: readonly FileUpdate[]): Promise<number> {
+  const id = randomUUID().slice(0, 18);
+  const paths = files.map(({ path }) => path);
+  await session.request({ kind: "roll-out-files", id, files, comment: session.options.comment ?? line });
+  session.info(`rolling out ${paths.join(" ")}`);
+  const state = await followRollout(session, id);
+  const result = state.revision.files?.results.find((each) => each.id === id);
+  if (result?.outcome === "committed") {
+    reportCommitted(session, state, paths);
+    return ExitCode.ok;
+  }
+  const isRejected = result?.outcome === "rejected";
+  const outcome = isRejected ? "rejected, nothing was installed" : "rolled back";
+  session.terminal.printError(printable(`ERROR: ${outcome}: ${result?.reason}`));
+  for (const { kind, path, text } of fileProblems(state, Date.now()))
+    if (kind === "outdated" && paths.includes(path)) session.warn(printable(text));
+  return isRejected ? ExitCode.invalidConfiguration : ExitCode.error;
+}
+
+function followRollout(session: Session, id: string): Promise<ClusterState> {
+  const reported = new Set(["starting", "installing"]);
+  return waitUntilQuiet(session, (state) => {
+    const step = describeRolloutStep(state, id);
+    if (step === undefined) return undefined;
+    if (!reported.has(step)) session.info(step);
+    reported.add(step);
+    return `the rollout is still ${step}; for its outcome, run: crm file history`;
+  });
+}
+
+function reportCommitted(session: Session, state: ClusterState, paths: readonly string[]): void {
+  const rows = fileRows(state).filter(({ path }) => paths.includes(path));
+  for (const { path, version, nodes } of rows) {
+    const online = nodes.filter((each) => each.state !== "offline").map(({ node }) => node);
+    session.info(`${path}: version ${version} is active on ${online.join(" ")}`);
+  }
+  for (const { node } of rows[0]?.nodes.filter((each) => each.state === "offline") ?? [])
+    session.warn(`${node} is offline: it will install the files before it may take over`);
+  for (const { node, path, text } of fileProblems(state, Date.now()))
+    if (node === undefined && paths.includes(path)) session.warn(text);
+}

@@ -1,0 +1,58 @@
+/** Reads the new content of managed files. Unlike a destination, a source may be a symbolic link or a pipe. */
+import { createReadStream } from "node:fs";
+import { stat } from "node:fs/promises";
+import { FILE_LIMITS } from "../../../core/cib/managed-files.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+
+const NEWLINE = Buffer.from("\n");
+
+/** The sources of each path, according to the option `--from`. Empty if the path is its own source. */
+export function assignSources(paths: readonly string[], option: unknown): (readonly string[])[] {
+  const sources = Array.isArray(option) ? option.map(String) : [];
+  if (sources.length === 0 || paths.length === 1) return paths.map(() => sources);
+  if (sources.length === paths.length) return sources.map((source) => [source]);
+  throw usageError("--from needs either one path, or one source for each path");
+}
+
+/** Throws CommandError if a source is unreadable or empty, or the content is too large. */
+export async function readContent(path: string, sources: readonly string[]): Promise<Buffer> {
+  const parts: Buffer[] = [];
+  for (const source of sources) {
+    const part = await readBounded(source);
+    // Most likely, the program that should have produced it has failed.
+    if (part.length === 0) throw new CommandError(ExitCode.data, `the source ${source} is empty; nothing was changed`);
+    // PEM blocks must begin on a new line.
+    if (parts.length > 0 && parts.at(-1)?.at(-1) !== NEWLINE[0]) parts.push(NEWLINE);
+    parts.push(part);
+  }
+  const content = sources.length > 0 ? Buffer.concat(parts) : await readLocalFile(path);
+  if (content.length <= FILE_LIMITS.fileBytes) return content;
+  const limit = `${FILE_LIMITS.fileBytes / 1024} KiB`;
+  throw new CommandError(
+    ExitCode.data,
+    `${path} is too large: the limit for a managed file is ${limit}; copy it with \`crm cluster copy\` instead`,
+  );
+}
+
+async function readLocalFile(path: string): Promise<Buffer> {
+  const stats = await stat(path).catch(() => undefined);
+  if (stats && !stats.isFile()) throw new CommandError(ExitCode.data, `${path} is not a regular file`);
+  return readBounded(path);
+}
+
+/** Stops soon after the size limit, because the source may be endless. */
+async function readBounded(source: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  try {
+    for await (const chunk of source === "-" ? process.stdin : createReadStream(source)) {
+      chunks.push(chunk);
+      size += chunk.length;
+      if (size > FILE_LIMITS.fileBytes) break;
+    }
+  } catch (error) {
+    throw new CommandError(ExitCode.noInput, `cannot read ${source}: ${(error as Error).message}`);
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,23 @@
+/** `crm resource reload`: makes a running resource read its files again, without a restart. */
+import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
+import { fileProblems, fileRows } from "../../../status/files.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { requireNode, requireResource } from "../../operations/object-names.js";
+import type { Invocation } from "../command.js";
+
+export async function reloadCommand({ args, session }: Invocation): Promise<number> {
+  const [name = "", nodeName] = args;
+  const state = await session.state();
+  const resource = requireResource(state, name);
+  const node = nodeName === undefined ? {} : { node: requireNode(state, nodeName) };
+  const definition = allResources(state.revision.configuration).find(({ id }) => id === resource);
+  const ids = definition ? primitivesOf(definition).map(({ id }) => id) : [];
+  const paths = fileRows(state).flatMap(({ path, resources }) =>
+    resources.some((id) => ids.includes(id)) ? path : [],
+  );
+  // A reload distributes nothing, so each node loads what it has.
+  for (const { kind, path, text, remedy } of fileProblems(state, Date.now()))
+    if (kind === "drifted" && paths.includes(path)) session.warn(`${text}; ${remedy}`);
+  session.info(await session.request({ kind: "reload", resource, ...node }));
+  return ExitCode.ok;
+}

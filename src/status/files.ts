@@ -1,0 +1,75 @@
+/** The state of the managed files on each node, and their problems: drift, outdated nodes and expiring certificates. */
+import { type FileState, fileState, rolloutProgress } from "../core/cib/file-status.js";
+import { type ManagedFile, NO_FILES } from "../core/cib/managed-files.js";
+import { type NodeName, sortedKeys } from "../core/model/names.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+
+/** The proxy agents use the same period for certificates that are not managed (resource-agents/lib/health.sh). */
+const EXPIRY_WARNING_MS = 14 * 86_400_000;
+
+/** Has neither the content nor its hash. */
+export interface FileRow extends Omit<ManagedFile, "content" | "hash" | "size" | "rollout"> {
+  readonly nodes: readonly (FileState & { readonly node: NodeName })[];
+}
+
+export interface FileProblem {
+  readonly kind: "drifted" | "outdated" | "expiring" | "expired";
+  readonly path: string;
+  /** Absent for a certificate, which is the same on all nodes. */
+  readonly node?: NodeName;
+  readonly text: string;
+  readonly remedy: string;
+}
+
+export function fileRows({ revision: { files = NO_FILES }, status, layout }: ClusterState): FileRow[] {
+  return files.current.map((file) => {
+    const { content: _content, hash: _hash, size: _size, rollout: _rollout, ...row } = file;
+    return {
+      ...row,
+      nodes: sortedKeys(layout.nodes).map((node) => ({ node, ...fileState(files, file, status, node) })),
+    };
+  });
+}
+
+/** `now` is in milliseconds since 1970. Files that are being rolled out are in flux, and have no problems. */
+export function fileProblems(state: ClusterState, now: number): FileProblem[] {
+  const changing = state.revision.files?.rollout?.files.map(({ path }) => path) ?? [];
+  const rows = fileRows(state).filter(({ path }) => !changing.includes(path));
+  return rows.flatMap((row) => [...expiryProblems(row, now), ...nodeProblems(row)]);
+}
+
+/** For example `installing on lb2`. Undefined if the rollout has finished. */
+export function describeRolloutStep(
+  { revision: { files = NO_FILES }, status }: ClusterState,
+  id: string,
+): string | undefined {
+  const progress = rolloutProgress(files, status, id);
+  if (!progress) return "starting";
+  if (progress.phase === "finished") return undefined;
+  const step = progress.phase === "rolling-back" ? "rolling back" : progress.phase;
+  return progress.nodes.length > 0 ? `${step} on ${progress.nodes.join(" ")}` : step;
+}
+
+/** The day in UTC, as certificates state it. */
+export function formatExpiry(expires: number): string {
+  return new Date(expires).toISOString().slice(0, 10);
+}
+
+function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] {
+  if (expires === undefined || expires >= now + EXPIRY_WARNING_MS) return [];
+  const [kind, verb] = expires < now ? (["expired", "expired"] as const) : (["expiring", "expires"] as const);
+  const remedy = `renew it, and run \`crm file push ${path}\``;
+  return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
+}
+
+function nodeProblems({ path, nodes }: FileRow): FileProblem[] {
+  return nodes.flatMap(({ node, state, detail }) => {
+    if (state !== "drifted" && state !== "outdated") return [];
+    const text = `${path} ${state === "drifted" ? "has drifted" : "is outdated"} on ${node}${detail && `: ${detail}`}`;
+    const remedy =
+      state === "drifted"
+        ? `keep the change with \`crm file push ${path}\` on ${node}, or undo it with \`crm file restore ${path}\``
+        : `${node} cannot take over until it has installed the file, which it keeps trying`;
+    return { kind: state, path, node, text, remedy };
+  });
+}
