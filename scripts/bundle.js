@@ -127,6 +127,21 @@ for (const command of Object.keys(COMMANDS)) {
     console.error(`${command} will not use its bundle: some of its modules have a modification time in the future`);
 }
 for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
+await bundleDashboard();
+
+/** Builds the files that quorate-web serves to browsers into dist/dashboard. */
+function bundleDashboard() {
+  return build({
+    absWorkingDir: join(ROOT, "src/web/dashboard"),
+    entryPoints: ["main.tsx", "style.css", "index.html", "icon.svg"],
+    loader: { ".html": "copy", ".svg": "copy" },
+    outdir: join(ROOT, "dist/dashboard"),
+    bundle: true,
+    minify: true,
+    target: "es2022",
+    logLevel: "warning",
+  });
+}
 
 function bundle() {
   return build({

@@ -5,6 +5,7 @@ cd "$(dirname "$0")/.."
 scripts/setup.sh --check
 
 npm run --silent compile
+npx --no-install tsc -p src/web/dashboard
 npx --no-install biome ci --colors=off --reporter=summary .
 npm run --silent check:imports
 npm run --silent check:unused

@@ -7,13 +7,13 @@ export default {
   entry: [
     ...commands,
     "scripts/*.{js,cjs}",
-    "{src,lab,test,scripts}/**/main.ts",
+    "{src,lab,test,scripts}/**/main.{ts,tsx}",
     "src/sim/fuzz/seed-worker.ts",
     "lab/programs/*.ts",
     "test/**/*.test.ts",
     "test/every-file.ts",
   ],
-  project: ["{src,lab,test,scripts}/**/*.ts", "scripts/*.{js,cjs}"],
+  project: ["{src,lab,test,scripts}/**/*.{ts,tsx}", "scripts/*.{js,cjs}"],
   // Used by dependency-cruiser and by generate.sh.
   ignoreDependencies: ["@swc/core", "protobufjs-cli"],
   // The programs that we spawn come from the system, not from npm.

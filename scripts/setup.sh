@@ -46,6 +46,7 @@ test_packages=(
   "resource-agents-paf /usr/lib/ocf/resource.d/heartbeat/pgsqlms"
   "shellcheck shellcheck"
   "tmux tmux"
+  "chromium chromium"
   "prometheus-hacluster-exporter ha_cluster_exporter"
   "dbus-daemon dbus-daemon"
   "systemd systemd-analyze"

@@ -6,6 +6,7 @@ import { entryKey, formatEntryId, type JournalEntry } from "../core/journal/entr
 import { groupEntries } from "./incidents/grouping.js";
 import type { EntryGroup, Incident, IncidentEvent } from "./incidents/incident.js";
 import { findPhases } from "./incidents/phases.js";
+import { describeRollout } from "./incidents/rollouts.js";
 import { summarize } from "./incidents/summary.js";
 import { describeEntry, type FindEntry } from "./text/journal-entries.js";
 
@@ -27,9 +28,10 @@ export function findIncidents(entries: readonly JournalEntry[]): Incident[] {
 
 function toIncident(group: EntryGroup, findEntry: FindEntry): Incident {
   const { first, kind, entries } = group;
-  const phases = findPhases(group);
+  const rollout = kind === "rollout" ? describeRollout(group) : undefined;
+  const phases = rollout?.phases ?? findPhases(group);
   const time = Math.min(first.time, ...phases.map(({ start }) => start));
-  const { title, result, severity, outcome } = summarize(group, phases, findEntry);
+  const { title, result, severity, outcome } = rollout ?? summarize(group, phases, findEntry);
   // Fencing may end long after a leased address has moved, so the duration ends with the last resource action.
   const actions = phases.filter((phase) => phase.kind !== "fencing" && phase.kind !== "detection");
   const ends = (actions.length > 0 ? actions : phases).flatMap(({ end }) => end ?? []);

@@ -8,6 +8,7 @@ import { formatVersion } from "../core/cib/revision.js";
 import { clusterName } from "./cluster-name.js";
 import type { StatusModel } from "./model.js";
 import { backendRows, serverRows } from "./overview/backend-rows.js";
+import { fileRows } from "./overview/file-rows.js";
 import { simulateNodeLosses } from "./overview/node-loss.js";
 import { linkRows, nodeRows } from "./overview/node-rows.js";
 import { resourceRows } from "./overview/resource-rows.js";
@@ -36,5 +37,6 @@ export function buildOverview(model: StatusModel): Overview {
     resources,
     backends,
     servers: serverRows(model),
+    files: fileRows(model),
   };
 }

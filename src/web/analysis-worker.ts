@@ -8,8 +8,12 @@ import { outages } from "../core/scheduler/explain/outages.js";
 import { summarize, transitionSummary } from "../core/scheduler/explain/summary.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
+import { type Action, nodeActions, resourceActions } from "../status/actions.js";
 import { buildStatusModel } from "../status/model.js";
+import { simulateNodeLosses } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview.js";
+import { shellLine } from "../status/shell-line.js";
+import { formatChange } from "../status/text/journal-entries.js";
 
 export interface AnalysisJob {
   readonly kind: "overview" | "explanation" | "failure-simulation";
@@ -25,9 +29,20 @@ export function runAnalysisWorker(): void {
 }
 
 function analyse({ kind, subject, state, time }: AnalysisJob): object {
-  if (kind === "overview") return buildOverview(buildStatusModel(state, time));
+  const model = buildStatusModel(state, time);
+  if (kind === "overview") return buildOverview(model);
   const input = buildSchedulerInput(state, time);
-  return kind === "explanation" ? explain(input, subject) : simulateFailure(input, subject);
+  if (kind === "explanation")
+    return { ...explain(input, subject), actions: resourceActions(subject, model).map(toCommand) };
+  const takeovers = [...(simulateNodeLosses(model).get(subject) ?? [])];
+  const unrecovered = takeovers.flatMap(([resource, takeover]) =>
+    "reason" in takeover ? { resource, ...takeover } : [],
+  );
+  return { ...simulateFailure(input, subject), unrecovered, actions: nodeActions(subject, model).map(toCommand) };
+}
+
+function toCommand({ description, args }: Action) {
+  return { description, command: shellLine(["crm", ...args]) };
 }
 
 function explain(input: ScheduleInput, resource: string) {
@@ -47,6 +62,7 @@ function simulateFailure(input: ScheduleInput, node: string) {
     command: `crm simulate --fail ${node}`,
     changes: summarize(run).map(({ change, subject, from, to }) => ({ change, subject, from, to })),
     outages: outages(run),
+    steps: summarize(run).map(formatChange),
     lines: transitionSummary(run, { why: true }),
   };
 }

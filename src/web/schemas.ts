@@ -21,9 +21,17 @@ export const EVENTS = z.array(
 
 const COMMAND = z.string().describe("The command that gives the same answer.");
 
+const ACTIONS = z
+  .array(z.object({ description: z.string(), command: z.string() }))
+  .describe("The shell commands that apply in the current state.");
+
+export type Explanation = z.infer<typeof EXPLANATION>;
+export type FailureSimulation = z.infer<typeof FAILURE_SIMULATION>;
+
 export const EXPLANATION = z.object({
   resource: z.string(),
   command: COMMAND,
+  actions: ACTIONS,
   paragraphs: z.array(
     z.object({
       heading: z.string(),
@@ -37,6 +45,7 @@ export const EXPLANATION = z.object({
 export const FAILURE_SIMULATION = z.object({
   node: z.string(),
   command: COMMAND,
+  actions: ACTIONS,
   changes: z.array(
     z.object({ change: z.string(), subject: z.string(), from: z.string().optional(), to: z.string().optional() }),
   ),
@@ -49,5 +58,9 @@ export const FAILURE_SIMULATION = z.object({
       fencing: z.array(z.string()).describe("The nodes that must be fenced first."),
     }),
   ),
+  unrecovered: z
+    .array(z.object({ resource: z.string(), reason: z.string() }))
+    .describe("The resources on the node that would stay down, also considering quorum, fence devices and readiness."),
+  steps: z.array(z.string()).describe("The changes as text."),
   lines: z.array(z.string()).describe("The changes with their reasons, as text."),
 });

@@ -69,6 +69,8 @@ class Grouping {
         return isFencingConfirmation(entry) ? this.#open.get(`node ${event.command.node}`) : undefined;
       case "retry":
         return this.#open.get(`resource ${event.resource}`);
+      case "rollout":
+        return this.#continue(`rollout ${event.id}`, "rollout", entry);
       case "stopping":
         return this.#continue(`shutdown ${node}`, "node-shutdown", entry);
       case "awaited":

@@ -11,6 +11,8 @@ export type IncidentKind =
   | "node-shutdown"
   /** Resources were moved, started or stopped because of a command, a rule or a node attribute. */
   | "planned-change"
+  /** A new version of managed files. */
+  | "rollout"
   /** A problem with a link, a disk, an address or the daemon itself. */
   | "fault";
 

@@ -29,6 +29,7 @@ export interface Overview {
   readonly backends: readonly BackendRow[];
   /** The servers of HAProxy's backends. Other proxies report only `backends`. */
   readonly servers: readonly ServerRow[];
+  readonly files: readonly FileRow[];
 }
 
 export interface Verdict {
@@ -119,4 +120,17 @@ export interface BackendRow {
 export interface ServerRow extends BackendServer {
   /** Combines `state` and `health`, for example `up`, `DOWN`, `down on lb2`, `draining` or `disabled`. */
   readonly status: Label;
+}
+
+/** A managed file. `time` is when its current version was rolled out. */
+export interface FileRow {
+  readonly path: string;
+  readonly version: number;
+  readonly time: number;
+  /** The primitives that read it. */
+  readonly resources: readonly string[];
+  /** For example `current` or `drifted on lb2`. */
+  readonly state: Label;
+  /** For example `expires in 20 days`. Absent if the file contains no certificate. */
+  readonly certificate?: Label;
 }

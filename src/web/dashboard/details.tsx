@@ -1,0 +1,235 @@
+/** The dialog for the selected object. A modal dialog confines the keyboard focus, and restores it when it closes. */
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/types.js";
+import { shellLine } from "../../status/shell-line.js";
+import type { Explanation, FailureSimulation } from "../schemas.js";
+import { type Answer, useDocument } from "./api.js";
+import { capitalize, describeNodes, formatDuration, formatTime } from "./format.js";
+import { NodeFacts } from "./nodes.js";
+import { type Selection, serverId } from "./selection.js";
+import { Command, Status } from "./widgets.js";
+
+interface DetailsProps {
+  readonly overview: Overview;
+  readonly selection: Selection;
+  readonly isStale: boolean;
+  readonly onClose: () => void;
+}
+
+interface Content {
+  readonly title: string;
+  readonly state: Label;
+  readonly body: ComponentChildren;
+}
+
+export function Details({ overview, selection, isStale, onClose }: DetailsProps) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const { title, state, body } = findContent(overview, selection, isStale) ?? {
+    title: selection.id,
+    state: { text: "no longer exists", tone: "quiet" },
+  };
+  return (
+    <dialog ref={dialog} class={isStale ? "stale" : ""} aria-labelledby="details" closedby="any" onClose={onClose}>
+      <header>
+        <h2 id="details">{title}</h2>
+        <Status {...state} />
+        <button type="button" onClick={() => dialog.current?.close()}>
+          Close
+        </button>
+      </header>
+      {isStale && (
+        <p>
+          <Status tone="warning" text="Disconnected: this information is stale." />
+        </p>
+      )}
+      {body}
+    </dialog>
+  );
+}
+
+function findContent(overview: Overview, { kind, id }: Selection, isStale: boolean): Content | undefined {
+  const { revision, nodes, resources, servers, files } = overview;
+  // Answers are fetched again only if something that they depend on has changed.
+  const version = isStale ? undefined : JSON.stringify([revision, nodes, resources]);
+  switch (kind) {
+    case "node": {
+      const node = nodes.find(({ name }) => name === id);
+      return node && { title: id, state: node.state, body: <NodeDetails node={node} version={version} /> };
+    }
+    case "resource": {
+      const row = resources.find((resource) => resource.id === id);
+      return row && { title: id, state: row.state, body: <ResourceDetails row={row} version={version} /> };
+    }
+    case "server": {
+      const row = servers.find((server) => serverId(server) === id);
+      return row && { title: `${row.backend}/${row.server}`, state: row.status, body: <ServerDetails row={row} /> };
+    }
+    case "file": {
+      const row = files.find(({ path }) => path === id);
+      return row && { title: id, state: row.state, body: <FileDetails row={row} /> };
+    }
+  }
+}
+
+function ResourceDetails({ row, version }: { row: ResourceRow; version: string | undefined }) {
+  const { agent, address, lastFailure, standby } = row;
+  const answer = useDocument<Explanation>(`resources/${encodeURIComponent(row.clone ?? row.id)}/explanation`, version);
+  const facts = {
+    Agent: agent,
+    Address: address,
+    Node: describeNodes(row),
+    Standby: standby && [standby.text, standby.reason].filter(Boolean).join(": "),
+    "Last failure": lastFailure && `${formatTime(lastFailure.time)}, ${lastFailure.text}`,
+  };
+  return (
+    <>
+      <Facts facts={facts} />
+      <Question title={row.nodes.length > 0 ? "Why is it here?" : "Why is it not running?"} answer={answer}>
+        {answer.data?.paragraphs.map(({ heading, points }, index) => (
+          <div key={index}>
+            <h4>{heading}</h4>
+            <ul class="points">
+              {points.map(({ text, command }) => (
+                <li key={command ?? text}>
+                  {text}
+                  {command && <Command line={command} />}
+                </li>
+              ))}
+            </ul>
+          </div>
+        ))}
+      </Question>
+      {answer.data && <Actions actions={answer.data.actions} />}
+    </>
+  );
+}
+
+function NodeDetails({ node, version }: { node: NodeRow; version: string | undefined }) {
+  const answer = useDocument<FailureSimulation>(`nodes/${encodeURIComponent(node.name)}/failure-simulation`, version);
+  return (
+    <>
+      <NodeFacts node={node} />
+      {node.online && (
+        <Question title={`What if ${node.name} fails?`} answer={answer}>
+          {answer.data && <Consequences simulation={answer.data} />}
+        </Question>
+      )}
+      {answer.data && <Actions actions={answer.data.actions} />}
+    </>
+  );
+}
+
+function Consequences({ simulation: { outages, unrecovered, steps } }: { simulation: FailureSimulation }) {
+  // The scheduler assumes that fencing and starts succeed. `unrecovered` takes precedence over its estimates.
+  const estimates = unrecovered.length > 0 ? [] : outages;
+  return (
+    <>
+      {unrecovered.length + outages.length === 0 && <Status tone="good" text="No service would be interrupted." />}
+      {unrecovered.map(({ resource, reason }) => (
+        <Status key={resource} tone="bad" text={`${resource} would not be recovered: ${reason}.`} />
+      ))}
+      {estimates.map(({ resource, duration }) => (
+        <Status key={resource} {...describeOutage(resource, duration)} />
+      ))}
+      {steps.length > 0 && <h4>The cluster would try to</h4>}
+      <ul class="points">
+        {steps.map((step) => (
+          <li key={step}>{step}</li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function describeOutage(resource: string, duration: FailureSimulation["outages"][number]["duration"]): Label {
+  if (duration === "indefinite") return { tone: "bad", text: `${resource} would stay down.` };
+  const start = duration === "unknown" ? "its start" : `about ${formatDuration(duration)} to start`;
+  return { tone: "good", text: `${resource} would recover after detection, fencing or lease expiry, and ${start}.` };
+}
+
+function ServerDetails({ row: { resource, backend, server, state, weight = 1, reports } }: { row: ServerRow }) {
+  const action = (description: string, command: string, ...args: string[]) => ({
+    description,
+    command: shellLine(["crm", "backend", command, `${backend}/${server}`, ...args, `--resource=${resource}`]),
+  });
+  const actions = [
+    ...(state === "ready" ? [] : [action("Send it requests again", "enable")]),
+    ...(state === "drain" ? [] : [action("Send it no new clients, and wait for its sessions", "drain", "--wait")]),
+    ...(state === "maint" ? [] : [action("Put it in maintenance", "disable")]),
+    action("Set its weight (change the number)", "weight", String(weight)),
+  ];
+  const seen = reports.map((each) => [`From ${each.node}`, `${each.state}, ${each.health}, weight ${each.weight}`]);
+  return (
+    <>
+      <Facts facts={{ Proxy: resource, ...Object.fromEntries(seen) }} />
+      <Actions actions={actions} />
+    </>
+  );
+}
+
+function FileDetails({ row: { path, version, resources, time, certificate } }: { row: FileRow }) {
+  const action = (description: string, command: string) => ({
+    description,
+    command: shellLine(["crm", "file", command, path]),
+  });
+  const actions = [
+    action("Roll out the copy on the node where you run this", "push"),
+    ...(version > 1 ? [action("Return to the previous version", "rollback")] : []),
+  ];
+  const facts = {
+    Version: `${version}, from ${formatTime(time)}`,
+    "Used by": resources.join(", "),
+    Certificate: certificate?.text,
+  };
+  return (
+    <>
+      <Facts facts={facts} />
+      <Actions actions={actions} />
+    </>
+  );
+}
+
+function Facts({ facts }: { facts: Readonly<Record<string, string | undefined>> }) {
+  return (
+    <dl>
+      {Object.entries(facts).map(([name, value]) => value && [<dt key="n">{name}</dt>, <dd key="v">{value}</dd>])}
+    </dl>
+  );
+}
+
+interface QuestionProps {
+  readonly title: string;
+  readonly answer: Answer<{ readonly command: string }>;
+  readonly children: ComponentChildren;
+}
+
+function Question({ title, answer: { data, error }, children }: QuestionProps) {
+  return (
+    <section aria-label={title}>
+      <h3>{title}</h3>
+      {error && <Status tone="warning" text={`${capitalize(error)}. Trying again.`} />}
+      {!error && !data && <p class="muted">Asking the scheduler…</p>}
+      {children}
+      {data && <Command line={data.command} />}
+    </section>
+  );
+}
+
+function Actions({ actions }: { actions: Explanation["actions"] }) {
+  return (
+    <section aria-label="Commands">
+      <h3>Commands</h3>
+      <p class="muted">This page changes nothing. Run a command on any node.</p>
+      <ul class="actions">
+        {actions.map(({ description, command }) => (
+          <li key={command}>
+            <p>{description}</p>
+            <Command line={command} />
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

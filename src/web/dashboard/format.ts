@@ -1,0 +1,25 @@
+import type { ResourceRow } from "../../status/overview/types.js";
+
+/** Times are absolute and in the browser's time zone. A relative time would be wrong if the clocks differ. */
+const TIME = new Intl.DateTimeFormat(undefined, { timeStyle: "medium", hourCycle: "h23" });
+const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
+
+/** Includes the date unless it is today. */
+export function formatTime(time: number): string {
+  const date = DATE.format(time);
+  return date === DATE.format() ? TIME.format(time) : `${date} ${TIME.format(time)}`;
+}
+
+export function formatDuration(ms: number): string {
+  if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
+  if (ms < 60_000) return `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`;
+  return `${Math.floor(ms / 60_000)} min ${Math.floor((ms % 60_000) / 1000)} s`;
+}
+
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+export function describeNodes({ nodes, promoted }: ResourceRow): string {
+  return nodes.map((node) => (promoted.includes(node) ? `${node} (promoted)` : node)).join(", ");
+}

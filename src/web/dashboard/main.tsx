@@ -1,0 +1,70 @@
+/** The dashboard of quorate-web. It renders the overview and the incidents, and sends only GET requests. */
+import { render } from "preact";
+import { useEffect, useState } from "preact/hooks";
+import type { Overview } from "../../status/overview/types.js";
+import { type Stream, useStream } from "./api.js";
+import { Backends } from "./backends.js";
+import { Details } from "./details.js";
+import { Files } from "./files.js";
+import { Incidents } from "./incidents.js";
+import { Links, Nodes } from "./nodes.js";
+import { Resources } from "./resources.js";
+import type { Selection } from "./selection.js";
+import { ThemeSwitch } from "./theme.js";
+import { Verdict, verdictWord } from "./verdict.js";
+import { Status } from "./widgets.js";
+
+function App() {
+  const stream = useStream();
+  const { overview, incidents, outage } = stream;
+  const [selection, select] = useState<Selection>();
+  const title = [verdictWord(stream), overview?.cluster, "Quorate"].filter(Boolean).join(" · ");
+  useEffect(() => {
+    document.title = title;
+  }, [title]);
+  const isStale = outage !== undefined;
+  return (
+    <>
+      <Header stream={stream} />
+      <main>
+        <Verdict stream={stream} />
+        {overview && (
+          <div class={isStale ? "columns stale" : "columns"}>
+            <div class="column">
+              <Nodes overview={overview} select={select} isStale={isStale} />
+              <Resources overview={overview} select={select} isStale={isStale} />
+              <Backends overview={overview} select={select} isStale={isStale} />
+              <Files overview={overview} select={select} isStale={isStale} />
+            </div>
+            <div class="column">
+              <Incidents incidents={incidents} isStale={isStale} />
+              <Links overview={overview} isStale={isStale} />
+            </div>
+          </div>
+        )}
+      </main>
+      {overview && selection && (
+        <Details overview={overview} selection={selection} isStale={isStale} onClose={() => select(undefined)} />
+      )}
+    </>
+  );
+}
+
+function Header({ stream: { overview, outage } }: { stream: Stream }) {
+  return (
+    <header class="top">
+      <img src="icon.svg" alt="" width="22" height="22" />
+      <h1>{overview?.cluster || "Quorate"}</h1>
+      <p class="facts">{overview && describeSource(overview)}</p>
+      {outage ? <Status tone="bad" text="Reconnecting" /> : overview && <Status tone="good" text="Live" />}
+      <ThemeSwitch />
+    </header>
+  );
+}
+
+function describeSource({ self, dc, quorate, quorum, revision }: Overview): string {
+  const votes = `${quorate ? "quorum" : "NO QUORUM"}: ${quorum}`;
+  return [`Seen from ${self}`, dc ? `DC ${dc}` : "no DC", votes, `revision ${revision}`].join(" · ");
+}
+
+render(<App />, document.getElementById("app") ?? document.body);

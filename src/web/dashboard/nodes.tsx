@@ -1,0 +1,77 @@
+/** The nodes, and the links to them. */
+import type { NodeRow, Overview } from "../../status/overview/types.js";
+import { formatTime } from "./format.js";
+import type { SectionProps } from "./selection.js";
+import { Cell, Section, Status, Table } from "./widgets.js";
+
+const MAX_NAMED_RESOURCES = 4;
+
+export function Nodes({ overview, select, isStale }: SectionProps) {
+  return (
+    <Section title="Nodes" isStale={isStale}>
+      <ul class="nodes">
+        {overview.nodes.map((node) => (
+          <li key={node.name} class={`node ${node.state.tone}`}>
+            <div class="node-title">
+              <h3>{node.name}</h3>
+              {node.dc && (
+                <abbr class="tag" title="Designated controller: the node that schedules resources">
+                  DC
+                </abbr>
+              )}
+              <Status {...node.state} />
+            </div>
+            <NodeFacts node={node} />
+            <button
+              type="button"
+              class="link"
+              aria-haspopup="dialog"
+              onClick={() => select({ kind: "node", id: node.name })}
+            >
+              {node.online ? `What if ${node.name} fails?` : `Commands for ${node.name}`}
+            </button>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
+export function NodeFacts({ node: { addresses, resources, fencing } }: { node: NodeRow }) {
+  return (
+    <dl>
+      <dt>Address</dt>
+      <dd>{addresses.join(", ")}</dd>
+      <dt>Runs</dt>
+      <dd>
+        {resources.length > MAX_NAMED_RESOURCES ? `${resources.length} resources` : resources.join(", ") || "nothing"}
+      </dd>
+      {fencing && <dt>Fencing</dt>}
+      {fencing && (
+        <dd>{fencing.tone === "good" || fencing.tone === "quiet" ? fencing.text : <Status {...fencing} />}</dd>
+      )}
+    </dl>
+  );
+}
+
+export function Links({ overview: { links }, isStale }: { overview: Overview; isStale: boolean }) {
+  if (links.length === 0) return null;
+  return (
+    <Section title="Links" isStale={isStale}>
+      <Table columns={["Link", "State", "Address", "Since"]}>
+        {links.map(({ from, to, link, address, up, since }) => (
+          <tr key={`${to} ${link}`}>
+            <th scope="row">
+              {from} → {to} <span class="muted">#{link}</span>
+            </th>
+            <Cell column="State">
+              <Status tone={up ? "good" : "bad"} text={up ? "up" : "down"} />
+            </Cell>
+            <Cell column="Address">{address}</Cell>
+            <Cell column="Since">{since > 0 && formatTime(since)}</Cell>
+          </tr>
+        ))}
+      </Table>
+    </Section>
+  );
+}

@@ -1,0 +1,110 @@
+/** The elements that all sections share. Texts are always children, never markup, so HTML in them is inert. */
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Label, Tone } from "../../status/overview/types.js";
+
+/** Each tone has its own shape, so that none depends on color. */
+const SHAPES: Readonly<Record<Tone, string>> = {
+  good: "M8 1.5a6.5 6.5 0 1 0 0 13 6.5 6.5 0 0 0 0-13M5.2 8.2l2 2 3.6-4",
+  warning: "M8 1.8 1.2 13.8h13.6zM8 6.4v3M8 11.6v.1",
+  bad: "M5.3 1.5h5.4l3.8 3.8v5.4l-3.8 3.8H5.3l-3.8-3.8V5.3zM5.8 5.8l4.4 4.4M10.2 5.8l-4.4 4.4",
+  quiet: "M8 1.5a6.5 6.5 0 1 0 0 13 6.5 6.5 0 0 0 0-13M5.3 8h5.4",
+};
+
+export function Icon({ tone }: { tone: Tone }) {
+  return (
+    <svg class={`icon ${tone}`} viewBox="0 0 16 16" aria-hidden="true">
+      <path d={SHAPES[tone]} />
+    </svg>
+  );
+}
+
+export function Status({ tone, text }: Label) {
+  return (
+    <span class={`status ${tone}`}>
+      <Icon tone={tone} />
+      <span>{text}</span>
+    </span>
+  );
+}
+
+interface SectionProps {
+  readonly title: string;
+  readonly isStale: boolean;
+  /** Shown beside the title. */
+  readonly tools?: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+export function Section({ title, isStale, tools, children }: SectionProps) {
+  return (
+    <section class="card" aria-label={title}>
+      <header>
+        <h2>{title}</h2>
+        {isStale && <span class="tag">stale</span>}
+        <div class="tools">{tools}</div>
+      </header>
+      {children}
+    </section>
+  );
+}
+
+/** On a narrow screen each row becomes a block, in which `Cell` shows the column's name. */
+export function Table({ columns, children }: { columns: readonly string[]; children: ComponentChildren }) {
+  return (
+    <div class="scroll">
+      <table>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column} scope="col">
+                {column}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{children}</tbody>
+      </table>
+    </div>
+  );
+}
+
+export function Cell({ column, children }: { column: string; children: ComponentChildren }) {
+  return <td data-column={column}>{children}</td>;
+}
+
+export function DetailsButton({ text, onClick }: { text: string; onClick: () => void }) {
+  return (
+    <button type="button" class="link" aria-haspopup="dialog" onClick={onClick}>
+      {text}
+    </button>
+  );
+}
+
+/** A command line with a button that copies it. */
+export function Command({ line }: { line: string }) {
+  const code = useRef<HTMLElement>(null);
+  const [notice, setNotice] = useState("");
+  useEffect(() => {
+    const timer = notice ? window.setTimeout(() => setNotice(""), 2000) : undefined;
+    return () => clearTimeout(timer);
+  }, [notice]);
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(line);
+      setNotice("Copied");
+    } catch {
+      // The clipboard needs a secure context and the user's permission.
+      if (code.current) getSelection()?.selectAllChildren(code.current);
+      setNotice("Selected");
+    }
+  };
+  return (
+    <div class="command">
+      <code ref={code}>{line}</code>
+      <button type="button" aria-label={`Copy ${line}`} onClick={copy}>
+        <span aria-live="polite">{notice || "Copy"}</span>
+      </button>
+    </div>
+  );
+}
