@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 
 export const PROJECT = fileURLToPath(new URL("../../..", import.meta.url)).replace(/\/$/, "");
 
-export type Program = "quorated" | "quorate-witness" | "crm" | "crm_mon" | "stonith_admin";
+export type Program = "quorated" | "quorate-witness" | "quorate-web" | "crm" | "crm_mon" | "stonith_admin";
 
 /** Returns the argv that runs a Quorate program with the current Node.js. */
 export function programArgv(program: Program, ...args: readonly string[]): string[] {
