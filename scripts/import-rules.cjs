@@ -35,6 +35,7 @@ const NODE = [
   "controller",
   "readiness",
   "config",
+  "files",
   "join",
   "requests",
 ];

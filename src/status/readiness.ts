@@ -19,8 +19,7 @@ export interface TakeoverProblem extends ReadinessProblem {
 export function takeoverProblems({ nodes, settings }: Pick<ClusterView, "nodes" | "settings">): TakeoverProblem[] {
   return nodes.flatMap(({ name: node, online }) => {
     const attributes = (online && settings.nodesByName.get(node)?.attributes) || {};
-    return sortedKeys(attributes).flatMap((name) => {
-      const resource = readinessAttributeResource(name);
+    return [...new Set(sortedKeys(attributes).map(readinessAttributeResource))].flatMap((resource) => {
       const problem = resource === undefined ? undefined : readinessProblem(attributes, resource);
       if (resource === undefined || !problem) return [];
       if (resource === WHOLE_NODE) return { ...problem, node, resource, service: resource };

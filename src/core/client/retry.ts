@@ -47,7 +47,7 @@ export function nextAttempt({ request, id, since, uncertainError }: Submission):
 
 /** How long to wait for the response to one attempt. Undefined if the request runs an agent, which has a timeout. */
 export function responseTimeout({ kind }: Request): Millis | undefined {
-  return kind === "force-operation" || kind === "query-device" ? undefined : RESPONSE_TIMEOUT_MS;
+  return ["force-operation", "query-device", "reload"].includes(kind) ? undefined : RESPONSE_TIMEOUT_MS;
 }
 
 type AttemptFailure = Extract<AttemptResult, { kind: "refused" | "not-sent" | "no-answer" }>;

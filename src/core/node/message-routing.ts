@@ -21,6 +21,10 @@ import { driveFencer, sendFenceAgentRun } from "./fencer/dispatch.js";
 import { isNewFenceNotification } from "./fencer/fence-reaction.js";
 import { restoreFencingHistory } from "./fencer/history.js";
 import { completeWatchdogRelease, handleWatchdogArmed } from "./fencer/watchdog.js";
+import { inspectFilesNow } from "./files/member.js";
+import { queueReload } from "./files/reload.js";
+import { handleFileReport } from "./files/report.js";
+import { handleReloaded } from "./files/requests.js";
 import {
   handleFetchedRevision,
   handleJoinReport,
@@ -117,14 +121,15 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
       relayResponse(context, message.id, message.response);
       return;
     case "check-readiness":
-      if (from === message.view.node) handleCheckRequest(context, message.view, message.round);
+      if (from !== message.view.node) return;
+      handleCheckRequest(context, message.view, message.round);
+      inspectFilesNow(context);
       return;
     case "check-resource":
       if (from === message.view.node) startResourceCheck(context, message);
       return;
     case "reload":
-    case "reloaded":
-    case "file-report":
+      if (from === message.view.node) queueReload(context, message.resource, { view: message.view, id: message.id });
       return;
     case "grant-shutdown":
       if (from === message.view.node && context.state.stopping) completeShutdown(context);
@@ -226,6 +231,8 @@ type MessageToDc = Extract<
       | "request-shutdown"
       | "request-restart"
       | "readiness"
+      | "file-report"
+      | "reloaded"
       | "resource-checked"
       | "watchdog-armed";
   }
@@ -270,6 +277,12 @@ function handleMessageToDc(context: StepContext, from: NodeName, message: Messag
       return;
     case "readiness":
       handleReadinessReport(context, from, message);
+      return;
+    case "file-report":
+      handleFileReport(context, from, message.report);
+      return;
+    case "reloaded":
+      handleReloaded(context, from, message.id, message.error);
       return;
     case "resource-checked":
       replyToClient(context, { node: message.node, id: message.id }, message.response);

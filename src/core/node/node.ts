@@ -24,6 +24,7 @@ import { executionDeadline } from "./executor/operations.js";
 import { leaseExpiryDeadline } from "./fencer/lease-expiry.js";
 import { graceDeadline, hasPeerExits } from "./fencer/restart-grace.js";
 import { updateWatchdog } from "./fencer/watchdog.js";
+import { updateFiles } from "./files/member.js";
 import { newNodeWaitDeadline } from "./join/new-node-wait.js";
 import { journalLocalChanges } from "./journal/local-events.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
@@ -100,8 +101,13 @@ function finishStep(context: StepContext, before: NodeState): void {
   reconcile(context);
   updateWatchdog(context);
   updateLeases(context);
+  updateFiles(context);
   updateReadiness(context);
-  if (context.inbox.length > 0) reconcile(context);
+  while (context.inbox.length > 0) {
+    reconcile(context);
+    // The DC may have told itself to install or reload.
+    updateFiles(context);
+  }
   if (hasVisibleChange(before, context.state)) {
     context.emit({ kind: "changed" });
     const quorum = currentQuorum(context.state);

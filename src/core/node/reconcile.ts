@@ -10,6 +10,8 @@ import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
 import { updateLeaseStatus } from "./fencer/lease-expiry.js";
 import { updateGracePeriods } from "./fencer/restart-grace.js";
+import { updateGate } from "./files/gate.js";
+import { advanceRollout } from "./files/rollout.js";
 import { advanceJoin } from "./join/dc.js";
 import { handleMessage, onRevisionWritten } from "./message-routing.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
@@ -54,6 +56,8 @@ export function reconcile(context: StepContext): void {
       releaseCommittedMembers(context);
       updateGracePeriods(context);
       maintainTiming(context);
+      updateGate(context);
+      advanceRollout(context);
     }
     if (context.state.dc) advanceTransition(context);
     if (context.state.dc?.phase === "ready") grantNextRestart(context);

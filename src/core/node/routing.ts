@@ -7,6 +7,7 @@ import { newestEntries } from "../journal/state.js";
 import { membershipDeadline } from "../membership/membership.js";
 import { assertNever } from "../model/invariant.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
+import type { FileTaskResult } from "../protocol/file-tasks.js";
 import type { NodeInput } from "../protocol/host-io.js";
 import { markWriteInDoubt } from "./config/commit.js";
 import { listJoinTokens } from "./config/credentials.js";
@@ -30,6 +31,9 @@ import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
 import { handleMachineResponse } from "./fencer/machine-probe.js";
 import { checkHeartbeatAfterExit, handleConnectionClosed } from "./fencer/restart-grace.js";
 import { handleWatchdogOpened } from "./fencer/watchdog.js";
+import { handleFileTaskResult } from "./files/member.js";
+import { handleReloadResult } from "./files/reload.js";
+import { getFile } from "./files/requests.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
 import { journalLocalRefusal } from "./journal/dc-events.js";
 import { onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
@@ -86,6 +90,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       handleProbeResult(context, input);
       return;
     case "file-task-finished":
+      handleFileTaskResult(context, input.correlationId, maskError(context, input.result));
       return;
     case "persisted":
       handlePersisted(context, input.correlationId, input.error);
@@ -94,6 +99,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       const result = maskExitReason(input.result, newestRevision(context.state));
       if (
         !handleForcedResult(context, input.correlationId, result) &&
+        !handleReloadResult(context, input.correlationId, result) &&
         !handleRepairResult(context, input.correlationId, result)
       )
         finishOperation(context, input.correlationId, result);
@@ -172,6 +178,11 @@ export function handleInput(context: StepContext, input: NodeInput): void {
     default:
       assertNever(input);
   }
+}
+
+function maskError(context: StepContext, result: FileTaskResult): FileTaskResult {
+  if (result.error === undefined) return result;
+  return { ...result, error: maskExitReason({ exitReason: result.error }, newestRevision(context.state)).exitReason };
 }
 
 function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
@@ -273,6 +284,10 @@ function handleClientRequest(context: StepContext, input: Extract<NodeInput, { k
   }
   if (request.kind === "get-join-tokens") {
     context.reply(id, { kind: "join-tokens", tokens: listJoinTokens(context) });
+    return;
+  }
+  if (request.kind === "get-file") {
+    context.reply(id, getFile(context.state, request));
     return;
   }
   if (request.kind === "query-device") {

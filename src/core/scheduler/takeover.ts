@@ -75,7 +75,8 @@ function allowedResources(model: Model, node: number): ReadonlySet<PrimitiveSett
   return new Set([...allowed].map((instance) => at(instances, instance).resource));
 }
 
-function directDependencies({ observation, orders, problem }: Model): Map<PrimitiveSettings, ResourceId[]> {
+/** For each primitive, those that it is colocated with or ordered after. */
+export function directDependencies({ observation, orders, problem }: Model): Map<PrimitiveSettings, ResourceId[]> {
   const dependencies = new Map<PrimitiveSettings, ResourceId[]>();
   const resourcesOf = (instances: readonly number[]) =>
     new Set(instances.map((instance) => at(observation.instances, instance).resource));

@@ -15,6 +15,7 @@ import {
   membershipProblems,
 } from "../checks/convergence.js";
 import { checkLiveness } from "../checks/liveness.js";
+import { fileProblems, rolloutRequest } from "../checks/managed-files.js";
 import { checkServiceRecovery, withRetries } from "../checks/service-recovery.js";
 import { catchViolation, Violation } from "../checks/violation.js";
 import { FaultInjector } from "../faults/injector.js";
@@ -41,6 +42,8 @@ const BOOT_MS = 8000;
 const ROUND_MS = 60_000;
 /** One seed in this many also checks the recovery from agent faults. */
 const RECOVERY_SEEDS = 4;
+/** One seed in this many repeats its faults during rollouts of managed files. */
+const ROLLOUT_SEEDS = 4;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
   if (options.availability) return [];
@@ -66,27 +69,42 @@ export function fuzz<State>(
   plan: readonly PlannedFault[] = fuzzPlan(options),
 ): FuzzResult {
   if (options.availability) return fuzzAvailability(options, core);
+  const result = runPlan(options, core, plan, false);
+  if (result.violation) return result;
+  const liveness = options.nodes < 3 ? undefined : fuzzLiveness(options, core);
+  if (liveness?.violation) return liveness;
+  const recovery = options.seed % RECOVERY_SEEDS === 0 ? fuzzServiceRecovery(options, core) : undefined;
+  if (recovery?.violation) return recovery;
+  const rollouts = options.seed % ROLLOUT_SEEDS === 1 ? fuzzRollouts(options, core, plan) : undefined;
+  return rollouts?.violation ? rollouts : result;
+}
+
+/** Runs the plan in a new world, with good and bad rollouts beginning just before its faults. */
+export function fuzzRollouts<State>(options: FuzzOptions, core: NodeCore<State>, plan = fuzzPlan(options)): FuzzResult {
+  return runPlan(options, core, plan, true);
+}
+
+function runPlan<State>(
+  options: FuzzOptions,
+  core: NodeCore<State>,
+  plan: readonly PlannedFault[],
+  withRollouts: boolean,
+): FuzzResult {
   const world = newWorld(options, core);
   const faults = new FaultInjector(world);
   const violation = catchViolation(() => {
     const duration = options.minutes * 60_000;
     for (let from = 0; from < duration; from += ROUND_MS) {
       const roundMs = Math.min(ROUND_MS, duration - from);
-      scheduleFaults(
-        world,
-        faults,
-        plan.filter(({ at }) => at >= from && at < from + roundMs),
-        from,
-      );
+      const planned = plan.filter(({ at }) => at >= from && at < from + roundMs);
+      scheduleFaults(world, faults, planned, from);
+      if (withRollouts) for (const { number, at } of planned) rollOutBefore(world, number, world.now + at - from);
       world.runFor(roundMs + 1);
       faults.healEverything();
       checkConvergence(world, faults);
     }
   });
-  const liveness = violation || options.nodes < 3 ? undefined : fuzzLiveness(options, core);
-  if (liveness?.violation) return liveness;
-  const recovery = violation || options.seed % RECOVERY_SEEDS !== 0 ? undefined : fuzzServiceRecovery(options, core);
-  return recovery?.violation ? recovery : buildResult(world, violation, plan);
+  return buildResult(world, violation, plan);
 }
 
 function fuzzAvailability<State>(options: FuzzOptions, core: NodeCore<State>): FuzzResult {
@@ -167,6 +185,21 @@ function writeAround<State>(world: World<State>, faultNumber: number, startsAt: 
   }
 }
 
+/** A rollout takes about 100 ms for each node. Two files change together, and a third on its own. */
+function rollOutBefore<State>(world: World<State>, faultNumber: number, startsAt: Millis): void {
+  const { seed, nodes } = world.options;
+  const random = new Random(seed, `rollout before fault ${faultNumber}`);
+  const id = `r${faultNumber}`;
+  const text = `${id}-${["invalid", "unloadable-once", "good", "good"][random.integer(4)]}`;
+  const request = random.chance(0.7)
+    ? rolloutRequest(id, ["proxy"], { "/cert": text, "/key": id })
+    : rolloutRequest(id, ["db"], { "/db": text });
+  const node = nodes[random.integer(nodes.length)] ?? "";
+  world.queue.at(Math.max(world.now, startsAt - random.between(0, 120 * nodes.length)), () => {
+    world.request(node, `rollout ${id}`, request);
+  });
+}
+
 function newWorld<State>(
   options: FuzzOptions,
   core: NodeCore<State>,
@@ -204,6 +237,7 @@ function checkConvergence<State>(world: World<State>, faults: FaultInjector<Stat
       ...convergenceProblems(world),
       ...differingHistories(world),
       ...differingJournals(world),
+      ...fileProblems(world),
     ];
   } while (problems.length > 0 && world.now < deadline);
   if (problems.length > 0) throw new Violation("S5: the healed cluster did not converge", { problems });

@@ -2,9 +2,11 @@
  * Translates the few `crm` commands that scenarios use into requests. Unlike the real tools, it validates nothing
  * against the cluster.
  */
+
 import { SECRET_CHANGES } from "../../core/cib/secret-values.js";
 import type { Request } from "../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
+import { rolloutRequest } from "../checks/managed-files.js";
 
 export function commandRequest(words: readonly string[]): Request {
   const [level = "", command = "", first = "", second] = words;
@@ -27,6 +29,12 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "resource promote": (resource) => targetRole(resource, "Promoted"),
   "resource demote": (resource) => targetRole(resource, "Unpromoted"),
   "resource restart": (resource) => ({ kind: "restart", resource }),
+  "resource reload": (resource, node) => ({ kind: "reload", resource, ...(node && { node }) }),
+  "file push": (id, resource = "", [, , ...files]) =>
+    rolloutRequest(id, [resource], Object.fromEntries(files.map(parseAssignment))),
+  "file rollback": (id, path = "") => ({ kind: "roll-out-files", id, files: [{ path, previous: true }], comment: id }),
+  "file repair": (id, path = "") => ({ kind: "roll-out-files", id, files: [{ path }], comment: id }),
+  "file unregister": (path) => ({ kind: "unregister-files", paths: [path], comment: "unregister" }),
   "resource move": (resource, to) => ({ kind: "move", resource, ...(to === undefined ? {} : { to }) }),
   "resource secret": (resource, change, [, , name = "", value]) => changeSecret(resource, change, name, value),
   "resource cleanup": (resource, node) => ({ kind: "cleanup", ...optionalScope(resource, node) }),

@@ -46,6 +46,12 @@
  *   attribute NODE NAME VALUE [delay=5s]      set a transient attribute, as an agent would
  *   fence-device NAME [takes=5s] [works|fails|hangs|lies|late=30s]
  *
+ * Managed files (see world/files.ts for the words in TEXT that cause failures)
+ *   crm file push ID RSC PATH=TEXT...         also: crm file rollback|repair ID PATH, crm file unregister PATH
+ *   file NODE PATH TEXT                       edit a file by hand
+ *   file NODE read-only|writable
+ *   files                                     the last outcome, each node's files, and what has not converged
+ *
  * Commands
  *   crm ... [via=NODE]                        see commands.ts
  *   join NODE ADDRESS                         admit a machine, as with a join token
@@ -84,6 +90,7 @@ import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import { commandRequest } from "./commands.js";
+import { changeFile, formatFiles } from "./file-verbs.js";
 import { formatEntry } from "./journal-text.js";
 import { requireDuration, type Scenario } from "./scenario.js";
 
@@ -240,6 +247,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     withoutOutput(() =>
       scenario.world.writeMark(commandNode(scenario, named.get("via")), requireArgument(positional, 0)),
     ),
+  file: (scenario, { positional }) => withoutOutput(() => changeFile(scenario, positional)),
+  files: (scenario) => formatFiles(scenario),
   status: (scenario) => formatStatus(scenario),
   history: (scenario, { positional }) => formatHistory(scenario, requireArgument(positional, 0)),
   journal: (scenario, { positional }) => formatJournal(scenario, requireArgument(positional, 0)),

@@ -70,6 +70,15 @@ export class Effects<State> {
         );
         return;
       case "run-file-task":
+        if (effect.task.kind !== "inspect") this.world.markActivity();
+        machine.resources.files.run(
+          effect.task,
+          () => machine.daemon === daemon,
+          (result) =>
+            daemon.gates.executor.runWhenOpen(() =>
+              this.loop.deliver(daemon, { kind: "file-task-finished", correlationId: effect.correlationId, result }),
+            ),
+        );
         return;
       case "probe-network": {
         const { correlationId, probe } = effect;
@@ -207,7 +216,8 @@ export class Effects<State> {
     if (operation.interval === 0) {
       this.world.markActivity();
       this.world.invariants.startsOperation(daemon.node, operation.operation);
-      if (operation.operation !== "monitor" && operation.operation !== "notify") {
+      if (operation.operation === "start") this.#checkFiles(machine, daemon, operation.resource);
+      if (!["monitor", "notify", "reload"].includes(operation.operation)) {
         this.world.invariants.checkIntent(daemon.node, operation, this.#memberStates(daemon));
       }
     }
@@ -219,6 +229,15 @@ export class Effects<State> {
         this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result }),
       );
     });
+  }
+
+  /** No resource starts with a file that is older than the cluster's version. */
+  #checkFiles({ name: node, resources }: Machine<State>, daemon: Daemon<State>, resource: string): void {
+    for (const file of this.world.core.clusterState(daemon.state).revision.files?.current ?? []) {
+      const version = resources.files.onDisk.get(file.path)?.version ?? 0;
+      if (file.resources.includes(resource) && version < file.version)
+        throw new Violation("started with an outdated file", { node, resource, path: file.path, version });
+    }
   }
 
   /** The states of the members of the daemon's view that are still in that view. */

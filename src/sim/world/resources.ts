@@ -20,6 +20,7 @@ import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../core/protocol/host-io.js";
 import type { EventQueue } from "../event-queue.js";
+import { Files } from "./files.js";
 import { LeaseGate } from "./lease-gate.js";
 
 export type Activity = "starting" | "started" | "stopping";
@@ -88,6 +89,7 @@ export interface AgentHooks {
 
 export class Resources {
   readonly gate: LeaseGate;
+  readonly files: Files;
   readonly #active = new Map<ResourceId, Activity>();
   readonly #promoted = new Set<ResourceId>();
   readonly #jobs = new Map<ResourceId, Job[]>();
@@ -106,6 +108,7 @@ export class Resources {
       if (this.#active.has(resource)) hooks.becameActive(resource);
     };
     this.gate = new LeaseGate(queue, onOpened, hooks.gateClosed);
+    this.files = new Files(queue);
   }
 
   /** Whether a client can count on an answer: the instance has finished starting, and the gate is open. */
@@ -266,7 +269,7 @@ export class Resources {
         this.kill(resource);
         return OcfRc.ok;
       case "monitor":
-        return this.#monitor(resource);
+        return this.#active.has(resource) && !this.files.isHealthy(resource) ? OcfRc.error : this.#monitor(resource);
       case "promote":
         return this.#active.has(resource) ? OcfRc.ok : OcfRc.notRunning;
       case "demote":
@@ -280,6 +283,8 @@ export class Resources {
       case "migrate_from":
         return this.#monitor(resource);
       case "reload":
+        if (!this.#active.has(resource)) return OcfRc.notRunning;
+        return this.files.reload(resource) ? OcfRc.ok : OcfRc.error;
       case "reload-agent":
         return OcfRc.ok;
       default:
@@ -288,6 +293,10 @@ export class Resources {
   }
 
   #completeStart(spec: OperationSpec): ExitCode {
+    if (this.#active.get(spec.resource) !== "started" && !this.files.load(spec.resource)) {
+      this.#failStart(spec, false);
+      return OcfRc.error;
+    }
     this.#setActivity(spec.resource, "started");
     if (isLeased(spec)) this.lease(spec.resource, 1);
     return OcfRc.ok;
@@ -306,8 +315,9 @@ export class Resources {
     return OcfRc.ok;
   }
 
-  /** Completes a live migration to this machine. */
+  /** Makes the instance run here, as at the end of a live migration. */
   receive(resource: ResourceId): void {
+    this.files.load(resource);
     this.#setActivity(resource, "started");
   }
 
@@ -324,7 +334,7 @@ export class Resources {
 
   #failStart({ resource }: OperationSpec, leavesRunning: boolean): void {
     if (this.#active.get(resource) !== "starting") return;
-    if (leavesRunning) this.#setActivity(resource, "started");
+    if (leavesRunning) this.receive(resource);
     else this.#active.delete(resource);
   }
 

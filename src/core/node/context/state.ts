@@ -14,6 +14,7 @@ import { type ConfigDcSlice, type ConfigSlice, initialConfigDcState, initialConf
 import { type ControllerDcSlice, initialControllerDcState } from "../controller/state.js";
 import { type ExecutorSlice, INITIAL_EXECUTOR_STATE } from "../executor/state.js";
 import { type FencerDcSlice, type FencerSlice, INITIAL_FENCER_DC_STATE, initialFencerState } from "../fencer/state.js";
+import { type FilesDcSlice, type FilesSlice, INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE } from "../files/state.js";
 import { initialJoinDcState, type JoinDcSlice } from "../join/state.js";
 import {
   INITIAL_JOURNAL_DC_STATE,
@@ -64,6 +65,7 @@ export interface NodeState
     FencerSlice,
     ReadinessSlice,
     ConfigSlice,
+    FilesSlice,
     RequestsSlice,
     ShutdownSlice {
   /** Present while this node is the DC of a view. join/ creates and drops it. */
@@ -78,6 +80,7 @@ export interface DcState
     ControllerDcSlice,
     ReadinessDcSlice,
     ConfigDcSlice,
+    FilesDcSlice,
     JoinDcSlice,
     RequestsDcSlice,
     ShutdownDcSlice {}
@@ -137,6 +140,7 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     ...initialFencerState(settings),
     ...INITIAL_READINESS_STATE,
     ...initialConfigState(settings),
+    ...INITIAL_FILES_STATE,
     ...INITIAL_REQUESTS_STATE,
     ...INITIAL_SHUTDOWN_STATE,
   };
@@ -151,6 +155,7 @@ export function initialDcState(view: View, revision: Revision, now: Now): DcStat
     ...initialControllerDcState(now),
     ...INITIAL_READINESS_DC_STATE,
     ...initialConfigDcState(now),
+    ...INITIAL_FILES_DC_STATE,
     ...initialJoinDcState(view, now),
     ...INITIAL_REQUESTS_DC_STATE,
     ...INITIAL_SHUTDOWN_DC_STATE,

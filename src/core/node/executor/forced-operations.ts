@@ -4,11 +4,13 @@
  * The action gets the same parameters and environment as any other, and queues behind the resource's running
  * operations. Only the client receives the result. The cluster notices any effect at the next monitor or refresh.
  */
+
 import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { readOption } from "../../cib/options/option.js";
 import { plainOptions, plainValues } from "../../cib/options/plain-values.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
+import type { ResourceId } from "../../model/names.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
@@ -60,7 +62,7 @@ function buildOperationSpec(
 ): OperationSpec {
   const { operation, level } = request;
   const timeoutMs =
-    request.timeoutMs ?? getOperationTimeoutMs(newestRevision(context.state).configuration, primitive, operation);
+    request.timeoutMs ?? configuredTimeoutMs(newestRevision(context.state).configuration, primitive.id, operation);
   const active = context.state.execution.active[primitive.id];
   const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: context.self };
   return {
@@ -73,11 +75,10 @@ function buildOperationSpec(
   };
 }
 
-function getOperationTimeoutMs(
-  { opDefaults, opDefaultSets }: Configuration,
-  { operations }: Primitive,
-  operationName: string,
-): number {
+export function configuredTimeoutMs(configuration: Configuration, id: ResourceId, operationName: string): number {
+  const { opDefaults, opDefaultSets } = configuration;
+  const resource = allResources(configuration).find((each) => each.id === id);
+  const operations = resource?.kind === "primitive" ? resource.operations : [];
   const options = operations.find((each) => each.name === operationName)?.options;
   return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...options }, "timeout");
 }

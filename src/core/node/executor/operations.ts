@@ -29,7 +29,7 @@ import type { Call, ExecutionState, RecurringOperation } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 /** Operations that change the resource's role or location, after which its monitors would get unexpected results. */
-const CANCELS_MONITORS: ReadonlySet<string> = new Set([
+export const CANCELS_MONITORS: ReadonlySet<string> = new Set([
   ...["start", "stop", "promote", "demote"],
   ...["migrate_to", "migrate_from"],
 ]);
@@ -43,7 +43,7 @@ const USES_ACTIVE_PARAMS: readonly string[] = ["stop", "demote"];
 const WARNING_UPDATE_INTERVAL_MS = 10_000;
 
 /** Exit codes that mean that the resource is active. */
-const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
+export const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
 /** Starts an operation that the DC has dispatched. */
 export function executeOperation(context: StepContext, message: Extract<PeerMessage, { kind: "execute" }>): void {

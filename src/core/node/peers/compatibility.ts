@@ -20,12 +20,15 @@ import type { StepContext } from "../context/step-context.js";
 export function findFeatureObstacle(context: StepContext, draft: object): string | undefined {
   const feature = newestFeatureUsed(draft, context.state.settings.features);
   if (!feature) return undefined;
-  const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
-  const olderMembers = memberNames(context.dc.view).filter(
-    (node) => node !== context.self && levelOf(node) < feature.level,
-  );
+  const olderMembers = membersBelowLevel(context, feature.level);
   if (olderMembers.length === 0) return undefined;
   return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${olderMembers.join(", ")} first`;
+}
+
+/** The DC's other members whose feature level is lower than `level`. */
+export function membersBelowLevel(context: StepContext, level: number): readonly NodeName[] {
+  const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
+  return memberNames(context.dc.view).filter((node) => node !== context.self && levelOf(node) < level);
 }
 
 /** Why this node is too old for the configuration of a heartbeat's sender, or undefined if it is not. */

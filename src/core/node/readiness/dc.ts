@@ -50,7 +50,7 @@ function storeReport(context: StepContext, node: NodeName, status: NodeStatus, r
   const set = attributeError(status.attributes, changed, []) ? {} : changed;
   const names = [...Object.keys(set), ...remove];
   if (names.length === 0) return;
-  const operations = obsoleteProbes(status, reported);
+  const operations = obsoleteProbes({ ...status, attributes: stored }, reported);
   const reprobes = clearingChanges(node, { attributes: [], operations });
   changeStatus(context, [{ kind: "attributes", node, set, remove }, ...reprobes], { kind: "nothing" });
   const resources = names.flatMap((name) => readinessAttributeResource(name) || twoNodeAttributeResource(name) || []);
@@ -61,7 +61,7 @@ function storeReport(context: StepContext, node: NodeName, status: NodeStatus, r
 }
 
 /** A probe that reports "not installed" bans the node. It is repeated when the node has become ready. */
-function obsoleteProbes({ attributes, operations }: NodeStatus, reported: Values): string[] {
+export function obsoleteProbes({ attributes, operations }: NodeStatus, reported: Values): string[] {
   return Object.entries(operations).flatMap(([key, record]) => {
     if (!isProbe(record) || record.outcome === "pending" || record.rc !== OcfRc.notInstalled) return [];
     const wasUnready = (values: Values) => preventsStart(readinessProblem(values, primitiveId(record.resource)));

@@ -14,6 +14,7 @@ import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
+import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
 import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -105,9 +106,10 @@ function executeRequest(
     case "change-secret":
       return updateSecret(context, queued, request);
     case "reload":
+      return reloadResource(context, client, request);
     case "roll-out-files":
     case "unregister-files":
-      return { code: "invalid", message: `${request.kind} is not supported yet` };
+      return changeFiles(context, queued, request);
     case "restart":
       return restartResource(context, client, request.resource);
     case "cleanup":

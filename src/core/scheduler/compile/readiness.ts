@@ -6,10 +6,18 @@
  *
  * Never: a check stops or moves a healthy instance.
  */
-import { preventsStart, readinessAttributeResource, readinessProblem } from "../../cib/readiness.js";
+
+import {
+  outdatedAttribute,
+  parseReadiness,
+  preventsStart,
+  readinessAttributeResource,
+  readinessProblem,
+} from "../../cib/readiness.js";
 import { append, at } from "../../model/collections.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
+import type { NodeSettings } from "../resolve/settings.js";
 import type { Relation } from "../solve/problem.js";
 import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
@@ -27,11 +35,14 @@ export function withReadiness(
   const nodes = settings.nodes.filter(({ attributes }) => Object.keys(attributes).some(readinessAttributeResource));
   if (nodes.length === 0) return instances;
   const partners = colocatedPartners(relations);
+  const outdated = new Map(nodes.map((node) => [node.index, tiedToOutdated(instances, partners, node)]));
   return instances.map((instance) => {
     const { observed } = instance;
     const preferences = [...instance.preferences];
     const penalties = new Map<number, Term>();
     for (const { index: node, attributes } of nodes) {
+      const reason = outdated.get(node)?.get(observed.index);
+      if (reason !== undefined) preferences.push(ban({ kind: "not-ready", reason }, (each) => each === node));
       const problem = readinessProblem(attributes, observed.resource.id);
       if (!preventsStart(problem) || isHealthyOn(observed, node)) continue;
       const source: Source = { kind: "not-ready", reason: problem.reason };
@@ -41,6 +52,28 @@ export function withReadiness(
     }
     return { ...instance, preferences, penalties };
   });
+}
+
+/**
+ * An instance that runs with outdated managed files is left alone, so its ban does not keep others away. Returns those
+ * that must not join it, such as the address of a cloned proxy, each with the reason.
+ */
+function tiedToOutdated(
+  instances: readonly CompiledInstance[],
+  partners: ReadonlyMap<number, readonly number[]>,
+  { index: node, attributes }: NodeSettings,
+): ReadonlyMap<number, string> {
+  const reasons = new Map<number, string>();
+  for (const { observed } of instances) {
+    const problem = parseReadiness(attributes[outdatedAttribute(observed.resource.id)]);
+    if (!problem || !isHealthyOn(observed, node)) continue;
+    for (const index of colocatedSet(partners, observed.index)) {
+      const partner = at(instances, index).observed;
+      if (partner.kind !== "anonymous" && !partner.active.some((activity) => activity.node === node))
+        reasons.set(index, problem.reason);
+    }
+  }
+  return reasons;
 }
 
 function isHealthyOn({ active }: ObservedInstance, node: number): boolean {

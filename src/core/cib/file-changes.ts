@@ -1,0 +1,154 @@
+/** The changes of the managed files in a revision: beginning and ending a rollout, and unregistering paths. */
+import type { ResourceId } from "../model/names.js";
+import type { Refusal } from "../model/refusal.js";
+import { allResources, type Configuration, primitivesOf } from "./configuration.js";
+import {
+  FILE_LIMITS,
+  type FileSettings,
+  type FileUpdate,
+  findFile,
+  type ManagedFile,
+  type ManagedFiles,
+  type RolloutResult,
+  withFiles,
+} from "./managed-files.js";
+import { quoteInput } from "./validation/issue.js";
+
+const KEPT_RESULTS = 10;
+const ROLLOUT_ID = /^[A-Za-z0-9-]{1,32}$/;
+const ACCOUNT = /^\w[\w.@$-]{0,63}$/;
+
+type Origin = Pick<ManagedFile, "rollout" | "author" | "time">;
+
+/** Returns `files` with a rollout of the updates in progress. */
+export function beginRollout(
+  files: ManagedFiles,
+  configuration: Configuration,
+  updates: readonly FileUpdate[],
+  origin: Origin,
+): ManagedFiles | Refusal {
+  const id = origin.rollout;
+  if (files.rollout) return rolloutInProgress(files.rollout.files);
+  if (!ROLLOUT_ID.test(id)) return invalid("the id of a rollout must be 1 to 32 letters, digits and hyphens");
+  if (files.results.some((result) => result.id === id) || files.current.some(({ rollout }) => rollout === id))
+    return { code: "already-exists", message: `the rollout id ${id} has been used before` };
+  if (updates.length === 0) return invalid("a rollout needs at least one file");
+  if (updates.length > FILE_LIMITS.files) return tooManyFiles();
+  const candidates: ManagedFile[] = [];
+  for (const update of updates) {
+    const candidate = buildCandidate(files, configuration, update, origin);
+    if ("code" in candidate) return candidate;
+    if (findFile(candidates, update.path)) return invalid(`${update.path} is named twice`);
+    candidates.push(candidate);
+  }
+  const after = withFiles(files.current, candidates);
+  if (after.length > FILE_LIMITS.files) return tooManyFiles();
+  if (totalSize(after) > FILE_LIMITS.totalBytes)
+    return invalid(
+      `all managed files would take ${kib(totalSize(after))}: the limit is ${kib(FILE_LIMITS.totalBytes)}`,
+    );
+  return { ...files, rollout: { id, files: candidates } };
+}
+
+function buildCandidate(
+  files: ManagedFiles,
+  configuration: Configuration,
+  update: FileUpdate,
+  origin: Origin,
+): ManagedFile | Refusal {
+  const { path } = update;
+  if (!isNormalPath(path))
+    return invalid(`${quoteInput(path)} must be an absolute path of at most 255 characters, without "." or ".."`);
+  const current = findFile(files.current, path);
+  const settings = update.settings ? checkSettings(configuration, path, update.settings) : current;
+  if (!settings) return notManaged(path);
+  if ("code" in settings) return settings;
+  if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
+  const data = update.data ?? (update.previous ? findFile(files.previous, path) : current);
+  if (!data) return invalid(update.previous ? `${path} has no previous version` : `${path} needs a content`);
+  const { content, hash, expires } = data;
+  const size = Math.floor((content.length * 3) / 4) - (content.endsWith("==") ? 2 : Number(content.endsWith("=")));
+  if (size > FILE_LIMITS.fileBytes)
+    return invalid(`${path} has ${kib(size)}: the limit for a managed file is ${kib(FILE_LIMITS.fileBytes)}`);
+  if (content.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(content) || !/^[0-9a-f]{64}$/.test(hash))
+    return invalid(`${path}: the content must be in base64, and its SHA-256 hash in hexadecimal`);
+  const { owner, group, mode, secret, resources } = settings;
+  const version = (current?.version ?? 0) + (current?.hash === hash ? 0 : 1);
+  const expiry = expires === undefined ? {} : { expires };
+  return { path, owner, group, mode, secret, resources, content, hash, ...expiry, size, version, ...origin };
+}
+
+function isNormalPath(path: string): boolean {
+  const [root, ...names] = path.split("/");
+  const isName = (name: string) => !["", ".", ".."].includes(name) && !/\p{Cc}/u.test(name);
+  return root === "" && names.length > 0 && path.length <= FILE_LIMITS.pathLength && names.every(isName);
+}
+
+function checkSettings(configuration: Configuration, path: string, settings: FileSettings): FileSettings | Refusal {
+  const account = [settings.owner, settings.group].find((name) => !ACCOUNT.test(name));
+  if (account !== undefined) return invalid(`${path}: ${quoteInput(account)} is not the name of a user or group`);
+  if (settings.mode > 0o777) return invalid(`${path}: the mode must be between 0000 and 0777`);
+  const resources = new Set<ResourceId>();
+  for (const id of new Set(settings.resources)) {
+    const primitive = findReloadTarget(configuration, id);
+    if (typeof primitive !== "string") return primitive;
+    resources.add(primitive);
+  }
+  return { ...settings, resources: [...resources] };
+}
+
+/** The primitive that `id` names, directly or as its clone. A group is refused: its address, say, cannot reload. */
+export function findReloadTarget(configuration: Configuration, id: ResourceId): ResourceId | Refusal {
+  const resource = allResources(configuration).find((each) => each.id === id);
+  if (!resource) return { code: "no-such-object", message: `Resource '${id}' not found` };
+  const ids = primitivesOf(resource).map((each) => each.id);
+  return (ids.length === 1 && ids[0]) || invalid(`${id} has several members: name one of ${ids.join(", ")}`);
+}
+
+/** Ends the rollout in progress. Only a committed one changes the current versions. */
+export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutResult): ManagedFiles {
+  const results = [...files.results, result].slice(-KEPT_RESULTS);
+  if (!rollout || result.outcome !== "committed") return { ...files, results };
+  const current = withFiles(files.current, rollout.files);
+  const replaced = files.current.filter(({ path, hash }) => findFile(current, path)?.hash !== hash);
+  // The most recently replaced come last, and always fit.
+  const previous = [...files.previous.filter(({ path }) => !findFile(replaced, path)), ...replaced].map((file) =>
+    findFile(current, file.path)?.secret ? { ...file, secret: true } : file,
+  );
+  while (totalSize(previous) > FILE_LIMITS.totalBytes) previous.shift();
+  return { current, previous, results };
+}
+
+export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): ManagedFiles | Refusal {
+  if (files.rollout) return rolloutInProgress(files.rollout.files);
+  if (paths.length === 0) return invalid("name at least one path");
+  const unknown = paths.find((path) => !findFile(files.current, path));
+  if (unknown !== undefined) return notManaged(unknown);
+  const isKept = ({ path }: ManagedFile) => !paths.includes(path);
+  return { ...files, current: files.current.filter(isKept), previous: files.previous.filter(isKept) };
+}
+
+export function notManaged(path: string): Refusal {
+  return { code: "no-such-object", message: `${quoteInput(path)} is not a managed file: see \`crm file help\`` };
+}
+
+function rolloutInProgress(files: readonly ManagedFile[]): Refusal {
+  const paths = files.map(({ path }) => path).join(", ");
+  return { code: "conflict", message: `a rollout of ${paths} is in progress: try again when it has finished` };
+}
+
+function tooManyFiles(): Refusal {
+  return invalid(`at most ${FILE_LIMITS.files} files can be managed`);
+}
+
+function totalSize(files: readonly ManagedFile[]): number {
+  return files.reduce((sum, { size }) => sum + size, 0);
+}
+
+function kib(bytes: number): string {
+  return `${Math.ceil(bytes / 1024)} KiB`;
+}
+
+function invalid(message: string): Refusal {
+  return { code: "invalid", message };
+}

@@ -1,0 +1,225 @@
+/**
+ * Keeps this node's managed files at the wanted versions: the current ones, plus the candidates of a rollout while the
+ * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
+ */
+import { INSTALL_ATTRIBUTE, type RolloutVerdict } from "../../cib/file-status.js";
+import {
+  type ManagedFile,
+  type ManagedFiles,
+  NO_FILES,
+  type Rollout,
+  resourcesOf,
+  withFiles,
+  withoutContent,
+} from "../../cib/managed-files.js";
+import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import { describeExitCode } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
+import { cause, traceCause } from "../../model/trace.js";
+import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
+import { currentQuorum, newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { recheck } from "../readiness/checks.js";
+import { computePlan } from "../readiness/plan.js";
+import { primitiveId } from "../readiness/verdict.js";
+import { planInstallation } from "./record.js";
+import { activeInstances, advanceReloads, queueReload } from "./reload.js";
+import { buildReport, sendReport } from "./report.js";
+import type { Installation, LocalFiles, Reload } from "./state.js";
+import { setFilesState } from "./writer.js";
+
+const INSPECTION_INTERVAL_MS: Millis = 15_000;
+const RETRY_MS: Millis = 5000;
+const MAX_REASON_LENGTH = 500;
+
+/** The work of every step. Nothing here needs a timer: inspections and retries wait for the next heartbeat. */
+export function updateFiles(context: StepContext): void {
+  const { state } = context;
+  if (state.fenced) return;
+  for (let ended = advanceReloads(context); ended; ended = advanceReloads(context)) onReloadEnded(context, ended);
+  // Without files in the revision, a record remains only if the revision that registered them was orphaned.
+  const files = newestRevision(state).files ?? (state.files.record && NO_FILES);
+  if (!files) return;
+  if (files.rollout) checkResourceFailures(context, files.rollout);
+  if (!state.files.job) startNextJob(context, files);
+  sendReport(context);
+}
+
+/** Has the files compared with the disk, and a failed installation retried, without the usual pause. */
+export function inspectFilesNow(context: StepContext): void {
+  const { record, failure } = context.state.files;
+  const now = context.now.mono;
+  if (record) update(context, { inspectAt: now, failure: failure && { ...failure, retryAt: now } });
+}
+
+function startNextJob(context: StepContext, files: ManagedFiles): void {
+  const { record, inspectAt, verdict, failure } = context.state.files;
+  const { rollout } = files;
+  const release = context.state.status.nodes[context.self]?.attributes[INSTALL_ATTRIBUTE];
+  const isReleased = rollout?.id === release && verdict?.id === release && verdict?.state === "valid";
+  const candidates = isReleased ? rollout : undefined;
+  const wanted = candidates ? withFiles(files.current, candidates.files) : files.current;
+  const isInspectionDue = inspectAt <= context.now.mono;
+  if (!record && isInspectionDue) {
+    inspect(context, wanted);
+    return;
+  }
+  // Until the node has joined, its revision may be an old one.
+  if (!currentQuorum(context.state) || (record && startInstallation(context, files, wanted, candidates))) return;
+  if (isInspectionDue) inspect(context, wanted);
+  // After a failed write, the report depends on what the inspection finds.
+  if (isInspectionDue && failure) return;
+  if (verdict && verdict.id !== rollout?.id) update(context, { verdict: undefined, installedAt: undefined });
+  if (rollout && !context.state.files.verdict && !isInspectionDue) validate(context, rollout);
+  const report = buildReport(context.state, wanted);
+  if (report !== context.state.files.report) update(context, { report });
+}
+
+function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {
+  const files = wanted.map(withoutContent);
+  update(context, { job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files }), files } });
+}
+
+function validate(context: StepContext, { id, files }: Rollout): void {
+  const { record, failure } = context.state.files;
+  if (!record) {
+    setVerdict(context, { id, state: "invalid", reason: failure?.error ?? "" });
+    return;
+  }
+  const { targets } = computePlan(context);
+  const operations = resourcesOf(files).flatMap((resource) => getOwn(targets, resource)?.spec ?? []);
+  const correlationId = runTask(context, { kind: "validate", files, operations });
+  update(context, { job: { kind: "validate", correlationId, rollout: id } });
+}
+
+function startInstallation(
+  context: StepContext,
+  files: ManagedFiles,
+  wanted: readonly ManagedFile[],
+  rollout: Rollout | undefined,
+): boolean {
+  const { record = {}, failure } = context.state.files;
+  const plan = planInstallation(files, wanted, record);
+  if (!plan && !failure?.record) return false;
+  if (failure && context.now.mono < failure.retryAt && deepEqual(failure.record, plan?.record ?? record)) return false;
+  // If only storing the record has failed, that is repeated.
+  const task = plan?.task ?? recordTask(record);
+  const installation = { record: plan?.record ?? record, resources: plan?.resources ?? [], rollout: rollout?.id };
+  const job = { kind: "write", correlationId: runTask(context, task), installation } as const;
+  update(context, { job, record: task.record });
+  const paths = [...task.files.map(({ path }) => path), ...task.restore];
+  const versions = task.files.map((file) => file.rollout);
+  if (paths.length > 0 && !failure)
+    context.trace("info", "config.files-installing", { paths, versions }, `installing ${paths.join(", ")}`);
+  return true;
+}
+
+export function handleFileTaskResult(context: StepContext, correlationId: number, result: FileTaskResult): void {
+  const { job, record, failure } = context.state.files;
+  if (job?.correlationId !== correlationId) return;
+  const { mono, wall } = context.now;
+  const error = result.error?.slice(0, MAX_REASON_LENGTH);
+  update(context, { job: undefined });
+  if (job.kind === "validate") {
+    setVerdict(context, { id: job.rollout, state: error === undefined ? "valid" : "invalid", reason: error ?? "" });
+  } else if (job.kind === "inspect" && error !== undefined) {
+    const retryAt = mono + RETRY_MS;
+    update(context, { inspectAt: retryAt, inspected: [], failure: failure?.record ? failure : { error, retryAt } });
+  } else if (job.kind === "inspect") {
+    update(context, {
+      record: record ?? result.record ?? {},
+      inspected: job.files,
+      drift: result.drift ?? {},
+      inspectAt: mono + INSPECTION_INTERVAL_MS,
+      failure: failure?.record && failure,
+    });
+  } else if (error !== undefined) {
+    onWriteFailed(context, job.installation, error);
+  } else if (job.kind === "write") {
+    update(context, { failure: undefined, inspected: [], installedAt: job.installation.rollout ? wall : undefined });
+    continueInstallation(context, job.installation);
+  } else {
+    update(context, { record: job.installation.record, inspectAt: mono + INSPECTION_INTERVAL_MS });
+  }
+}
+
+function onWriteFailed(context: StepContext, { record, rollout }: Installation, error: string): void {
+  const { mono } = context.now;
+  if (context.state.files.failure?.error !== error)
+    context.trace("error", "config.files-failed", {}, `cannot install the managed files: ${error}`);
+  update(context, { failure: { error, record, retryAt: mono + RETRY_MS }, inspected: [], inspectAt: mono });
+  if (rollout) setVerdict(context, { id: rollout, state: "failed", reason: `the installation failed: ${error}` });
+}
+
+function continueInstallation(context: StepContext, installation: Installation): void {
+  const [resource, ...resources] = installation.resources;
+  if (resource !== undefined) {
+    update(context, { job: { kind: "reload", installation: { ...installation, resources } } });
+    queueReload(context, resource);
+    recheck(context, context.now.mono, (id) => id === resource);
+  } else if (!deepEqual(context.state.files.record, installation.record)) {
+    const correlationId = runTask(context, recordTask(installation.record));
+    update(context, { job: { kind: "record", correlationId, installation } });
+  } else update(context, { job: undefined });
+}
+
+function onReloadEnded(context: StepContext, { resource, request, error = "" }: Reload): void {
+  const { job, staleResource } = context.state.files;
+  if (!error && staleResource?.resource === resource) update(context, { staleResource: undefined });
+  if (request) context.send([request.view.node], { kind: "reloaded", ...request, error });
+  if (request || job?.kind !== "reload") return;
+  const { rollout } = job.installation;
+  if (error && rollout) {
+    update(context, { job: undefined });
+    setVerdict(context, { id: rollout, state: "failed", reason: error });
+    return;
+  }
+  // The disk has the right files, so a start would succeed, and the node remains eligible.
+  if (error) update(context, { staleResource: { error, resource, specs: activeInstances(context.state, resource) } });
+  continueInstallation(context, job.installation);
+}
+
+/** A resource that fails with the candidates, such as in a start after a failover, fails the rollout. */
+function checkResourceFailures(context: StepContext, { id, files }: Rollout): void {
+  const { verdict, installedAt } = context.state.files;
+  if (verdict?.id !== id || verdict.state !== "valid" || installedAt === undefined) return;
+  const resources = resourcesOf(files);
+  const failed = Object.values(context.state.status.nodes[context.self]?.operations ?? {}).find(
+    (record) =>
+      resources.includes(primitiveId(record.resource)) &&
+      isFailedOperation(record) &&
+      !isProbe(record) &&
+      record.lastRcChange - record.execMs >= installedAt,
+  );
+  if (!failed) return;
+  const detail = failed.exitReason || describeExitCode(failed.rc);
+  setVerdict(context, {
+    id,
+    state: "failed",
+    reason: `the ${failed.operation} of ${failed.resource} failed: ${detail}`,
+  });
+}
+
+/** The first failure stands. A failure is reported at once, although the node is about to restore the current files. */
+function setVerdict(context: StepContext, verdict: RolloutVerdict): void {
+  const { verdict: previous, report } = context.state.files;
+  if (previous?.id === verdict.id && previous.state !== "valid") return;
+  if (verdict.state !== "valid") traceCause(context, cause(verdict.state, [context.self], verdict.reason));
+  update(context, { verdict, report: report && JSON.stringify({ ...JSON.parse(report), rollout: verdict }) });
+}
+
+function recordTask(record: Installation["record"]): Extract<FileTask, { kind: "write" }> {
+  return { kind: "write", preserve: [], record, files: [], restore: [] };
+}
+
+function runTask(context: StepContext, task: FileTask): number {
+  const correlationId = context.allocateCorrelationId();
+  context.emit({ kind: "run-file-task", correlationId, task });
+  return correlationId;
+}
+
+function update(context: StepContext, changes: Partial<LocalFiles>): void {
+  setFilesState(context, { files: { ...context.state.files, ...changes } });
+}

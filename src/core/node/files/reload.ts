@@ -1,0 +1,117 @@
+/**
+ * Reloads the active instances of a resource on this node, and monitors each afterwards. Neither result enters the
+ * status: if the resource has really failed, its recurring monitor reports that.
+ *
+ * Never: an instance that is stopped or stopping is reloaded. Some agents would start it.
+ */
+
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import { actingView } from "../../membership/membership.js";
+import type { ResourceId } from "../../model/names.js";
+import { describeExitCode, OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
+import type { OperationResult } from "../../protocol/host-io.js";
+import { newestRevision } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { configuredTimeoutMs } from "../executor/forced-operations.js";
+import { ACTIVE_CODES, CANCELS_MONITORS } from "../executor/operations.js";
+import { computePlan } from "../readiness/plan.js";
+import { primitiveId } from "../readiness/verdict.js";
+import type { Reload } from "./state.js";
+import { setFilesState } from "./writer.js";
+
+export function queueReload(context: StepContext, resource: ResourceId, request?: Reload["request"]): void {
+  setFilesState(context, { reloads: [...context.state.reloads, { resource, done: [], ...(request && { request }) }] });
+}
+
+/** Starts the next operation of the first reload, if it can. Removes and returns that reload once it has ended. */
+export function advanceReloads(context: StepContext): Reload | undefined {
+  const [reload, ...others] = context.state.reloads;
+  if (!reload || reload.running || !actingView(context.state.membership)) return undefined;
+  if (reload.error === undefined && (isBusy(context.state, reload.resource) || startNextInstance(context, reload)))
+    return undefined;
+  setFilesState(context, { reloads: others });
+  return reload;
+}
+
+/** The parameters of the primitive's instances that may be active here. */
+export function activeInstances({ execution }: NodeState, resource: ResourceId): readonly OperationSpec[] {
+  return Object.values(execution.active).filter((spec) => primitiveId(spec.resource) === resource);
+}
+
+/** Whether an operation is running whose result can change which instances are active. */
+function isBusy({ execution }: NodeState, resource: ResourceId): boolean {
+  return Object.values(execution.calls).some(
+    ({ spec }) => spec.interval === 0 && primitiveId(spec.resource) === resource,
+  );
+}
+
+function startNextInstance(context: StepContext, reload: Reload): boolean {
+  const active = activeInstances(context.state, reload.resource).find((spec) => !reload.done.includes(spec.resource));
+  if (active) {
+    run(context, reload, "reload", active);
+    return true;
+  }
+  // After a restart of the daemon, the resource may be running although the DC has not probed it yet.
+  const records = Object.values(context.state.status.nodes[context.self]?.operations ?? {});
+  const isProbed = records.some((each) => primitiveId(each.resource) === reload.resource && each.outcome !== "pending");
+  const target = isProbed || reload.done.length > 0 ? undefined : getOwn(computePlan(context).targets, reload.resource);
+  if (target) run(context, reload, "probe", target.spec);
+  return target !== undefined;
+}
+
+type Step = NonNullable<Reload["running"]>["step"];
+
+function run(context: StepContext, reload: Reload, step: Step, spec: OperationSpec): void {
+  const correlationId = context.allocateCorrelationId();
+  replaceFirst(context, { ...reload, running: { step, correlationId, spec } });
+  context.emit({ kind: "run-operation", correlationId, operation: buildOperation(context.state, step, spec) });
+}
+
+function buildOperation(state: NodeState, step: Step, spec: OperationSpec): OperationSpec {
+  // Agents are more lenient in a probe, so the health check is the recurring monitor if there is one.
+  const recurring = Object.values(state.execution.recurring)
+    .map(({ call }) => call.spec)
+    .find(({ resource, operation }) => resource === spec.resource && operation === "monitor");
+  if (step === "monitor" && recurring) return recurring;
+  const operation = step === "reload" ? "reload" : "monitor";
+  const timeoutMs = configuredTimeoutMs(newestRevision(state).configuration, primitiveId(spec.resource), operation);
+  const meta = { CRM_meta_name: operation, CRM_meta_interval: "0", CRM_meta_timeout: String(timeoutMs) };
+  return { ...spec, operation, interval: 0, timeoutMs, params: { ...spec.params, ...meta } };
+}
+
+/** Returns false if the operation was not part of a reload. */
+export function handleReloadResult(context: StepContext, correlationId: number, result: OperationResult): boolean {
+  const [first] = context.state.reloads;
+  if (first?.running?.correlationId !== correlationId) return false;
+  const { running, ...reload } = first;
+  const { step, spec } = running;
+  const succeeded = result.kind === "exited" && ACTIVE_CODES.includes(result.rc);
+  const isChanging = Object.values(context.state.execution.calls).some(
+    (call) => call.spec.resource === spec.resource && CANCELS_MONITORS.has(call.spec.operation),
+  );
+  if (step === "reload") {
+    const text = `reload of ${spec.resource}: ${succeeded ? "ok" : describeFailure(result)}`;
+    context.trace(succeeded ? "info" : "warn", "operation.reloaded", { resource: spec.resource, rc: result.rc }, text);
+  }
+  if (step !== "probe" && !succeeded) {
+    const action = step === "reload" ? "the reload" : "the health check after the reload";
+    replaceFirst(context, { ...reload, error: `${action} of ${spec.resource} failed: ${describeFailure(result)}` });
+  } else if (!succeeded || step === "monitor" || isChanging)
+    replaceFirst(context, { ...reload, done: [...reload.done, spec.resource] });
+  else if (actingView(context.state.membership)) run(context, reload, step === "probe" ? "reload" : "monitor", spec);
+  // A node without a view starts no operation. The instance is reloaded again in the next view.
+  else replaceFirst(context, reload);
+  return true;
+}
+
+function describeFailure({ kind, rc, exitReason }: OperationResult): string {
+  if (kind === "exited" && rc === OcfRc.unimplemented) return "the agent does not support this action";
+  const outcome = kind === "timed-out" ? "timed out" : describeExitCode(rc);
+  return exitReason ? `${exitReason} (${outcome})` : outcome;
+}
+
+function replaceFirst(context: StepContext, reload: Reload): void {
+  setFilesState(context, { reloads: [reload, ...context.state.reloads.slice(1)] });
+}

@@ -1,0 +1,56 @@
+/** A member's report on its managed files, which the DC stores as the attribute `#files`. */
+import type { Values } from "../../cib/configuration.js";
+import { FILE_REPORT_ATTRIBUTE, type FileReport } from "../../cib/file-status.js";
+import { findFile, type ManagedFile } from "../../cib/managed-files.js";
+import type { NodeName } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import { sameViewId } from "../../model/view-id.js";
+import { currentQuorum } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { installedVersions } from "./record.js";
+import { activeInstances } from "./reload.js";
+import { setFilesState } from "./writer.js";
+
+/** Returns JSON. `wanted` are the versions that the node should have. */
+export function buildReport(state: NodeState, wanted: readonly ManagedFile[]): string {
+  const { record = {}, inspected, drift: differences, failure, staleResource, verdict } = state.files;
+  const recorded = installedVersions(record);
+  const installed: Record<string, string> = {};
+  const drift: Record<string, string> = {};
+  for (const { path, rollout } of wanted) {
+    const isInspected = findFile(inspected, path)?.rollout === rollout;
+    const difference = getOwn(differences, path);
+    // A failed write may have left the right file in place, and must not cost the service a node then.
+    if (getOwn(recorded, path) !== rollout && !(isInspected && difference === undefined)) continue;
+    installed[path] = rollout;
+    if (isInspected && difference !== undefined) drift[path] = difference;
+  }
+  const isStale = staleResource?.specs.some((spec) => activeInstances(state, staleResource.resource).includes(spec));
+  const error = failure?.error ?? (isStale ? staleResource?.error : undefined);
+  const report: FileReport = { installed, drift, ...(error && { error }), ...(verdict && { rollout: verdict }) };
+  return JSON.stringify(report);
+}
+
+/** Sends the report if the status shows another one. */
+export function sendReport(context: StepContext): void {
+  const { files, status } = context.state;
+  // The quorum result arrives with the join's snapshot, which would overwrite an earlier report.
+  const view = currentQuorum(context.state)?.view;
+  if (!view) return;
+  const { report, sent } = files;
+  const stored = status.nodes[context.self]?.attributes[FILE_REPORT_ATTRIBUTE] ?? "";
+  const inFlight = sent && sameViewId(sent.view, view) ? sent.report : undefined;
+  if (report !== (inFlight ?? stored)) {
+    setFilesState(context, { files: { ...files, sent: { report, view } } });
+    context.send([view.node], { kind: "file-report", view, report });
+  } else if (sent && stored === report) setFilesState(context, { files: { ...files, sent: undefined } });
+}
+
+export function handleFileReport(context: StepContext, node: NodeName, report: string): void {
+  if (context.dc.phase === "gathering") return;
+  const set: Values = report ? { [FILE_REPORT_ATTRIBUTE]: report } : {};
+  const remove = report ? [] : [FILE_REPORT_ATTRIBUTE];
+  changeStatus(context, [{ kind: "attributes", node, set, remove }], { kind: "nothing" });
+}

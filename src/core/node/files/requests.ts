@@ -1,0 +1,99 @@
+/** The requests that read and change managed files, and `reload`. */
+import { MANAGED_FILES_LEVEL } from "../../cib/feature-level.js";
+import { beginRollout, findReloadTarget, notManaged, unregisterFiles } from "../../cib/file-changes.js";
+import { findFile, NO_FILES } from "../../cib/managed-files.js";
+import { memberNames } from "../../membership/view.js";
+import type { NodeName } from "../../model/names.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { QueuedRequest, Request, RequestOrigin, Response } from "../../protocol/client-api.js";
+import { standbysFirst } from "../../scheduler/reload-order.js";
+import { findWriteObstacle, proposeRevision } from "../config/commit.js";
+import { newestRevision } from "../context/queries.js";
+import { replyToClient } from "../context/reply.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import { findFeatureObstacle, membersBelowLevel } from "../peers/compatibility.js";
+import type { ReloadRequest } from "./state.js";
+import { setFilesDcState } from "./writer.js";
+
+const MAX_RELOAD_REQUESTS = 16;
+
+export function getFile(state: NodeState, { path, previous }: Extract<Request, { kind: "get-file" }>): Response {
+  const files = newestRevision(state).files ?? NO_FILES;
+  if (!findFile(files.current, path)) return { kind: "refused", ...notManaged(path) };
+  const file = findFile(previous ? files.previous : files.current, path);
+  if (file) return { kind: "file", file };
+  return { kind: "refused", code: "no-such-object", message: `${path} has no previous version` };
+}
+
+export function changeFiles(
+  context: StepContext,
+  { from, id, author }: QueuedRequest,
+  request: Extract<Request, { kind: "roll-out-files" | "unregister-files" }>,
+): Refusal | undefined {
+  const obstacle = findWriteObstacle(context);
+  if (obstacle) return { code: "no-quorum", message: `cannot change the managed files: ${obstacle}` };
+  const { files: before = NO_FILES, configuration, layout, layoutBefore } = context.dc.revision;
+  const files =
+    request.kind === "roll-out-files"
+      ? beginRollout(before, configuration, request.files, { rollout: request.id, author, time: context.now.wall })
+      : unregisterFiles(before, request.paths);
+  if ("code" in files) return files;
+  const { comment, attempt } = request;
+  const draft = { requestId: attempt?.id, author, comment, configuration, layout, layoutBefore, files };
+  const featureObstacle = findFeatureObstacle(context, draft);
+  if (featureObstacle) return { code: "invalid", message: featureObstacle };
+  const to = { node: from, id };
+  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to, revision, message: "" }));
+  return undefined;
+}
+
+export function reloadResource(
+  context: StepContext,
+  client: RequestOrigin,
+  { resource: id, node }: Extract<Request, { kind: "reload" }>,
+): Refusal | undefined {
+  const { revision, view, reloadRequests } = context.dc;
+  const resource = findReloadTarget(revision.configuration, id);
+  if (typeof resource !== "string") return resource;
+  const members = memberNames(view).filter((each) => each === (node ?? each));
+  const nodes = standbysFirst(currentSchedulerInput(context), [resource], members).flatMap((each) =>
+    each.isActive ? each.node : [],
+  );
+  if (nodes.length === 0)
+    return { code: "failed", message: `${id} is not running on ${node ?? "any online node"}: nothing was reloaded` };
+  const older = membersBelowLevel(context, MANAGED_FILES_LEVEL).filter((each) => nodes.includes(each));
+  if (older.length > 0) return { code: "invalid", message: `to reload, upgrade Quorate on ${older.join(", ")} first` };
+  if (reloadRequests.length >= MAX_RELOAD_REQUESTS)
+    return { code: "conflict", message: "too many reloads are in progress: try again later" };
+  continueReload(context, { id: context.allocateCorrelationId(), client, resource, nodes, done: 0 });
+  return undefined;
+}
+
+function continueReload(context: StepContext, request: ReloadRequest): void {
+  const { id, client, resource, nodes, done } = request;
+  const next = nodes[done];
+  if (next === undefined) {
+    replyToClient(context, client, { kind: "done", message: `Reloaded ${resource} on ${nodes.join(", ")}` });
+    return;
+  }
+  setFilesDcState(context, { reloadRequests: [...context.dc.reloadRequests, request] });
+  context.send([next], { kind: "reload", view: context.dc.view.id, id, resource });
+}
+
+export function handleReloaded(context: StepContext, from: NodeName, id: number, error: string): void {
+  const { reloadRequests } = context.dc;
+  const request = reloadRequests.find((each) => each.id === id && each.nodes[each.done] === from);
+  if (!request) return;
+  setFilesDcState(context, { reloadRequests: reloadRequests.filter((each) => each !== request) });
+  const { client, nodes, done } = request;
+  if (!error) {
+    continueReload(context, { ...request, done: done + 1 });
+    return;
+  }
+  const list = (label: string, names: readonly NodeName[]) =>
+    names.length > 0 ? `; ${label} ${names.join(", ")}` : "";
+  const others = list("already reloaded on", nodes.slice(0, done)) + list("not attempted on", nodes.slice(done + 1));
+  replyToClient(context, client, { kind: "refused", code: "failed", message: `on ${from}, ${error}${others}` });
+}

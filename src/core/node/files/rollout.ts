@@ -1,0 +1,166 @@
+/**
+ * Drives the rollout in the DC's revision. Each step is derived from that revision and the members' reports, so a new
+ * DC continues where the last one stopped, and a node that joins is included.
+ *
+ * Never: a node installs before every member has validated; two nodes are told to install at once; a rollout is
+ * committed while a member lacks its files.
+ */
+import { endRollout } from "../../cib/file-changes.js";
+import { fileReport, INSTALL_ATTRIBUTE, rolloutProgress } from "../../cib/file-status.js";
+import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/managed-files.js";
+import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";
+import { memberNames } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import { cause, traceCause } from "../../model/trace.js";
+import { standbysFirst } from "../../scheduler/reload-order.js";
+import { findWriteObstacle, proposeRevision } from "../config/commit.js";
+import type { StepContext } from "../context/step-context.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import { appendEntry } from "../journal/replication.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { setFilesDcState } from "./writer.js";
+
+/** For the validation, and for the installation on each node. */
+const STEP_TIMEOUT_MS: Millis = 180_000;
+/** How long the commit waits for a transition, which may yet start a resource with the new files and fail. */
+const SETTLE_TIMEOUT_MS: Millis = 60_000;
+/** The time that a new DC gives the members' journals to arrive. */
+const JOURNAL_SYNC_MS: Millis = 2000;
+
+type Ending = Pick<RolloutResult, "outcome" | "reason">;
+
+/** The timeouts are long, and are noticed at a heartbeat. */
+export function advanceRollout(context: StepContext): void {
+  const { files } = context.dc.revision;
+  if (!files) return;
+  journalResults(context, files.results);
+  const { rollout } = files;
+  if (rollout && context.dc.rolloutWait?.id !== rollout.id) adoptRollout(context, rollout);
+  const ending = rollout && (findFailure(context, rollout) ?? advanceMembers(context, files, rollout));
+  // The members roll back at once, even if no revision can be written now.
+  if (!rollout || (ending && ending.outcome !== "committed")) withdrawInstructions(context);
+  if (rollout && ending) proposeEnding(context, files, rollout, ending);
+}
+
+function adoptRollout(context: StepContext, { id, files }: Rollout): void {
+  measureWait(context, id, "");
+  // An inherited rollout was started by an earlier DC.
+  if (context.dc.revision.version.epoch === context.dc.view.id.epoch)
+    journalStep(context, { id, step: "started", paths: files.map(({ path }) => path), reason: "" });
+}
+
+function findFailure(context: StepContext, { id }: Rollout): Ending | undefined {
+  const { rolloutWait: wait, view } = context.dc;
+  if (wait?.id === id && wait.failure) return wait.failure;
+  for (const node of memberNames(view)) {
+    const verdict = fileReport(context.state.status.nodes[node]?.attributes)?.rollout;
+    if (verdict?.id !== id || verdict.state === "valid") continue;
+    const step = verdict.state === "invalid" ? "validation failed: " : "";
+    return fail(context, id, [verdict.state, node], `on ${node}, ${step}${verdict.reason}`, verdict.state === "failed");
+  }
+  return undefined;
+}
+
+/** Remembers the failure, because the node that reported it may leave before it is written. */
+function fail(context: StepContext, id: string, code: readonly string[], text: string, isLate = false): Ending {
+  const hasInstalled =
+    isLate || Object.values(context.state.status.nodes).some(({ attributes }) => attributes[INSTALL_ATTRIBUTE] === id);
+  const reason = traceCause(context, cause("rollout-failed", code, text));
+  const failure = { outcome: hasInstalled ? "rolled-back" : "rejected", reason } as const;
+  setFilesDcState(context, { rolloutWait: { id, step: "", since: context.now.mono, failure } });
+  return failure;
+}
+
+function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Rollout): Ending | undefined {
+  const { id } = rollout;
+  const progress = rolloutProgress(files, context.state.status, id);
+  if (progress?.phase !== "validating" && progress?.phase !== "installing") return undefined;
+  if (findWriteObstacle(context)) {
+    measureWait(context, id, "quorum");
+    return undefined;
+  }
+  const { phase, nodes, done } = progress;
+  if (nodes.length > 0) {
+    const step = `${phase} on ${nodes.join(", ")}`;
+    if (measureWait(context, id, step) < STEP_TIMEOUT_MS) return undefined;
+    return fail(context, id, ["timeout", ...nodes], `${step} did not finish in ${STEP_TIMEOUT_MS / 1000} s`);
+  }
+  const remaining = memberNames(context.dc.view).filter((node) => !done.includes(node));
+  if (remaining.length > 0) {
+    const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
+    if (next) instructNode(context, rollout, next.node);
+    return undefined;
+  }
+  const isOverdue = measureWait(context, id, "settling") >= SETTLE_TIMEOUT_MS;
+  return isOverdue || isSettled(context) ? { outcome: "committed", reason: "" } : undefined;
+}
+
+function isSettled({ dc, state }: StepContext): boolean {
+  const isIdle = !dc.transition && dc.rescheduleReason === undefined && dc.schedulerRun === undefined;
+  return isIdle && state.status.leases?.expired !== false;
+}
+
+/** How long the rollout has been at this step. */
+function measureWait(context: StepContext, id: string, step: string): Millis {
+  const { rolloutWait: wait } = context.dc;
+  if (wait?.id === id && wait.step === step) return context.now.mono - wait.since;
+  setFilesDcState(context, { rolloutWait: { id, step, since: context.now.mono } });
+  return 0;
+}
+
+function instructNode(context: StepContext, { id, files }: Rollout, node: NodeName): void {
+  changeStatus(context, [{ kind: "attributes", node, set: { [INSTALL_ATTRIBUTE]: id }, remove: [] }], {
+    kind: "nothing",
+  });
+  journalStep(context, { id, step: "installing", paths: files.map(({ path }) => path), node, reason: "" });
+}
+
+function withdrawInstructions(context: StepContext): void {
+  const changes = memberNames(context.dc.view)
+    .filter((node) => context.state.status.nodes[node]?.attributes[INSTALL_ATTRIBUTE] !== undefined)
+    .map((node) => ({ kind: "attributes", node, set: {}, remove: [INSTALL_ATTRIBUTE] }) as const);
+  changeStatus(context, changes, { kind: "nothing" });
+}
+
+function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollout, ending: Ending): void {
+  const { writing, proposalRetryAt, revision } = context.dc;
+  if (writing || revision.layoutBefore || proposalRetryAt > context.now.mono || findWriteObstacle(context)) return;
+  const result = { id: rollout.id, paths: rollout.files.map(({ path }) => path), ...ending, time: context.now.wall };
+  const text = describeRolloutEvent({ ...result, step: result.outcome });
+  const draft = {
+    author: "quorated",
+    comment: traceCause(context, cause(result.outcome, [result.id], text)),
+    configuration: revision.configuration,
+    layout: revision.layout,
+    files: endRollout(files, result),
+  };
+  proposeRevision(context, draft, (written) => ({ kind: "final-written", revision: written, message: "" }));
+}
+
+/** The journal is not synced with the revision, so a power cut can lose the entry for a result. It is then added. */
+function journalResults(context: StepContext, results: ManagedFiles["results"]): void {
+  const { journaledResults: known, rolloutWait } = context.dc;
+  if (known?.results === results) return;
+  const since = known?.since ?? context.now.mono;
+  if (!known) setFilesDcState(context, { journaledResults: { since } });
+  if (context.now.mono < since + JOURNAL_SYNC_MS && !results.some(({ id }) => id === rolloutWait?.id)) return;
+  const entries = [...context.state.journal.entries, ...context.entries];
+  for (const { id, outcome, paths, reason, time } of results) {
+    const isForgotten = id !== rolloutWait?.id && time < (entries[0]?.time ?? 0);
+    if (
+      isForgotten ||
+      entries.some(({ event }) => event.kind === "rollout" && event.id === id && event.step === outcome)
+    )
+      continue;
+    journalStep(context, { id, step: outcome, paths, reason });
+  }
+  setFilesDcState(context, { journaledResults: { results, since } });
+}
+
+function journalStep(context: StepContext, event: Omit<RolloutEvent, "kind">): void {
+  const { id, step, node, reason } = event;
+  appendEntry(context, { kind: "rollout", ...event });
+  const fields = { id, step, node, because: reason && { text: reason } };
+  context.trace(reason ? "warn" : "info", "config.rollout", fields, describeRolloutEvent(event));
+}

@@ -1,0 +1,121 @@
+/** State of the managed files on this node, of reloads, and of the rollout that the DC drives. */
+import type { Values } from "../../cib/configuration.js";
+import type { RolloutVerdict } from "../../cib/file-status.js";
+import type { ManagedFile, ManagedFiles, RolloutResult } from "../../cib/managed-files.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { Revision } from "../../cib/revision.js";
+import type { ClusterStatus } from "../../cib/status.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
+import type { RequestOrigin } from "../../protocol/client-api.js";
+
+export interface FilesSlice {
+  readonly files: LocalFiles;
+  /** The first is in progress. */
+  readonly reloads: readonly Reload[];
+}
+
+export interface LocalFiles {
+  /** What the host has stored (record.ts). Undefined until it has been read. */
+  readonly record: Values | undefined;
+  readonly job: FileJob | undefined;
+  /** The last inspection: the files that were compared with the disk, and the differences by path. */
+  readonly inspected: readonly ManagedFile[];
+  readonly drift: Values;
+  /** Monotonic time. */
+  readonly inspectAt: number;
+  /** The last inspection or write failed. A write of the same `record` is not repeated before `retryAt` (monotonic). */
+  readonly failure: { readonly error: string; readonly record?: Values; readonly retryAt: number } | undefined;
+  /** A reload failed outside a rollout. This matters while the instances that were active then (`specs`) still are. */
+  readonly staleResource:
+    | { readonly error: string; readonly resource: ResourceId; readonly specs: readonly OperationSpec[] }
+    | undefined;
+  readonly verdict: RolloutVerdict | undefined;
+  /** When the files of the rollout in progress were written, in milliseconds since 1970. */
+  readonly installedAt: number | undefined;
+  /** The `FileReport` as JSON, or "". It stays as it is during a job, so that a rollout never blocks a failover. */
+  readonly report: string;
+  readonly sent: { readonly report: string; readonly view: ViewId } | undefined;
+}
+
+export type FileJob =
+  | { readonly kind: "inspect"; readonly correlationId: number; readonly files: readonly ManagedFile[] }
+  | { readonly kind: "validate"; readonly correlationId: number; readonly rollout: string }
+  /** The three steps of an installation. */
+  | { readonly kind: "write"; readonly correlationId: number; readonly installation: Installation }
+  | { readonly kind: "reload"; readonly correlationId?: undefined; readonly installation: Installation }
+  | { readonly kind: "record"; readonly correlationId: number; readonly installation: Installation };
+
+export interface Installation {
+  /** The record once the installation is complete. */
+  readonly record: Values;
+  /** The resources that have yet to be reloaded. */
+  readonly resources: readonly ResourceId[];
+  /** Set if the files include the candidates of this rollout. */
+  readonly rollout: string | undefined;
+}
+
+export interface Reload {
+  readonly resource: ResourceId;
+  /** The DC's message. Absent if the reload is part of an installation. */
+  readonly request?: { readonly view: ViewId; readonly id: number };
+  /** The instances that have been dealt with. */
+  readonly done: readonly ResourceId[];
+  readonly running?: {
+    readonly step: "probe" | "reload" | "monitor";
+    readonly correlationId: number;
+    readonly spec: OperationSpec;
+  };
+  /** Set when the reload has ended. Empty on success. */
+  readonly error?: string;
+}
+
+export interface FilesDcSlice {
+  /** The input from which the `#outdated` attributes were last computed. */
+  readonly gatedFor: { readonly revision: Revision; readonly nodes: ClusterStatus["nodes"] } | undefined;
+  /** What the rollout is waiting for, and since when (monotonic). */
+  readonly rolloutWait: RolloutWait | undefined;
+  /** The results that the journal is known to have, and the monotonic time at which this DC first examined them. */
+  readonly journaledResults: { readonly results?: ManagedFiles["results"]; readonly since: number } | undefined;
+  readonly reloadRequests: readonly ReloadRequest[];
+}
+
+interface RolloutWait {
+  readonly id: string;
+  readonly step: string;
+  readonly since: number;
+  readonly failure?: Pick<RolloutResult, "outcome" | "reason">;
+}
+
+export interface ReloadRequest {
+  readonly id: number;
+  readonly client: RequestOrigin;
+  readonly resource: ResourceId;
+  /** In order. The first `done` have finished, and the next is reloading. */
+  readonly nodes: readonly NodeName[];
+  readonly done: number;
+}
+
+export const INITIAL_FILES_STATE: FilesSlice = {
+  files: {
+    record: undefined,
+    job: undefined,
+    inspected: [],
+    drift: {},
+    inspectAt: Number.NEGATIVE_INFINITY,
+    failure: undefined,
+    staleResource: undefined,
+    verdict: undefined,
+    installedAt: undefined,
+    report: "",
+    sent: undefined,
+  },
+  reloads: [],
+};
+
+export const INITIAL_FILES_DC_STATE: FilesDcSlice = {
+  gatedFor: undefined,
+  rolloutWait: undefined,
+  journaledResults: undefined,
+  reloadRequests: [],
+};

@@ -1,0 +1,49 @@
+/** The invariants of managed files (docs/internals/managed-files.md), and the fuzzer's rollouts. */
+import { findFile, type ManagedFiles, NO_FILES } from "../../core/cib/managed-files.js";
+import { memberNames } from "../../core/membership/view.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import type { Request } from "../../core/protocol/client-api.js";
+import { fileData } from "../world/files.js";
+import type { World } from "../world/world.js";
+import { dcStates } from "./convergence.js";
+
+/** A request that registers the paths, which are the keys of `texts`, for the resources. */
+export function rolloutRequest(
+  id: string,
+  resources: readonly ResourceId[],
+  texts: Readonly<Record<string, string>>,
+): Request {
+  const settings = { owner: "root", group: "root", mode: 0o644, secret: false, resources };
+  const files = Object.entries(texts).map(([path, text]) => ({ path, settings, data: fileData(text) }));
+  return { kind: "roll-out-files", id, files, comment: `roll out ${id}` };
+}
+
+/** Empty if no rollout is in progress, the journal has the last outcome, and every member uses the current files. */
+export function fileProblems<State>(world: World<State>): readonly string[] {
+  return dcStates(world).flatMap(({ self, view, revision: { files = NO_FILES } }) => {
+    if (files.rollout) return [`the rollout ${files.rollout.id} has not finished`];
+    const last = files.results.at(-1);
+    const isJournaled = world
+      .journalOf(self)
+      .some(({ event }) => event.kind === "rollout" && event.id === last?.id && event.step === last.outcome);
+    return [
+      ...(last && !isJournaled ? [`the journal lacks the outcome of the rollout ${last.id}`] : []),
+      ...memberNames(view).flatMap((node) => nodeProblems(world, files, node)),
+    ];
+  });
+}
+
+function nodeProblems<State>(world: World<State>, { current }: ManagedFiles, node: NodeName): readonly string[] {
+  const { files, active } = world.machine(node).resources;
+  const problems = [...files.onDisk]
+    .filter(([path, { version }]) => version !== undefined && !findFile(current, path))
+    .map(([path]) => `${node} has kept ${path} from a failed rollout`);
+  for (const { path, hash, resources } of current) {
+    const isCurrent = (text = "") => fileData(text).hash === hash;
+    if (!isCurrent(files.onDisk.get(path)?.text)) problems.push(`${node} lacks the current ${path}`);
+    for (const resource of resources)
+      if (active.has(resource) && !isCurrent(files.loadedText(resource, path)))
+        problems.push(`${resource} on ${node} has not loaded the current ${path}`);
+  }
+  return problems;
+}
