@@ -61,6 +61,7 @@ export interface BackendServer {
   readonly state: ServerState;
   /** `partial`: down on some nodes. `missing`: not in haproxy.cfg. `unknown`: no instance reports any server. */
   readonly health: ServerReport["health"] | "partial" | "missing" | "unknown";
+  /** Unknown while the server is drained, because a reload then sets it to 0. */
   readonly weight?: number;
   /** The sum over all nodes, if every one has counted them. */
   readonly sessions?: number;
@@ -86,11 +87,21 @@ export function backendServers(model: StatusModel): BackendServer[] {
   });
 }
 
+/** `BACKEND/SERVER`, as HAProxy and `crm backend` write it. */
+export function serverName({ backend, server }: BackendServer): string {
+  return `${backend}/${server}`;
+}
+
+/** The state, and the nodes that have not applied it yet. */
+export function describeServerState({ state, pendingOn }: BackendServer): string {
+  return pendingOn.length > 0 ? `${state} (pending on ${pendingOn.join(" ")})` : state;
+}
+
 function summarize(
   reports: readonly ServerReport[],
   override: ServerOverride,
 ): Omit<BackendServer, "resource" | "backend" | "server"> {
-  const weight = override.weight ?? reports[0]?.weight;
+  const weight = override.weight ?? (override.state === "drain" ? undefined : reports[0]?.weight);
   const isCounted = reports.length > 0 && reports.every(({ sessions }) => sessions !== undefined);
   return {
     state: override.state ?? reports.find(({ state }) => state !== "ready")?.state ?? "ready",

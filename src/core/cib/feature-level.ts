@@ -46,6 +46,8 @@ const FEATURES: readonly Feature[] = [
   })),
   { level: 7, name: "the path of an init script", path: ["configuration", "**", "agent", "type"], except: /^[^/]/ },
   { level: MANAGED_FILES_LEVEL, name: "managed files", path: ["files"] },
+  // An earlier agent would ignore it, and send requests to a drained server.
+  { level: 8, name: "crm backend", path: ["configuration", "**", "server_states"] },
 ];
 
 /** The level of a build that has these features. */

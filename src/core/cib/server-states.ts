@@ -5,7 +5,9 @@
  * state and a weight. The parameter is reloadable, so the scheduler applies a change with `reload-agent`, and passes the
  * current value to every start. resource-agents/lib/haproxy-servers.sh is the other reader.
  */
-import { allResources, type Configuration, type Primitive } from "./configuration.js";
+import { invariant } from "../model/invariant.js";
+import { allResources, type Configuration, type Primitive, type Values } from "./configuration.js";
+import { applyEdit } from "./editing/edits.js";
 import { plainOptions } from "./options/plain-values.js";
 
 export const SERVER_STATES = "server_states";
@@ -67,4 +69,13 @@ export function haproxyResources(configuration: Configuration): readonly Primiti
 /** The value of the parameter, or undefined if it is not set. */
 export function serverStatesOf(resource: Primitive, configuration: Configuration): string | undefined {
   return plainOptions(resource, configuration).params[SERVER_STATES];
+}
+
+/** Sets the parameter of an existing resource. An empty value removes it. */
+export function withServerStates(configuration: Configuration, resource: string, value: string): Configuration {
+  const set: Values = value ? { [SERVER_STATES]: value } : {};
+  const change = { set, remove: value ? [] : [SERVER_STATES] };
+  const edited = applyEdit(configuration, { kind: "resource-params", resource, ...change }, []);
+  invariant(edited.kind !== "refused", `cannot set ${SERVER_STATES} of ${resource}`);
+  return edited.configuration;
 }

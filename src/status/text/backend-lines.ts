@@ -1,6 +1,12 @@
-/** The "Proxy Backends" section: how many servers of each backend are up, by node. */
-import type { Backend } from "../backends.js";
-import { nodeBackends } from "../backends.js";
+/** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
+import {
+  type Backend,
+  type BackendServer,
+  backendServers,
+  describeServerState,
+  nodeBackends,
+  serverName,
+} from "../backends.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import type { StatusModel } from "../model.js";
@@ -12,7 +18,29 @@ export function backendLines(model: StatusModel, options: DisplayOptions): Line[
     const lines = nodeBackends(name, model).map(backendLine);
     return lines.length > 0 ? [item(1, `Node: ${name}:`), ...lines] : [];
   });
-  return nodeItems.length > 0 ? [heading("Proxy Backends:"), ...nodeItems] : [];
+  const items = [...nodeItems, ...backendServers(model).filter(isNoteworthy).map(serverLine)];
+  return items.length > 0 ? [heading("Proxy Backends:"), ...items] : [];
+}
+
+function isNoteworthy({ state, health, override }: BackendServer): boolean {
+  return state !== "ready" || override.weight !== undefined || health === "down" || health === "partial";
+}
+
+function serverLine(server: BackendServer): Line {
+  const { resource, health, sessions, override } = server;
+  const details = [
+    describeServerState(server),
+    health === "missing" && `no longer in haproxy.cfg (run: crm backend enable ${serverName(server)})`,
+    health === "down" && "down",
+    health === "partial" && "down on some nodes",
+    override.weight !== undefined && `weight ${override.weight}`,
+    sessions !== undefined && `${sessions} ${sessions === 1 ? "session" : "sessions"}`,
+  ];
+  return item(
+    1,
+    `Server ${serverName(server)} of ${resource}: `,
+    styled(details.filter(Boolean).join(", "), "warning"),
+  );
 }
 
 function backendLine({ backend, up, down }: Backend): Line {

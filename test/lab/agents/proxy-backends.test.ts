@@ -1,7 +1,8 @@
 /** The proxy agents' handling of backends, monitor levels and old workers. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { connect } from "node:net";
 import { test } from "node:test";
@@ -125,6 +126,40 @@ await inLab(import.meta.url, () => {
       );
     });
   }
+
+  proxyTest(haproxy, "server_states is applied and undone, whatever the form of the configuration", async (subject) => {
+    const address = `127.0.0.1:${BACKEND_PORT}`;
+    subject.useBackend(`weight 7\n  server-template t 2 ${address} # pool\n  server off ${address} disabled`);
+    appendFileSync(subject.conf, `\nbackend hashed\n  balance source\n  server one ${address} weight 2\n`);
+    const socket = `${subject.directory}/stats.sock`;
+    const servers = () =>
+      execFileSync("socat", ["-", socket], { input: "show stat -1 4 -1\n", encoding: "utf8" })
+        .split("\n")
+        .map((line) => line.split(","))
+        .filter((fields) => fields[32] === "2")
+        .map((fields) => `${fields[0]}/${fields[1]} ${fields[17]} ${fields[18]}`);
+    const server_states = "app/one=drain app/t2=maint app/t1=9 app/off=drain hashed/one=drain app/gone=maint";
+    assert.equal((await subject.run("start", { server_states })).rc, 0);
+    const overridden = [
+      "app/one DRAIN 0",
+      "app/t1 no check 9",
+      "app/t2 MAINT 1",
+      "app/off DRAIN 0",
+      "hashed/one DRAIN 0",
+    ];
+    assert.deepEqual(servers(), overridden);
+    assert.equal((await subject.run("monitor")).rc, 0);
+    assert.deepEqual(servers(), overridden, "a monitor with outdated parameters changes nothing");
+    const hostile = { server_states: "app/one=drain;shutdown app/t1=257" };
+    assert.equal((await subject.run("reload-agent", hostile)).rc, 0);
+    const configured = ["app/one no check 7", "app/t1 no check 1", "app/t2 no check 1", "app/off MAINT 1"];
+    await eventually("the new worker answers", () => servers().includes("hashed/one no check 2"));
+    assert.deepEqual(servers().slice(0, 4), configured);
+    assert.match(
+      (await subject.run("monitor", hostile)).reason,
+      /ignoring the invalid entry 'app\/one=drain;shutdown'/,
+    );
+  });
 
   proxyTest(haproxy, "start does not wait if no server has a health check", async (subject) => {
     subject.useBackend("");

@@ -35,6 +35,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     ),
   },
   file: { ...withoutAliases("add push show diff history rollback restore"), list: ["status"], remove: ["delete"] },
+  backend: { list: ["show", "status"], ...withoutAliases("drain disable enable weight") },
   configure: {
     primitive: ["resource"],
     ...withoutAliases(

@@ -22,6 +22,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "resource param": ["crm resource param vip show ip", "crm resource param vip set ip 192.0.2.20"],
   "resource meta": ["crm resource meta vip set migration-threshold 3"],
   "resource failcount": ["crm resource failcount vip show lb1", "crm resource failcount vip delete lb1"],
+  "backend drain": ["crm backend drain app/web1", "crm backend drain app/web1 app/web2 --wait --timeout 10min"],
+  "backend weight": ["crm backend weight app/web1 50", "crm backend weight app/web1 default"],
   "configure primitive": [
     "crm configure primitive vip IPaddr2 params ip=192.0.2.10 cidr_netmask=24 op monitor interval=10s timeout=20s",
     "crm configure primitive fence-lb1 stonith:fence_ipmilan params ip=192.0.2.101 pcmk_host_list=lb1",

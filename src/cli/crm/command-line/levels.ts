@@ -21,6 +21,10 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     description: "Roll out proxy configurations and certificates.",
     load: async () => (await import("../file/commands.js")).FILE,
   },
+  backend: {
+    description: "Drain, disable, enable and weight HAProxy's servers.",
+    load: async () => (await import("../backend/commands.js")).BACKEND,
+  },
   configure: {
     description: "Show and change the configuration.",
     load: async () => (await import("../configure/commands.js")).CONFIGURE,

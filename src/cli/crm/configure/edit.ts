@@ -64,7 +64,12 @@ async function stageEdited(
   text: string,
   ids: readonly string[] | undefined,
 ): Promise<number> {
-  const readOptions = { file: "edited", checkAgents: !call.session.options.force, format: "crm" } as const;
+  const readOptions = {
+    file: "edited",
+    checkAgents: !call.session.options.force,
+    format: "crm",
+    isEdited: true,
+  } as const;
   if (!ids) {
     const { configuration, warnings } = await readConfiguration(text, state, { ...readOptions, method: "replace" });
     return stageChange(call, state, configuration, warnings);

@@ -10,6 +10,7 @@ import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changedResources, findAgentIssues } from "../../operations/configuration-issues.js";
 import { detectFormat, type TextFormat } from "../../operations/configuration-text.js";
+import { preserveServerStates } from "../backend/preserve.js";
 import { mergeConfiguration } from "./merge.js";
 
 /**
@@ -28,6 +29,8 @@ export interface ReadOptions {
   readonly checkAgents: boolean;
   /** Whether to skip unsupported or invalid objects with a warning instead of failing. */
   readonly dropInvalid?: boolean;
+  /** Whether the user has edited the current configuration, so that an omission is deliberate. */
+  readonly isEdited?: boolean;
   /** The required format. By default it is detected from the text. */
   readonly format?: TextFormat;
 }
@@ -43,7 +46,7 @@ export interface ParsedConfiguration {
 export async function readConfiguration(
   text: string,
   state: ClusterState,
-  { file, method, checkAgents, dropInvalid = false, format }: ReadOptions,
+  { file, method, checkAgents, dropInvalid = false, isEdited = false, format }: ReadOptions,
 ): Promise<ParsedConfiguration> {
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
@@ -52,13 +55,16 @@ export async function readConfiguration(
   const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? detectFormat(text), context);
   if (result.kind === "problems")
     throw problemsError(result.problems, formatter, result.wrongFormat ? ExitCode.data : undefined);
-  const configuration = method === "push" ? applyPush(base, result.configuration) : result.configuration;
+  const loaded = method === "push" ? applyPush(base, result.configuration) : result.configuration;
+  const { configuration, warnings: serverWarnings } = isEdited
+    ? { configuration: loaded, warnings: [] }
+    : preserveServerStates(base, loaded);
   const issues = checkAgents ? await findAgentIssues(changedResources(configuration, base), configuration) : [];
   const errors = issues.filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw problemsError(errors.map(result.locate), formatter);
   const warnings = [...result.warnings, ...issues.map(result.locate)];
   const locate = (path: Path) => result.locate({ severity: "warning", path, part: "key", message: "" });
-  return { configuration, warnings: sortedProblems(warnings).map(formatter), locate };
+  return { configuration, warnings: [...sortedProblems(warnings).map(formatter), ...serverWarnings], locate };
 }
 
 /** Keeps the options and node attributes of `base`, and takes all other objects from `loaded`. */

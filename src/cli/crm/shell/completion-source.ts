@@ -5,6 +5,8 @@ import type { AgentMetadata } from "../../../agents/metadata.js";
 import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
 import { type Configuration, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
 import { sortedKeys } from "../../../core/model/names.js";
+import { backendServers, serverName } from "../../../status/backends.js";
+import { buildStatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
 import { shadowNames } from "../../operations/backends/shadow.js";
 import type { Session } from "../../operations/session.js";
@@ -13,6 +15,8 @@ import type { Session } from "../../operations/session.js";
 export interface CompletionSource {
   readonly nodes: readonly string[];
   readonly configuration: Configuration;
+  /** The servers of HAProxy resources, as `BACKEND/SERVER`. */
+  servers(): readonly string[];
   /** Full agent names, such as `ocf:heartbeat:IPaddr2`. */
   agents(): readonly string[];
   metadata(agent: string): Promise<AgentMetadata | undefined>;
@@ -32,6 +36,7 @@ export async function completionSource(session: Session): Promise<CompletionSour
   return {
     nodes: state ? sortedKeys(state.layout.nodes) : [],
     configuration: state?.revision.configuration ?? EMPTY_CONFIGURATION,
+    servers: () => (state ? backendServers(buildStatusModel(state, Date.now())).map(serverName) : []),
     agents: () => installedAgents().map(formatAgent),
     metadata: lookUpMetadata,
     shadows: shadowNames,

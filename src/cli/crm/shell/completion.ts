@@ -119,6 +119,10 @@ async function candidatesByName(
       return source.nodes;
     case "rsc":
       return allResources(source.configuration).map(({ id }) => id);
+    case "server":
+      return source.servers();
+    case "backend":
+      return source.servers().map((name) => name.replace(/\/.*/, ""));
     case "force":
       return ["force"];
     case "agent":

@@ -8,6 +8,7 @@ import {
 } from "../../../../src/cli/operations/backends/conversion.js";
 import { createElement } from "../../../../src/cli/tools/cib-xml/edits.js";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
+import { withServerStates } from "../../../../src/core/cib/server-states.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { readCib } from "../../../../src/formats/cib-xml/reader.js";
@@ -68,6 +69,20 @@ test("a request is allowed by the user's roles, or denied with the missing permi
   ];
   for (const [request, permission] of refused) assert.match(authorize(request), new RegExp(`none.*\`${permission}\``));
   assert.match(access.authorizeInvite(joe)?.message ?? "", /write cib/);
+});
+
+test("crm backend can be delegated on its own", () => {
+  const aclRoles = [{ id: "deployer", permissions: ["read cib", "write params:haproxy:server_states"] }];
+  const plain = { ...WITH_ACLS, aclRoles, aclTargets: [{ id: "joe", roles: ["deployer"] }] };
+  const drained = withServerStates(plain, "haproxy", "app/one=drain");
+  const decide = (before: Configuration, configuration: Configuration) =>
+    new AccessControl(() => clusterState({ configuration: before })).authorize(joe, {
+      kind: "replace-configuration",
+      configuration,
+      comment: "",
+    }).kind;
+  assert.deepEqual([decide(plain, drained), decide(drained, plain)], ["allowed", "allowed"]);
+  assert.equal(decide(WITH_ACLS, withServerStates(WITH_ACLS, "haproxy", "app/one=drain")), "refused");
 });
 
 test("an edit is forwarded as the complete checked configuration with its base revision", () => {

@@ -15,6 +15,7 @@ const NAMES: CompletionSource = {
     ...configuration,
     constraints: [{ kind: "location", id: "l-web", resource: "g-web", node: "lb1", score: 100 }],
   },
+  servers: () => ["app/one", "app/two", "static/one"],
   agents: () => ["ocf:heartbeat:IPaddr2", "ocf:heartbeat:Dummy", "ocf:quorate:vip", "stonith:fence_ipmilan"],
   metadata: async (agent) =>
     /IPaddr2$/.test(agent)
@@ -116,6 +117,11 @@ test("completes parameters and operations from the agent's metadata", async () =
     const all = await configurationCandidates(command, words, prefix, NAMES);
     assert.equal([...new Set(all)].filter((each) => each.startsWith(prefix)).join(" "), candidates, line);
   }
+});
+
+test("completes the names of backends and servers", async () => {
+  assert.deepEqual((await complete("backend drain app/", undefined, NAMES))[0], ["app/one", "app/two"]);
+  assert.deepEqual((await complete("backend list ", undefined, NAMES))[0], ["app", "static"]);
 });
 
 test("completes an agent by class and provider, or by type alone", () => {

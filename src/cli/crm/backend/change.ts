@@ -1,0 +1,93 @@
+/** Checks and commits a change to the overrides of backend servers. */
+import { isDeepStrictEqual } from "node:util";
+import type { ServerOverride } from "../../../core/cib/server-states.js";
+import { formatServerStates, withServerStates } from "../../../core/cib/server-states.js";
+import { parseDuration } from "../../../core/model/duration.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { type BackendServer, serverName } from "../../../status/backends.js";
+import { buildStatusModel } from "../../../status/model.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { PendingChanges } from "../../operations/pending-changes.js";
+import type { Session } from "../../operations/session.js";
+import type { Invocation } from "../command.js";
+import { findServers, readProxies } from "./selection.js";
+import { waitForServers } from "./wait.js";
+
+/** How often a change is checked and submitted again after a concurrent one. */
+const MAX_ATTEMPTS = 10;
+
+type Change = (server: BackendServer) => ServerOverride;
+
+/** Gives each named server the override that `change` returns, in one revision. */
+export async function changeServers(call: Invocation, names: readonly string[], change: Change): Promise<number> {
+  const { session } = call;
+  const timeoutMs = readTimeout(call);
+  for (let attempt = 1; ; attempt++) {
+    const targets = await commitChange(call, names, change).catch((error: unknown) => {
+      const isConflict = error instanceof CommandError && error.exitCode === ExitCode.outdated;
+      if (!isConflict || attempt === MAX_ATTEMPTS) throw error;
+    });
+    if (!targets) continue;
+    if (session.options.wait && session.isLive) await waitForServers(session, targets, timeoutMs);
+    return ExitCode.ok;
+  }
+}
+
+function readTimeout({ options: { timeout }, session }: Invocation): number | undefined {
+  if (timeout === undefined) return undefined;
+  if (!session.options.wait) throw usageError("--timeout needs --wait");
+  const ms = parseDuration(String(timeout));
+  if (!ms || ms >= 2 ** 31) throw usageError(`invalid --timeout '${String(timeout)}': use a duration such as 30s`);
+  return ms;
+}
+
+/** Commits on top of the revision that was checked, so that two drains cannot each rely on the other's server. */
+async function commitChange(call: Invocation, names: readonly string[], change: Change): Promise<BackendServer[]> {
+  const { session, options, line } = call;
+  const state = await session.state();
+  const proxies = readProxies(state, options);
+  const before = [...new Set(names)].flatMap((name) => findServers(proxies, name, session.options.force));
+  const targets = before.map((server) => ({ ...server, override: change(server) }));
+  const after = [...proxies.servers.filter((server) => !before.includes(server)), ...targets];
+  if (!session.options.force) for (const server of before) refuseLastServer(server, after);
+  let { configuration } = state.revision;
+  for (const id of new Set(targets.map(({ resource }) => resource))) {
+    const overrides = after.filter(({ resource }) => resource === id).map((s) => [serverName(s), s.override] as const);
+    configuration = withServerStates(configuration, id, formatServerStates(new Map(overrides)));
+  }
+  const changes = new PendingChanges(session);
+  changes.stage(state, configuration, line, true);
+  await changes.commit();
+  for (const server of before) reportChange(session, state, server, change(server));
+  return targets;
+}
+
+function refuseLastServer(server: BackendServer, after: readonly BackendServer[]): void {
+  const siblings = after.filter(({ resource, backend }) => resource === server.resource && backend === server.backend);
+  const nodes = server.reports
+    .map(({ node }) => node)
+    .filter((node) => isUsable(server, node) && !siblings.some((sibling) => isUsable(sibling, node)));
+  if (nodes.length === 0) return;
+  const problem = `backend ${server.backend} of ${server.resource} would have no usable server on ${nodes.join(", ")}`;
+  throw new CommandError(ExitCode.unsafe, `${problem}; enable another server first, or use --force`);
+}
+
+/** A server counts only once the node has enabled it, and no longer once its drain is configured. */
+function isUsable({ override, reports }: BackendServer, node: string): boolean {
+  const report = reports.find((each) => each.node === node);
+  if (report?.state !== "ready" || report.health === "down" || override.state !== undefined) return false;
+  return (override.weight ?? report.weight) > 0;
+}
+
+function reportChange(session: Session, state: ClusterState, server: BackendServer, override: ServerOverride): void {
+  const name = `${serverName(server)} of ${server.resource}`;
+  const settings = [override.state ?? [], override.weight === undefined ? [] : `weight ${override.weight}`].flat();
+  const isUnchanged = isDeepStrictEqual(server.override, override);
+  const description = settings.length > 0 ? `set to ${settings.join(", ")}` : "as in haproxy.cfg";
+  session.info(`${name} is ${isUnchanged ? "already" : "now"} ${description}`);
+  if (isUnchanged && override.state === undefined && server.state !== "ready")
+    session.warn(`${name} is in the state ${server.state}, which the cluster has not set: check haproxy.cfg`);
+  if (buildStatusModel(state, Date.now()).view.settings.resourcesById.get(server.resource)?.managed === false)
+    session.warn(`${server.resource} is not managed: the change may not take effect until it is managed again`);
+}

@@ -1,0 +1,88 @@
+/** `crm backend` against a simulated cluster. The tests set the attributes that the agent would report. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { haproxyResources } from "../../src/core/cib/server-states.js";
+import { CommandRunner } from "./support/command-runner.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+const CONFIGURATION = `primitive proxy ocf:quorate:haproxy
+clone proxies proxy
+primitive other ocf:quorate:Dummy
+property stonith-enabled=false`;
+
+let cluster: SimulatedCluster;
+let runner: CommandRunner;
+
+before(async () => {
+  cluster = await SimulatedCluster.open(CONFIGURATION);
+  runner = await CommandRunner.start(cluster.socket);
+});
+after(async () => {
+  await runner.close();
+  await cluster.close();
+});
+
+const stored = () => haproxyResources(cluster.state.revision.configuration)[0]?.params.server_states;
+
+async function expect(line: string, exitCode: number, output: RegExp): Promise<void> {
+  const result = await runner.run("crm", line.split(" "));
+  assert.match(result.stdout + result.stderr, output);
+  assert.equal(result.exitCode, exitCode, result.stderr);
+  cluster.settle();
+}
+
+async function report(servers: string, nodes = ["lb1", "lb2", "lb3"]): Promise<void> {
+  for (const node of nodes)
+    await runner.run("attrd_updater", ["-N", node, "-n", "servers.proxy.app", "-U", `app ${servers}`]);
+  cluster.settle();
+}
+
+test("names that cannot be checked, and unknown or malformed ones, are refused", async () => {
+  await expect("backend drain app/one", 105, /proxy reports no servers.*--force/);
+  await report("one,ready,up,1 two,ready,up,1");
+  await expect("backend drain app/on", 105, /unknown server 'app\/on'; the servers are: app\/one, app\/two/);
+  await expect("backend drain app/one;shutdown --force", 64, /not of the form BACKEND\/SERVER/);
+  await expect("backend list ap", 105, /the backends are: app/);
+  await expect("backend list --resource other", 105, /other uses ocf:quorate:Dummy/);
+  await expect("backend weight app/one 257", 64, /from 0 to 256/);
+  assert.equal(stored(), undefined);
+});
+
+test("taking the last usable server out of service needs --force", async () => {
+  await expect("backend drain app/one app/two", 107, /no usable server/);
+  await report("one,ready,up,1 two,ready,down,1", ["lb2"]);
+  await expect("backend disable app/one", 107, /no usable server on lb2;/);
+  await expect("backend weight app/one 0", 107, /no usable server/);
+  await expect("backend drain app/one --force", 0, /now set to drain/);
+  await expect("backend drain app/two", 107, /no usable server on lb1, lb3;/);
+  assert.equal(stored(), "app/one=drain");
+});
+
+test("--wait needs every node to report no sessions", async () => {
+  await report("one,drain,up,1,2 two,ready,up,1", ["lb1", "lb2"]);
+  await expect("backend drain app/one --wait --timeout 500ms", 124, /waiting for proxy on lb3/);
+  await report("one,drain,up,1,0 two,ready,up,1", ["lb3"]);
+  await expect("backend drain app/one --wait --timeout 500ms", 124, /4 sessions remain \(lb1: 2, lb2: 2\)/);
+  await report("one,drain,up,1,0 two,ready,up,1");
+  await expect("backend drain app/one --wait", 0, /no sessions remain/);
+});
+
+test("loading a file does not silently enable a server", async () => {
+  const write = (text: string) => writeFileSync(join(runner.folder, "web.crm"), text);
+  write(CONFIGURATION);
+  for (const command of ["load replace", "load update", "apply"]) {
+    await expect(`--force configure ${command} web.crm`, 0, /proxy keeps server_states="app\/one=drain"/);
+    assert.equal(stored(), "app/one=drain");
+  }
+  write(CONFIGURATION.replace("haproxy", 'haproxy params server_states="app/gone=maint app/gone=5"'));
+  await expect("--force configure apply web.crm", 0, /server_states="app\/one=drain" is replaced/);
+});
+
+test("a server that was removed from haproxy.cfg is reported, and can be forgotten", async () => {
+  await expect("status", 0, /Server app\/gone of proxy: maint, no longer in haproxy.cfg/);
+  await expect("backend list", 0, /app\/gone +maint +missing.*run: crm backend enable app\/gone/s);
+  await expect("backend enable app/gone", 0, /as in haproxy.cfg/);
+  assert.equal(stored(), undefined);
+});
