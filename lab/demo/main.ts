@@ -14,6 +14,7 @@ import { monotonicMs } from "../common/monotonic.js";
 import { labToolsMissing } from "../common/tools.js";
 import { formatMs, formatOutage } from "../measure/outage.js";
 import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
+import { relayDashboard, startDashboard } from "./dashboard.js";
 import { DemoEnvironment } from "./environment.js";
 import { haproxyMissing } from "./proxy.js";
 import { type DemoReport, formatStep, writeJson } from "./report.js";
@@ -23,6 +24,8 @@ import { listProblems, runTour, type StepReport } from "./tour.js";
 
 const STARTUP_TIMEOUT_MS = 60_000;
 const GRACE_MS = 5000;
+/** Set inside the lab. */
+const DASHBOARD_URL = process.env.QUORATE_DEMO_DASHBOARD ?? "";
 const EXIT_TERMINATED = 128 + 15;
 
 interface Options {
@@ -51,7 +54,7 @@ async function launch(options: Options): Promise<number> {
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-demo-"));
   const launchedMs = monotonicMs() - performance.now();
-  const env = { QUORATE_DEMO_DIRECTORY: directory, QUORATE_DEMO_LAUNCHED_MS: String(launchedMs) };
+  const env = { QUORATE_DEMO_DIRECTORY: directory, QUORATE_DEMO_LAUNCHED_MS: String(launchedMs), QUORATE_DEMO_DASHBOARD: await startDashboard(directory) };
   const restoreTerminal = options.tour ? () => undefined : saveTerminal();
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code !== 0) restoreTerminal();
@@ -69,6 +72,8 @@ async function runDemo(options: Options, directory: string, launchedMs: number):
   if (reason) console.log(reason);
   console.log("Starting three nodes, a power switch, two web servers and a client. Logs:", directory);
   const demo = await DemoEnvironment.build(directory);
+  void relayDashboard(directory, demo.cluster);
+  console.log(`Dashboard: ${DASHBOARD_URL}`);
   try {
     await demo.configure();
     const firstSuccess = await demo.prober.firstSuccess(0, STARTUP_TIMEOUT_MS);
@@ -108,7 +113,7 @@ async function runTourAndReport(demo: DemoEnvironment, options: Options, firstSe
 
 async function runInteractive(demo: DemoEnvironment): Promise<number> {
   const fromMs = monotonicMs();
-  const screen = new Screen(demo);
+  const screen = new Screen(demo, DASHBOARD_URL);
   shutDown = () => screen.quit();
   await screen.run();
   const { conflicts } = demo.watch;

@@ -50,7 +50,7 @@ export class Screen {
   private frozenNode: NodeName | undefined;
   private quitting = false;
 
-  constructor(private readonly demo: DemoEnvironment) {}
+  constructor(private readonly demo: DemoEnvironment, private readonly dashboardUrl: string) {}
 
   /** Runs until the user quits. */
   async run(): Promise<void> {
@@ -159,7 +159,7 @@ export class Screen {
 
   private draw(): void {
     const columns = process.stdout.columns ?? 80;
-    const footer = [...this.serviceLines(), "", ...menuLines(columns)];
+    const footer = [...this.serviceLines(), `Dashboard: ${this.dashboardUrl}`, ...menuLines(columns)];
     const statusRows = Math.max(3, (process.stdout.rows ?? 24) - footer.length - 1);
     const status = this.model ? statusText(this.model, DEFAULT_DISPLAY).map(colouredText) : ["no daemon is responding"];
     const lines = [...status.slice(0, statusRows), "-".repeat(columns), ...footer];

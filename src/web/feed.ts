@@ -6,7 +6,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
-import { type Projection, PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
+import { PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
+import { reportProjection } from "../core/access/redaction.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -20,7 +21,7 @@ const SNAPSHOT_LIFETIME_MS = 5000;
 export const JOURNAL_ENTRIES = 1000;
 
 export interface FeedOptions {
-  /** Add exit reasons and comments to the public view (SECURITY.md), which is otherwise all that is served. */
+  /** Add redacted exit reasons and commands to the public view (SECURITY.md), which is otherwise all that is served. */
   readonly showDetails: boolean;
   readonly staleAfterMs: Millis;
   readonly log: (message: string) => void;
@@ -49,7 +50,7 @@ export class Feed {
     if (performance.now() - confirmedAt > this.options.staleAfterMs) return { error: "quorated is not responding" };
     const now = Date.now();
     if (!this.snapshot || Math.abs(now - this.snapshot.time) > SNAPSHOT_LIFETIME_MS) {
-      const projection = this.options.showDetails ? detailedProjection(state) : PUBLIC_PROJECTION;
+      const projection = this.options.showDetails ? reportProjection([state.revision], Object.keys(state.layout.nodes)) : PUBLIC_PROJECTION;
       this.snapshot = new Snapshot(projectState(state, projection), projectJournal(this.journal, projection), now);
     }
     return { snapshot: this.snapshot };
@@ -101,10 +102,6 @@ export class Feed {
       await delay(POLL_MS, undefined, { ref: false });
     }
   }
-}
-
-function detailedProjection(_state: ClusterState): Projection {
-  return { ...PUBLIC_PROJECTION, comment: (text) => text, output: (text) => text };
 }
 
 /** An account that ACLs do not allow to read the journal gets an empty one. */

@@ -6,10 +6,12 @@
  */
 
 import { Gauge, Registry } from "prom-client";
+import { fileState } from "../core/cib/file-status.js";
+import { NO_FILES } from "../core/cib/managed-files.js";
 import { lastConfirmedFencing } from "../core/fencing/summary.js";
 import { MISMATCH_SETTINGS } from "../core/protocol/client-api.js";
 import { type InstanceView, instanceViews } from "../core/scheduler/current.js";
-import { nodeBackends } from "../status/backends.js";
+import { backendServers, nodeBackends } from "../status/backends.js";
 import { DEFAULT_DISPLAY } from "../status/display-options.js";
 import { checkHealth } from "../status/health.js";
 import { failureBans, nodeHistory } from "../status/history.js";
@@ -26,6 +28,8 @@ interface Metric {
 }
 
 const NODE_STATES = ["online", "standby", "maintenance", "pending", "unclean"] as const;
+const SERVER_STATES = ["ready", "drain", "maint"] as const;
+const FILE_STATES = ["current", "candidate", "drifted", "outdated", "offline"] as const;
 const FENCING_STATES = ["pending", "succeeded", "failed"] as const;
 
 const METRICS: readonly Metric[] = [
@@ -185,6 +189,49 @@ const METRICS: readonly Metric[] = [
       );
     },
   },
+  {
+    name: "backend_server_state",
+    help: "Whether a backend server is in the given administrative state, as set with crm backend",
+    samples: (status) =>
+      backendServers(status).flatMap(({ resource, backend, server, state: current }) =>
+        SERVER_STATES.map((state): Sample => [{ resource, backend, server, state }, state === current]),
+      ),
+  },
+  {
+    name: "backend_server_up",
+    help: "Whether a backend server passes the health check of the proxy on a node. Absent if it is not checked",
+    samples: (status) =>
+      backendServers(status).flatMap(({ resource, backend, server, reports }) =>
+        reports
+          .filter(({ health }) => health !== "unchecked")
+          .map(({ node, health }): Sample => [{ resource, backend, server, node }, health === "up"]),
+      ),
+  },
+  {
+    name: "backend_server_weight",
+    help: "Weight of a backend server",
+    samples: (status) =>
+      backendServers(status).flatMap(({ resource, backend, server, weight }): Sample[] =>
+        weight === undefined ? [] : [[{ resource, backend, server }, weight]],
+      ),
+  },
+  {
+    name: "file_state",
+    help: "Whether a node's copy of a managed file is in the given state",
+    samples: ({ view, state: { revision: { files = NO_FILES }, status } }) =>
+      files.current.flatMap((file) =>
+        view.nodes.flatMap(({ name: node }) => {
+          const current = fileState(files, file, status, node).state;
+          return FILE_STATES.map((state): Sample => [{ path: file.path, node, state }, state === current]);
+        }),
+      ),
+  },
+  {
+    name: "certificate_expiry_seconds",
+    help: "Unix time at which the first certificate in a managed file expires",
+    samples: ({ state: { revision: { files = NO_FILES } } }) =>
+      files.current.flatMap(({ path, expires }): Sample[] => (expires === undefined ? [] : [[{ path }, expires / 1000]])),
+  },
 ];
 
 /** Renders the metrics. `status` is undefined if the daemon is unreachable; only `quorate_up 0` is reported then. */
@@ -193,7 +240,8 @@ export async function renderMetrics(status: StatusModel | undefined): Promise<st
   const up = createGauge(registry, "up", "Whether the local cluster daemon responds", []);
   up.set(status ? 1 : 0);
   if (status) for (const metric of METRICS) addMetric(registry, metric, status);
-  return registry.metrics();
+  // Prometheus reserves the suffix _count for histograms and summaries, but allows it for untyped metrics.
+  return (await registry.metrics()).replace(/^(# TYPE \w+_count) gauge$/gm, "$1 untyped");
 }
 
 function addMetric(registry: Registry, { name, help, samples }: Metric, status: StatusModel): void {

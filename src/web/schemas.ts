@@ -3,9 +3,92 @@ import { z } from "zod";
 
 export const HEALTHY = z.object({ node: z.string() });
 
-export const OVERVIEW = z.looseObject({});
+const STRINGS = z.array(z.string());
+const TIME = z.number().describe("Milliseconds since 1970.");
+const LABEL = z.object({ text: z.string(), tone: z.enum(["good", "warning", "bad", "quiet"]) });
 
-export const INCIDENTS = z.array(z.looseObject({}));
+const VERDICT = z.object({
+  level: z.enum(["ok", "warning", "critical"]),
+  service: LABEL.extend({ state: z.enum(["up", "degraded", "down", "unknown", "none"]) }),
+  redundancy: LABEL.extend({ survives: z.boolean().describe("The services would survive the loss of any one node.") }),
+  problems: z.array(z.object({ critical: z.boolean(), text: z.string() })),
+});
+
+const NODE_ROW = z.object({
+  name: z.string(),
+  addresses: STRINGS,
+  state: LABEL,
+  online: z.boolean(),
+  dc: z.boolean(),
+  votes: z.number(),
+  resources: STRINGS,
+  links: LABEL.optional(),
+  fencing: LABEL.optional(),
+});
+
+const RESOURCE_ROW = z.object({
+  id: z.string(),
+  kind: z.enum(["group", "primitive", "fence-device"]),
+  group: z.string().optional(),
+  clone: z.string().optional(),
+  agent: z.string(),
+  address: z.string().optional(),
+  nodes: STRINGS.describe("Where the resource is or may be active."),
+  promoted: STRINGS,
+  state: LABEL,
+  serving: z.boolean(),
+  disabled: z.boolean(),
+  since: TIME.optional(),
+  failures: z.number(),
+  lastFailure: z.object({ time: TIME, node: z.string(), text: z.string() }).optional(),
+  standby: LABEL.extend({ ready: z.boolean(), node: z.string().optional(), reason: z.string().optional() }).optional(),
+});
+
+/** See status/overview/types.ts. */
+export const OVERVIEW = z.object({
+  cluster: z.string(),
+  self: z.string().describe("The node that reports this state."),
+  dc: z.string().optional(),
+  quorate: z.boolean(),
+  quorum: z.string(),
+  revision: z.string(),
+  time: TIME,
+  verdict: VERDICT,
+  nodes: z.array(NODE_ROW),
+  links: z.array(
+    z.object({ from: z.string(), to: z.string(), link: z.number(), address: z.string(), up: z.boolean(), since: TIME }),
+  ),
+  resources: z.array(RESOURCE_ROW),
+  backends: z.array(
+    z.object({ resource: z.string(), name: z.string(), nodes: STRINGS, up: z.number(), total: z.number(), state: LABEL }),
+  ),
+});
+
+/** See status/incidents/incident.ts. */
+export const INCIDENTS = z.array(
+  z.object({
+    id: z.string(),
+    kind: z.string().describe("For example node-loss, quorum-loss, resource-failure or planned-change."),
+    severity: z.enum(["info", "warning", "critical"]),
+    outcome: z.string().describe("For example ongoing, recovered, completed or unresolved."),
+    time: TIME,
+    durationMs: z.number().optional(),
+    title: z.string(),
+    result: z.string(),
+    summary: z.string(),
+    phases: z.array(
+      z.object({
+        kind: z.string().describe("For example detection, fencing, lease-expiry, stop or start."),
+        label: z.string(),
+        start: TIME,
+        end: TIME.optional(),
+        state: z.enum(["running", "done", "failed", "interrupted"]),
+      }),
+    ),
+    events: z.array(z.object({ time: TIME, text: z.string() })),
+    omittedEvents: z.number(),
+  }),
+);
 
 export const EVENTS = z.array(
   z.object({

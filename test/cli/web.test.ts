@@ -1,20 +1,31 @@
-/** Scrapes a `quorate-web` process, with and without a daemon. */
+/** Runs `quorate-web` against a fake daemon. */
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
-import { freePort } from "../unit/daemon/loopback.js";
-import { clusterState, member, running, VIP } from "../unit/status/cluster-states.js";
+import { Ajv2020 } from "ajv/dist/2020.js";
+import type { JournalEntry } from "../../src/core/journal/entry.js";
+import { clusterState, CONFIGURATION, FAILING_CLUSTER, member, NOW, record, running, VIP } from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
+import { startWeb, WEB_LAUNCHER } from "./support/web-server.js";
 
-const LAUNCHER = join(process.env.QUORATE_ROOT ?? process.cwd(), "bin/quorate-web.js");
+/** On a loaded machine, the fake daemon could be taken for a frozen one. */
+const PATIENT = ["--stale-after", "600"];
 
-function startExporter(context: TestContext, socket: string, ...argv: readonly string[]) {
-  const env = { ...process.env, QUORATE_SOCKET: socket };
-  const child = spawn(process.execPath, [LAUNCHER, ...argv], { env, stdio: ["ignore", "ignore", "pipe"] });
-  context.after(() => child.kill("SIGKILL"));
-  return child;
+const JOURNAL: readonly JournalEntry[] = [
+  {
+    id: { view: { epoch: 2, coordinator: "lb1" }, number: 1 },
+    time: NOW,
+    node: "lb1",
+    event: { kind: "view", members: ["lb1", "lb2"], joined: [], lost: ["lb3"], left: [] },
+  },
+];
+
+async function serve(context: TestContext, state = clusterState(), ...args: readonly string[]) {
+  const daemon = await cannedDaemon(state, () => ({ kind: "journal", entries: JOURNAL }));
+  context.after(() => daemon.close());
+  return { daemon, ...(await startWeb(context, daemon.socket, ...PATIENT, ...args)) };
 }
 
 test("every object has a series, and quorate_up is 0 once the daemon is gone", async (context) => {
@@ -24,11 +35,8 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
     clusterState({ nodes: { lb2: member(running(VIP), { attributes: serverAttributes }), lb3: departedNode } }),
   );
   context.after(() => daemon.close());
-  const port = await freePort();
-  const child = startExporter(context, daemon.socket, "--listen", String(port));
-  await once(child.stderr, "data");
-  const fetchText = async (path: string) => (await fetch(`http://127.0.0.1:${port}${path}`)).text();
-  const metrics = await fetchText("/metrics");
+  const web = await startWeb(context, daemon.socket, ...PATIENT);
+  const { body: metrics } = await web.get("/metrics");
   for (const line of [
     "quorate_up 1",
     "quorate_health 2",
@@ -48,24 +56,95 @@ test("every object has a series, and quorate_up is 0 once the daemon is gone", a
   ]) {
     assert.ok(metrics.includes(`\n${line}\n`), `${line} is not in\n${metrics}`);
   }
-  assert.match(await fetchText("/"), /metrics are at \/metrics/);
   await daemon.close();
-  const errorOutput = once(child.stderr, "data");
-  const seriesWithoutDaemon = (await fetchText("/metrics"))
-    .split("\n")
-    .filter((line) => line !== "" && !line.startsWith("#"));
-  assert.deepEqual(seriesWithoutDaemon, ["quorate_up 0"]);
-  assert.match(String((await errorOutput)[0]), /^quorate-web: cannot connect to quorated at /);
-  child.kill("SIGTERM");
-  assert.deepEqual(await once(child, "close"), [0, null]);
+  await web.waitForLog(/^quorate-web: cannot connect to quorated at /m);
+  assert.deepEqual((await web.get("/metrics")).body.match(/^[^#\n].*/gm), ["quorate_up 0"]);
+  for (const path of ["/health", "/health/resources/vip", "/api/v1/status"])
+    assert.equal((await web.get(path)).status, 503, path);
+  web.child.kill("SIGTERM");
+  assert.deepEqual(await once(web.child, "close"), [0, null]);
 });
 
-test("an invalid listen address is a usage error", async (context) => {
-  const child = startExporter(context, "/nonexistent.sock", "--listen", "lb1:http");
-  const [message] = await once(child.stderr, "data");
-  assert.equal(
-    String(message),
-    "quorate-web: invalid listen address 'lb1:http': use [ADDRESS:]PORT, such as 127.0.0.1:9665\n",
-  );
-  assert.deepEqual(await once(child, "close"), [64, null]);
+test("every response matches the OpenAPI description", async (context) => {
+  const { get } = await serve(context, FAILING_CLUSTER);
+  const api = JSON.parse((await get("/api/v1/openapi.json")).body);
+  const ajv = new Ajv2020({ strict: false, validateFormats: false });
+  const seen = new Set<number | undefined>();
+  for (const template of Object.keys(api.paths).filter((path) => path !== "/api/v1/stream")) {
+    for (const [id = "", name = ""] of [["vip", "lb1"], ["haproxy", "lb3"], ["constructor", "__proto__"]]) {
+      const path = template.replace("{id}", id).replace("{name}", name);
+      const { status = 0, headers, body } = await get(path);
+      assert.equal(status === 404, path.includes(id) && id === "constructor" || path.includes("__proto__"), path);
+      const type = headers["content-type"]?.split(";")[0] ?? "";
+      const { schema } = api.paths[template].get.responses[status].content[type];
+      const data = type === "application/json" ? JSON.parse(body) : body;
+      assert.ok(ajv.validate({ ...schema, components: api.components }, data), `${path}: ${ajv.errorsText()}`);
+      assert.notDeepEqual(data, [], path);
+      seen.add(status);
+    }
+  }
+  assert.deepEqual([...seen].sort(), [200, 404, 503]);
+});
+
+test("health checks take GET, HEAD and OPTIONS from any host name; the rest resists DNS rebinding", async (context) => {
+  const { get, daemon } = await serve(context);
+  const headers = { host: "localhost.example.org" };
+  for (const method of ["GET", "HEAD", "OPTIONS"]) {
+    assert.equal((await get("/health", { method, headers })).status, 200);
+    assert.equal((await get("/health/resources/g-web", { method, headers })).status, 200);
+  }
+  for (const query of ["role=master", "rol=replica", "role=replica"])
+    assert.equal((await get(`/health/resources/vip?${query}`)).status, 400, query);
+  for (const path of ["/", "/metrics", "/api/v1/status", "/api/v1/stream", "/health/../metrics"])
+    assert.equal((await get(path, { headers })).status, 403, path);
+  const status = await get("/api/v1/status", { headers: { host: "[::1]:8000" } });
+  assert.equal(status.status, 200);
+  assert.match(String(status.headers["content-security-policy"]), /default-src 'none'/);
+  assert.equal((await get("/api/v1/status", { method: "POST" })).status, 405);
+  assert.deepEqual([...new Set(daemon.requests.map(({ kind }) => kind))], ["get-journal"]);
+});
+
+test("the stream sends the overview, and then reports the loss of the daemon", async (context) => {
+  const { open, daemon } = await serve(context);
+  const events = [];
+  for await (const line of createInterface(await open("/api/v1/stream"))) {
+    if (!line.startsWith("data: ")) continue;
+    events.push(JSON.parse(line.slice("data: ".length)));
+    if (!events.at(-1).connected) break;
+    await daemon.close();
+  }
+  assert.deepEqual([events[0].overview.self, events[0].incidents[0].kind], ["lb1", "node-loss"]);
+  assert.match(events.at(-1).error, /daemon|quorated/);
+});
+
+test("values that the daemon shows to root are not served, and exit reasons only on request", async (context) => {
+  const failure = record(VIP, "start", { rc: 1, exitReason: "cannot log in with LEAK1 or LEAK2" });
+  const state = clusterState({
+    configuration: { ...CONFIGURATION, resources: [{ ...VIP, params: { dsn: "LEAK1", stashed: "lrm://" } }] },
+    nodes: { lb1: member([failure], { attributes: { note: "LEAK3" } }) },
+  });
+  const revision = { ...state.revision, comment: "crm resource param vip set a LEAK4", secrets: { vip: { stashed: "LEAK2" } } };
+  const paths = ["status", "overview", "resources/vip/explanation", "nodes/lb1/failure-simulation"];
+  for (const args of [[], ["--show-details"]]) {
+    const { get } = await serve(context, { ...state, revision }, ...args);
+    const responses = await Promise.all(["/metrics", ...paths.map((path) => `/api/v1/${path}`)].map((path) => get(path)));
+    assert.ok(responses.every(({ status }) => status === 200));
+    const text = responses.map(({ body }) => body).join();
+    assert.doesNotMatch(text, /LEAK/);
+    assert.equal(text.includes("cannot log in"), args.length > 0);
+  }
+});
+
+test("invalid options are usage errors", () => {
+  for (const [args, message] of [
+    ["--listen lb1:http", /invalid listen address 'lb1:http': use \[ADDRESS:\]PORT/],
+    ["--listen 0.0.0.0:9665", /--tls-cert and --token-file are required/],
+    ["--listen [::]:9665 --token-file x", /--tls-cert and --token-file are required/],
+    ["--listen 127.example.org:9665 --tls-cert x", /--tls-cert and --token-file are required/],
+    ["--stale-after soon", /invalid --stale-after/],
+  ] as const) {
+    const { status, stderr } = spawnSync(process.execPath, [WEB_LAUNCHER, ...args.split(" ")], { encoding: "utf8" });
+    assert.match(stderr, message);
+    assert.equal(status, 64);
+  }
 });

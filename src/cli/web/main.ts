@@ -31,7 +31,7 @@ const QUORATE_WEB: ProgramSpec = {
       ["--tls-cert <file>", "Serve HTTPS with this PEM certificate chain. A renewed file is picked up automatically."],
       ["--tls-key <file>", "The certificate's private key (default: the file of --tls-cert)."],
       ["--token-file <file>", "Require the token in this file for everything except /health and the paths below it."],
-      ["--show-details", "Also serve agents' exit reasons and comments, if the account may read them."],
+      ["--show-details", "Also serve exit reasons, redacted as in `crm report`, if the account may read them."],
       [
         "--stale-after <seconds>",
         `Fail health checks if the daemon has not answered for this long (default: ${DEFAULT_STALE_AFTER_SECONDS}).`,

@@ -8,6 +8,7 @@
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
+import { formatReadiness, readinessAttributeResource, readinessProblem } from "../cib/readiness.js";
 import type { Revision } from "../cib/revision.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -66,7 +67,7 @@ export function projectJournal(entries: readonly JournalEntry[], projection: Pro
 export function projectState(state: ClusterState, projection: Projection): ClusterState {
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
-    ...pick(state, "links", "witness", "stalls", "peers", "faults", "keyRotation"),
+    ...pick(state, "links", "witness", "stalls", "peers", "faults", "mismatches", "keyRotation"),
     activity: projection.output(state.activity),
     layout: projectMembership(state.layout),
     revision: projectRevision(state.revision, projection),
@@ -107,9 +108,20 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
     attributes: {
       ...projection.attributes(Object.fromEntries(attributes), configuration),
       ...projectFileAttributes(node.attributes, projection.output),
+      ...projectReadiness(node.attributes, projection),
     },
     operations: mapValues(node.operations, (record) => projectOperation(record, projection)),
   };
+}
+
+/** Readiness affects placement and health, so every reader needs it. Only the reason is an agent's output. */
+function projectReadiness(attributes: Values, { output }: Projection): Values {
+  const entries = Object.keys(attributes).flatMap((name) => {
+    const resource = readinessAttributeResource(name);
+    const problem = resource === undefined ? undefined : readinessProblem(attributes, resource);
+    return problem ? [[name, formatReadiness({ ...problem, reason: output(problem.reason) })]] : [];
+  });
+  return Object.fromEntries(entries);
 }
 
 const RESULT_FIELDS = [
@@ -125,7 +137,7 @@ const RESULT_FIELDS = [
 
 function projectOperation(record: OperationRecord, { output }: Projection): OperationRecord {
   return {
-    ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget"),
+    ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget", "notReady"),
     exitReason: output(record.exitReason),
     digest: "",
   };

@@ -30,7 +30,7 @@ import { HISTORY } from "../history/commands.js";
 import { parseTimeArgument } from "../history/time.js";
 import { verify } from "../preview.js";
 import { STATUS } from "../status.js";
-import { reportProjection } from "./redaction.js";
+import { reportProjection } from "../../../core/access/redaction.js";
 import { secretMask } from "./secret-mask.js";
 
 /** A time range in local time, in a format that both `crm history` and journalctl accept. */

@@ -1,13 +1,13 @@
 /**
- * Redacts a report before it leaves the cluster: only the public configuration is included, and hidden values are
+ * Redacts reports and the output of quorate-web before they leave the cluster: only the public configuration is included, and hidden values are
  * masked in all text.
  */
-import { type Projection, PUBLIC_PROJECTION } from "../../../core/access/projection.js";
-import { valueMask } from "../../../core/access/secret-masking.js";
-import { allResources } from "../../../core/cib/configuration.js";
-import { OBSCURED } from "../../../core/cib/passwords.js";
-import type { Revision } from "../../../core/cib/revision.js";
-import type { NodeName } from "../../../core/model/names.js";
+import { type Projection, PUBLIC_PROJECTION } from "./projection.js";
+import { valueMask } from "./secret-masking.js";
+import { allResources } from "../cib/configuration.js";
+import { OBSCURED } from "../cib/passwords.js";
+import type { Revision } from "../cib/revision.js";
+import type { NodeName } from "../model/names.js";
 
 /**
  * Returns the redaction rules for a report: those for unprivileged users (`PUBLIC`), except that agent output is kept,
