@@ -47,7 +47,7 @@ test_packages=(
   "shellcheck shellcheck"
   "tmux tmux"
   "chromium chromium"
-  "promtool promtool"
+  "prometheus promtool"
   "prometheus-hacluster-exporter ha_cluster_exporter"
   "dbus-daemon dbus-daemon"
   "systemd systemd-analyze"

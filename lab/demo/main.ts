@@ -54,7 +54,11 @@ async function launch(options: Options): Promise<number> {
   }
   const directory = mkdtempSync(join(tmpdir(), "quorate-demo-"));
   const launchedMs = monotonicMs() - performance.now();
-  const env = { QUORATE_DEMO_DIRECTORY: directory, QUORATE_DEMO_LAUNCHED_MS: String(launchedMs), QUORATE_DEMO_DASHBOARD: await startDashboard(directory) };
+  const env = {
+    QUORATE_DEMO_DIRECTORY: directory,
+    QUORATE_DEMO_LAUNCHED_MS: String(launchedMs),
+    QUORATE_DEMO_DASHBOARD: await startDashboard(directory),
+  };
   const restoreTerminal = options.tour ? () => undefined : saveTerminal();
   const code = await runIsolated(fileURLToPath(import.meta.url), process.argv.slice(2), { env, graceMs: GRACE_MS });
   if (code !== 0) restoreTerminal();

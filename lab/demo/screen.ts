@@ -50,7 +50,10 @@ export class Screen {
   private frozenNode: NodeName | undefined;
   private quitting = false;
 
-  constructor(private readonly demo: DemoEnvironment, private readonly dashboardUrl: string) {}
+  constructor(
+    private readonly demo: DemoEnvironment,
+    private readonly dashboardUrl: string,
+  ) {}
 
   /** Runs until the user quits. */
   async run(): Promise<void> {

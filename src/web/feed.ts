@@ -50,7 +50,9 @@ export class Feed {
     if (performance.now() - confirmedAt > this.options.staleAfterMs) return { error: "quorated is not responding" };
     const now = Date.now();
     if (!this.snapshot || Math.abs(now - this.snapshot.time) > SNAPSHOT_LIFETIME_MS) {
-      const projection = this.options.showDetails ? reportProjection([state.revision], Object.keys(state.layout.nodes)) : PUBLIC_PROJECTION;
+      const projection = this.options.showDetails
+        ? reportProjection([state.revision], Object.keys(state.layout.nodes))
+        : PUBLIC_PROJECTION;
       this.snapshot = new Snapshot(projectState(state, projection), projectJournal(this.journal, projection), now);
     }
     return { snapshot: this.snapshot };

@@ -218,7 +218,13 @@ const METRICS: readonly Metric[] = [
   {
     name: "file_state",
     help: "Whether a node's copy of a managed file is in the given state",
-    samples: ({ view, state: { revision: { files = NO_FILES }, status } }) =>
+    samples: ({
+      view,
+      state: {
+        revision: { files = NO_FILES },
+        status,
+      },
+    }) =>
       files.current.flatMap((file) =>
         view.nodes.flatMap(({ name: node }) => {
           const current = fileState(files, file, status, node).state;
@@ -229,8 +235,14 @@ const METRICS: readonly Metric[] = [
   {
     name: "certificate_expiry_seconds",
     help: "Unix time at which the first certificate in a managed file expires",
-    samples: ({ state: { revision: { files = NO_FILES } } }) =>
-      files.current.flatMap(({ path, expires }): Sample[] => (expires === undefined ? [] : [[{ path }, expires / 1000]])),
+    samples: ({
+      state: {
+        revision: { files = NO_FILES },
+      },
+    }) =>
+      files.current.flatMap(({ path, expires }): Sample[] =>
+        expires === undefined ? [] : [[{ path }, expires / 1000]],
+      ),
   },
 ];
 

@@ -60,7 +60,14 @@ export const OVERVIEW = z.object({
   ),
   resources: z.array(RESOURCE_ROW),
   backends: z.array(
-    z.object({ resource: z.string(), name: z.string(), nodes: STRINGS, up: z.number(), total: z.number(), state: LABEL }),
+    z.object({
+      resource: z.string(),
+      name: z.string(),
+      nodes: STRINGS,
+      up: z.number(),
+      total: z.number(),
+      state: LABEL,
+    }),
   ),
 });
 

@@ -6,7 +6,16 @@ import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
-import { clusterState, CONFIGURATION, FAILING_CLUSTER, member, NOW, record, running, VIP } from "../unit/status/cluster-states.js";
+import {
+  CONFIGURATION,
+  clusterState,
+  FAILING_CLUSTER,
+  member,
+  NOW,
+  record,
+  running,
+  VIP,
+} from "../unit/status/cluster-states.js";
 import { cannedDaemon } from "./support/canned-daemon.js";
 import { startWeb, WEB_LAUNCHER } from "./support/web-server.js";
 
@@ -15,7 +24,7 @@ const PATIENT = ["--stale-after", "600"];
 
 const JOURNAL: readonly JournalEntry[] = [
   {
-    id: { view: { epoch: 2, coordinator: "lb1" }, number: 1 },
+    id: { view: { epoch: 2, node: "lb1", incarnation: 1 }, number: 1 },
     time: NOW,
     node: "lb1",
     event: { kind: "view", members: ["lb1", "lb2"], joined: [], lost: ["lb3"], left: [] },
@@ -71,10 +80,14 @@ test("every response matches the OpenAPI description", async (context) => {
   const ajv = new Ajv2020({ strict: false, validateFormats: false });
   const seen = new Set<number | undefined>();
   for (const template of Object.keys(api.paths).filter((path) => path !== "/api/v1/stream")) {
-    for (const [id = "", name = ""] of [["vip", "lb1"], ["haproxy", "lb3"], ["constructor", "__proto__"]]) {
+    for (const [id = "", name = ""] of [
+      ["vip", "lb1"],
+      ["haproxy", "lb3"],
+      ["constructor", "__proto__"],
+    ]) {
       const path = template.replace("{id}", id).replace("{name}", name);
       const { status = 0, headers, body } = await get(path);
-      assert.equal(status === 404, path.includes(id) && id === "constructor" || path.includes("__proto__"), path);
+      assert.equal(status === 404, (path.includes(id) && id === "constructor") || path.includes("__proto__"), path);
       const type = headers["content-type"]?.split(";")[0] ?? "";
       const { schema } = api.paths[template].get.responses[status].content[type];
       const data = type === "application/json" ? JSON.parse(body) : body;
@@ -107,12 +120,14 @@ test("health checks take GET, HEAD and OPTIONS from any host name; the rest resi
 test("the stream sends the overview, and then reports the loss of the daemon", async (context) => {
   const { open, daemon } = await serve(context);
   const events = [];
-  for await (const line of createInterface(await open("/api/v1/stream"))) {
+  const stream = await open("/api/v1/stream");
+  for await (const line of createInterface(stream)) {
     if (!line.startsWith("data: ")) continue;
     events.push(JSON.parse(line.slice("data: ".length)));
     if (!events.at(-1).connected) break;
     await daemon.close();
   }
+  stream.destroy();
   assert.deepEqual([events[0].overview.self, events[0].incidents[0].kind], ["lb1", "node-loss"]);
   assert.match(events.at(-1).error, /daemon|quorated/);
 });
@@ -123,11 +138,17 @@ test("values that the daemon shows to root are not served, and exit reasons only
     configuration: { ...CONFIGURATION, resources: [{ ...VIP, params: { dsn: "LEAK1", stashed: "lrm://" } }] },
     nodes: { lb1: member([failure], { attributes: { note: "LEAK3" } }) },
   });
-  const revision = { ...state.revision, comment: "crm resource param vip set a LEAK4", secrets: { vip: { stashed: "LEAK2" } } };
+  const revision = {
+    ...state.revision,
+    comment: "crm resource param vip set a LEAK4",
+    secrets: { vip: { stashed: "LEAK2" } },
+  };
   const paths = ["status", "overview", "resources/vip/explanation", "nodes/lb1/failure-simulation"];
   for (const args of [[], ["--show-details"]]) {
     const { get } = await serve(context, { ...state, revision }, ...args);
-    const responses = await Promise.all(["/metrics", ...paths.map((path) => `/api/v1/${path}`)].map((path) => get(path)));
+    const responses = await Promise.all(
+      ["/metrics", ...paths.map((path) => `/api/v1/${path}`)].map((path) => get(path)),
+    );
     assert.ok(responses.every(({ status }) => status === 200));
     const text = responses.map(({ body }) => body).join();
     assert.doesNotMatch(text, /LEAK/);

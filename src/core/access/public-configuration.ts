@@ -49,7 +49,15 @@ const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filt
 
 /** Node attributes that the scheduler or the status display interprets. */
 const PUBLIC_ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
-const PUBLIC_ATTRIBUTE_PREFIXES = ["#health", "#claim", "#gateway-", "master-", "servers.", "servers-up.", "servers-down."];
+const PUBLIC_ATTRIBUTE_PREFIXES = [
+  "#health",
+  "#claim",
+  "#gateway-",
+  "master-",
+  "servers.",
+  "servers-up.",
+  "servers-down.",
+];
 
 /** Every local user can see these with `ip address` anyway. */
 const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];

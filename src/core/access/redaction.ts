@@ -2,12 +2,13 @@
  * Redacts reports and the output of quorate-web before they leave the cluster: only the public configuration is included, and hidden values are
  * masked in all text.
  */
-import { type Projection, PUBLIC_PROJECTION } from "./projection.js";
-import { valueMask } from "./secret-masking.js";
+
 import { allResources } from "../cib/configuration.js";
 import { OBSCURED } from "../cib/passwords.js";
 import type { Revision } from "../cib/revision.js";
 import type { NodeName } from "../model/names.js";
+import { type Projection, PUBLIC_PROJECTION } from "./projection.js";
+import { valueMask } from "./secret-masking.js";
 
 /**
  * Returns the redaction rules for a report: those for unprivileged users (`PUBLIC`), except that agent output is kept,

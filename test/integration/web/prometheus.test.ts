@@ -33,7 +33,17 @@ function scrape(state: ClusterState | undefined): Promise<string> {
 function site(attributes = {}, expires = 90 * DAY_MS, overrides: Partial<ClusterState> = {}): ClusterState {
   const { revision, status, ...state } = clusterState({ state: overrides });
   const settings = { owner: "root", group: "root", mode: 0o600, secret: true, resources: ["haproxy"] };
-  const file = { ...settings, path: PATH, content: "", hash: "", size: 1, version: 1, rollout: "r", author: "", time: 0 };
+  const file = {
+    ...settings,
+    path: PATH,
+    content: "",
+    hash: "",
+    size: 1,
+    version: 1,
+    rollout: "r",
+    author: "",
+    time: 0,
+  };
   const report = { "#files": JSON.stringify({ installed: { [PATH]: "r" }, drift: {} }) };
   const nodes = Object.entries(status.nodes).map(([name, node]) => [
     name,
@@ -56,7 +66,7 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
   [site({}, undefined, { quorate: false }), "NoQuorum Critical"],
   [FAILING_CLUSTER, "Critical NodeOffline NodeUnclean ResourceFailed"],
   [site({ "#readiness-vip": "unready 1 no carrier" }), "StandbyNotReady Warning"],
-  [site({}, undefined, { links: [LINK] }), "LinkDown Warning"],
+  [site({}, undefined, { links: [{ ...LINK, link: 0, up: true }, LINK] }), "LinkDown Warning"],
   [site({}, undefined, { mismatches: [{ node: "lb2", setting: "key", message: "x" }] }), "NodeMismatch Warning"],
   [site({ "servers.haproxy.app": "app a,ready,up,1 b,ready,down,1" }), "BackendServerDown"],
   [site({ "#files": DRIFT }), "FileDiffers"],

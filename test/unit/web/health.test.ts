@@ -31,7 +31,8 @@ function local(records: readonly OperationRecord[], changes: Partial<Configurati
 }
 
 test("primitives, groups and clones pass only where they run", () => {
-  const on = (self: string) => ["vip", "g-web", "api", "cl-api", "x"].map((id) => check(clusterState({ state: { self } }), id));
+  const on = (self: string) =>
+    ["vip", "g-web", "api", "cl-api", "x"].map((id) => check(clusterState({ state: { self } }), id));
   const absent = "not active on this node";
   assert.deepEqual(on("lb1"), ["ok", "ok", "ok", "ok", "unknown"]);
   assert.deepEqual(on("lb2"), [absent, absent, "ok", "ok", "unknown"]);
@@ -39,7 +40,10 @@ test("primitives, groups and clones pass only where they run", () => {
 });
 
 test("a failed, starting or stopping resource fails, and so does its group", () => {
-  assert.deepEqual(["haproxy", "g-web", "vip"].map((id) => check(FAILING_CLUSTER, id)), ["failed", "failed", "ok"]);
+  assert.deepEqual(
+    ["haproxy", "g-web", "vip"].map((id) => check(FAILING_CLUSTER, id)),
+    ["failed", "failed", "ok"],
+  );
   assert.equal(check(local([record(VIP, "start", { outcome: "pending" })]), "vip"), "starting");
   assert.equal(check(local([...running(VIP), record(VIP, "stop", { outcome: "pending" })]), "vip"), "stopping");
   assert.equal(check(local(running(VIP)), "g-web"), "not active on this node");
@@ -54,7 +58,8 @@ test("a cloned group needs all of its members", () => {
 
 test("a promotable clone passes in the requested role", () => {
   const resources = [{ kind: "clone", id: "db", child: API, meta: { promotable: "true" } }] as const;
-  const roles = (state: ClusterState) => (["primary", "replica", "any"] as const).map((role) => check(state, "db", role));
+  const roles = (state: ClusterState) =>
+    (["primary", "replica", "any"] as const).map((role) => check(state, "db", role));
   const promoted = [record(API, "start"), record(API, "promote")];
   assert.deepEqual(roles(local(promoted, { resources })), ["ok", "promoted", "ok"]);
   assert.deepEqual(roles(local(running(API), { resources })), ["not promoted", "ok", "ok"]);
@@ -66,7 +71,10 @@ test("a promotable clone passes in the requested role", () => {
 test("without quorum, only what the policy keeps running passes, and never a leased address", () => {
   const withPolicy = (policy: string, resource = VIP) =>
     local(running(resource), { resources: [resource], properties: { "no-quorum-policy": policy } }, false);
-  assert.deepEqual(["stop", "freeze", "ignore"].map((each) => check(withPolicy(each), "vip")), ["no quorum", "ok", "ok"]);
+  assert.deepEqual(
+    ["stop", "freeze", "ignore"].map((each) => check(withPolicy(each), "vip")),
+    ["no quorum", "ok", "ok"],
+  );
   assert.match(check(withPolicy("freeze", { ...VIP, meta: { requires: "lease" } }), "vip"), /lease/);
   assert.equal(checkNode(buildStatusModel(withPolicy("stop"), NOW)), "no quorum");
   assert.equal(checkNode(buildStatusModel(clusterState(), NOW)), undefined);

@@ -16,6 +16,7 @@ import {
   projectJournal,
   projectResponse,
 } from "../../../core/access/projection.js";
+import { reportProjection } from "../../../core/access/redaction.js";
 import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
@@ -30,7 +31,6 @@ import { HISTORY } from "../history/commands.js";
 import { parseTimeArgument } from "../history/time.js";
 import { verify } from "../preview.js";
 import { STATUS } from "../status.js";
-import { reportProjection } from "../../../core/access/redaction.js";
 import { secretMask } from "./secret-mask.js";
 
 /** A time range in local time, in a format that both `crm history` and journalctl accept. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { reportProjection } from "../../../../src/core/access/redaction.js";
 import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/projection.js";
+import { reportProjection } from "../../../../src/core/access/redaction.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
@@ -55,7 +55,11 @@ const failedStart = record(DB, "start", {
 });
 const baseState = clusterState({
   configuration,
-  nodes: { lb1: member([failedStart], { attributes: { ...secretValues, "#digests-all": "LEAK", "#readiness-db": "unready 1 LEAK" } }) },
+  nodes: {
+    lb1: member([failedStart], {
+      attributes: { ...secretValues, "#digests-all": "LEAK", "#readiness-db": "unready 1 LEAK" },
+    }),
+  },
 });
 const revision = {
   ...baseState.revision,
@@ -79,7 +83,11 @@ test("the public view and reports contain only allow-listed values and fields", 
 test("the public view gives the same metrics as the full state", async () => {
   const mismatches = [{ node: "lb2", setting: "token", message: "lb2 has another token" }] as const;
   const unready = member([], { attributes: { "#readiness-vip": "unready 1 details hidden" } });
-  for (const fullState of [clusterState(), FAILING_CLUSTER, clusterState({ state: { mismatches }, nodes: { lb2: unready } })]) {
+  for (const fullState of [
+    clusterState(),
+    FAILING_CLUSTER,
+    clusterState({ state: { mismatches }, nodes: { lb2: unready } }),
+  ]) {
     const publicView = projectResponse({ kind: "state", state: fullState }, PUBLIC_PROJECTION);
     assert.ok(publicView.kind === "state");
     assert.equal(
