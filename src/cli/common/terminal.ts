@@ -9,6 +9,8 @@ export interface Terminal {
   printError(line: string): void;
   /** Prompts for a line; requires `isTty`. Returns undefined at the end of input. */
   prompt(question: string): Promise<string | undefined>;
+  /** Like `prompt`, but does not echo. Absent where that is impossible. */
+  readonly promptSecret?: ((question: string) => Promise<string | undefined>) | undefined;
 }
 
 export function processTerminal(): Terminal {
@@ -23,6 +25,7 @@ export function processTerminal(): Terminal {
     print: (line) => void process.stdout.write(`${line}\n`),
     printError: (line) => void process.stderr.write(`${line}\n`),
     prompt: promptOnTerminal,
+    promptSecret: promptWithoutEcho,
   };
 }
 
@@ -36,5 +39,18 @@ async function promptOnTerminal(question: string): Promise<string | undefined> {
   // At the end of input the cursor is still on the prompt's line.
   if (answer === undefined) process.stderr.write("\n");
   reader.close();
+  return answer;
+}
+
+async function promptWithoutEcho(question: string): Promise<string | undefined> {
+  const { createInterface } = await import("node:readline");
+  // In terminal mode readline does the echoing, and without an output it has nowhere to do so.
+  const reader = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
+  process.stderr.write(question);
+  const answer = await new Promise<string | undefined>((resolve) => {
+    reader.once("line", resolve).once("close", () => resolve(undefined));
+  });
+  reader.close();
+  process.stderr.write("\n");
   return answer;
 }

@@ -56,6 +56,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "check-resource":
     case "force-operation":
     case "confirm-fenced":
+    case "restore-backup":
     case "change-membership":
     case "change-credentials":
     case "roll-out-files":

@@ -6,10 +6,10 @@
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
 import type { Edit } from "../cib/editing/edits.js";
-import type { FileUpdate, ManagedFile } from "../cib/managed-files.js";
+import type { FileUpdate, ManagedFile, ManagedFiles } from "../cib/managed-files.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
-import type { Revision, RevisionVersion } from "../cib/revision.js";
+import type { Revision, RevisionVersion, SecretValues } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
 import type { JournalEntry } from "../journal/entry.js";
@@ -55,6 +55,7 @@ export const REQUEST_CLASSES: Readonly<
   "check-resource": "read",
   "confirm-configuration": "read",
   "replace-configuration": "revision",
+  "restore-backup": "revision",
   edit: "revision",
   "change-secret": "revision",
   "change-membership": "revision",
@@ -93,6 +94,17 @@ export type RequestBody =
       readonly kind: "replace-configuration";
       readonly configuration: Configuration;
       readonly base?: RevisionVersion;
+      readonly comment: string;
+    }
+  /**
+   * Replaces the configuration, the secrets and the managed files in one revision. There is no rollout: each node
+   * installs the files as if it had been away. Only root may send it.
+   */
+  | {
+      readonly kind: "restore-backup";
+      readonly configuration: Configuration;
+      readonly secrets: SecretValues;
+      readonly files?: ManagedFiles;
       readonly comment: string;
     }
   /**

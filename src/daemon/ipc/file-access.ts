@@ -13,6 +13,8 @@ type Refused = Extract<Response, { readonly kind: "refused" }>;
 
 /** Undefined if the request may go on. Also makes the checks of the content that the core cannot make. */
 export function checkFileRequest(caller: Caller, request: Request, current: () => Revision): Refused | undefined {
+  if (request.kind === "restore-backup" && !isRoot(caller))
+    return { kind: "refused", code: "not-permitted", message: "only root may restore a backup" };
   if (request.kind !== "roll-out-files" && request.kind !== "unregister-files" && request.kind !== "get-file")
     return undefined;
   if (!isRoot(caller)) {

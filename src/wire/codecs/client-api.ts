@@ -7,6 +7,7 @@ import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {
   count,
   DecodeError,
+  dictionary,
   enumeration,
   flag,
   list,
@@ -23,7 +24,7 @@ import { refusalCode, revisionVersion, stringMap } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
-import { fileUpdate, managedFile } from "./managed-files.js";
+import { fileUpdate, managedFile, managedFiles } from "./managed-files.js";
 import { operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import { fencingAction } from "./status.js";
@@ -54,6 +55,7 @@ const requestBody = union<RequestBody>({
   "get-history": {},
   "get-journal": { since: optional(number), limit: optional(number) },
   "replace-configuration": { configuration, base: optional(revisionVersion), comment: text },
+  "restore-backup": { configuration, secrets: dictionary(stringMap), files: optional(managedFiles), comment: text },
   "confirm-configuration": { version: revisionVersion, epoch: count },
   edit: { edit, comment: text },
   "change-secret": {

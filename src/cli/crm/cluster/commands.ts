@@ -6,6 +6,8 @@ import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { removeNode } from "../../operations/node-removal.js";
 import { reportDeclined } from "../../operations/session.js";
+import { BACKUP } from "../backup/backup.js";
+import { RESTORE } from "../backup/restore.js";
 import type { Commands, Invocation } from "../command.js";
 import { CRASH_TEST } from "./crash-test.js";
 import { DAEMON_COMMANDS } from "./daemon-commands.js";
@@ -31,6 +33,8 @@ export const CLUSTER: Commands = {
   drill: DRILL,
   crash_test: CRASH_TEST,
   rename: RENAME,
+  backup: BACKUP,
+  restore: RESTORE,
   quorum: {
     arguments: "[show|set|unset|cancel-wait] [settings...]",
     summary: "Show or change the quorum options: set NAME VALUE..., unset NAME..., or cancel-wait to end wait_for_all.",

@@ -17,7 +17,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { reportDeclined } from "../../operations/session.js";
 import { requireTiming, setTiming } from "../../operations/timing.js";
-import type { Command, Invocation } from "../command.js";
+import type { Command, CommandOption, Invocation } from "../command.js";
 import { SETUP_HINT } from "../setup/hint.js";
 import { chooseAddresses, machineName } from "./local-identity.js";
 import {
@@ -61,17 +61,22 @@ const UNSUPPORTED_OPTIONS: Readonly<Record<string, readonly [flags: string, alte
   mountPoint: ["-m, --mount-point <directory>", "add a Filesystem resource with `crm configure primitive`"],
 };
 
+/** The options that `newConfig` reads, apart from the name. */
+export const FIRST_NODE_OPTIONS: readonly CommandOption[] = [
+    { flags: "-i, --interface <if...>", summary: "Interface or address of a cluster link." },
+    {
+      flags: "-w, --watchdog <device>",
+      summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
+    },
+];
+
 export const INIT: Command = {
   arguments: "[stage]",
   summary: "Create a cluster on this machine and print a join token for the other nodes. If interrupted, run it again.",
   options: [
     { flags: "-n, --name <name>", summary: `Cluster name (default: ${DEFAULT_NAME}).` },
-    { flags: "-i, --interface <if...>", summary: "Interface or address of a cluster link." },
+    ...FIRST_NODE_OPTIONS,
     { flags: "-A, --admin-ip <address>", summary: "Create a virtual IP resource with this address." },
-    {
-      flags: "-w, --watchdog <device>",
-      summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
-    },
     { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
     { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
     { flags: "-q, --quiet", summary: "Print only the join command." },
@@ -131,7 +136,8 @@ function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): v
   }
 }
 
-async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, InitialConfigKey>> {
+/** The settings of a cluster that consists of this machine. */
+export async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, InitialConfigKey>> {
   const cluster = parseClusterName(String(options.name ?? DEFAULT_NAME));
   const addresses = await chooseAddresses((options.interface as string[] | undefined) ?? []);
   const membership: MembershipConfig = {

@@ -57,6 +57,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "cibstatus node": ["crm cibstatus node lb1 unclean"],
   "cibstatus op": ["crm cibstatus op monitor vip not_running"],
   "cluster quorum": ["crm cluster quorum", "crm cluster quorum set wait_for_all 1"],
+  "cluster backup": ["crm cluster backup /root/web.backup --encrypt", "crm cluster backup --verify /root/web.backup"],
+  "cluster restore": ["crm cluster restore web.backup", "crm cluster restore web.backup --node lb1=new1 --node lb3="],
   "cluster add": ["crm cluster add lb4 192.0.2.4,198.51.100.4"],
   "setup load-balancer": [
     "crm setup load-balancer --vip 192.0.2.10 --proxy haproxy",

@@ -7,7 +7,9 @@ import {
   type Resource,
 } from "../../../core/cib/configuration.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
-import { isSecretName, obscureSecrets } from "../../../core/cib/passwords.js";
+import { isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
+import type { Revision } from "../../../core/cib/revision.js";
+import { SECRET_PLACEHOLDER } from "../../../core/cib/secret-values.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../../common/command-error.js";
@@ -25,8 +27,9 @@ export async function show({ args, session }: Pick<Invocation, "args" | "session
 /** A saved file must be loadable again, so it includes passwords and is readable by its owner only. */
 export async function save({ args, session }: Invocation): Promise<number> {
   const file = args.at(-1) ?? "";
-  if (file === "-") return show({ args: args.slice(0, -1), session });
-  await writePrivateFile(file, await configurationText(args.slice(0, -1), session, "included"));
+  if (file === "-") await show({ args: args.slice(0, -1), session });
+  else await writePrivateFile(file, await configurationText(args.slice(0, -1), session, "included"));
+  warnAboutOmissions(session, (await session.pendingChanges.state()).revision, file);
   return ExitCode.ok;
 }
 
@@ -38,7 +41,21 @@ export async function exportCib({ args: [file = ""], session }: Invocation): Pro
   for (const warning of warnings) session.warn(warning);
   if (file === "-") session.print(text.trimEnd().split("\n"));
   else await writePrivateFile(file, text);
+  warnAboutOmissions(session, revision, file);
   return ExitCode.ok;
+}
+
+/** An exported configuration is easily mistaken for a backup. Passwords are masked only on standard output. */
+function warnAboutOmissions(session: Session, { configuration, files }: Revision, file: string): void {
+  const omitted: string[] = [];
+  mapParams(configuration, (owner, name, value) => {
+    if (value === SECRET_PLACEHOLDER) omitted.push(`the secret ${name} of ${owner}`);
+    else if (file === "-" && isSecretName(name)) omitted.push(`the parameter ${name} of ${owner}`);
+    return value;
+  });
+  omitted.push(...(files?.current ?? []).map(({ path }) => `the managed file ${path}`));
+  if (omitted.length > 0)
+    session.warn(`the output omits ${omitted.join(", ")}; for a complete copy, run: crm cluster backup FILE`);
 }
 
 async function writePrivateFile(file: string, text: string): Promise<void> {

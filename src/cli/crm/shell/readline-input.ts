@@ -36,7 +36,8 @@ export class ReadlineInput implements LineSource {
 
   /** Wraps a terminal so that prompts use this reader and long output is paged. */
   terminal(baseTerminal: Terminal): Terminal {
-    return { ...baseTerminal, prompt: (question) => this.answer(question), page: showPage };
+    // This reader would echo a secret.
+    return { ...baseTerminal, prompt: (question) => this.answer(question), promptSecret: undefined, page: showPage };
   }
 
   async next(prompt: string, previousLines: string): Promise<string | undefined> {

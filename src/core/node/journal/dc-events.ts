@@ -189,6 +189,7 @@ function describeRequest(request: Request): CommandSummary {
     case "unregister-files":
       return { ...base, names: request.paths, comment: request.comment };
     case "replace-configuration":
+    case "restore-backup":
       return { ...base, comment: request.comment };
     case "change-credentials":
       return { ...base, request: request.change.kind, comment: request.comment };

@@ -2,6 +2,7 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import { applyEdit } from "../../cib/editing/edits.js";
+import { type ManagedFiles, NO_FILES } from "../../cib/managed-files.js";
 import { compareVersions, formatVersion } from "../../cib/revision.js";
 import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secret-values.js";
 import { limitIssues } from "../../cib/validation/limits.js";
@@ -29,6 +30,17 @@ export function replaceConfiguration(
     return { code: "conflict", message };
   }
   return writeConfiguration(context, queued, request.configuration, request.comment, "");
+}
+
+export function restoreBackup(
+  context: StepContext,
+  queued: QueuedRequest,
+  { configuration, secrets, files, comment }: Extract<Request, { kind: "restore-backup" }>,
+): Refusal | undefined {
+  const existingFiles = context.dc.revision.files;
+  if (existingFiles?.rollout)
+    return { code: "conflict", message: "a rollout of managed files is in progress: try again when it has finished" };
+  return writeConfiguration(context, queued, configuration, comment, "", secrets, files ?? (existingFiles && NO_FILES));
 }
 
 export function editConfiguration(
@@ -61,6 +73,7 @@ function writeConfiguration(
   comment: string,
   message: string,
   secrets = context.dc.revision.secrets,
+  files?: ManagedFiles,
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
@@ -91,6 +104,7 @@ function writeConfiguration(
     comment,
     configuration,
     ...(secrets ? { secrets } : {}),
+    ...(files && { files }),
     layout,
     layoutBefore,
   };

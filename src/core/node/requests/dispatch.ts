@@ -20,7 +20,7 @@ import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { refuse, requestClient, runJournaled } from "./common.js";
-import { editConfiguration, replaceConfiguration, updateSecret } from "./configuration.js";
+import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";
@@ -101,6 +101,8 @@ function executeRequest(
       return { code: "invalid", message: `${request.kind} is a local request and cannot be sent to the DC` };
     case "replace-configuration":
       return replaceConfiguration(context, queued, request);
+    case "restore-backup":
+      return restoreBackup(context, queued, request);
     case "edit":
       return editConfiguration(context, queued, request);
     case "change-secret":

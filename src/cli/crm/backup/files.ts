@@ -1,0 +1,74 @@
+/** Reads and writes backup files and their passphrases. */
+import { lstat, open, rename, rm, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { type Backup, InvalidBackup, parseBackup } from "../../../client/backup-file.js";
+import { keyId } from "../../../client/join-client.js";
+import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { CommandError, usageError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { readText } from "../../operations/configuration-text.js";
+import type { Session } from "../../operations/session.js";
+import type { CommandOption, Invocation } from "../command.js";
+
+export const PASSPHRASE_FILE_OPTION: CommandOption = {
+  flags: "--passphrase-file <file>",
+  summary: "Read the passphrase from the first line of this file (- for standard input) instead of prompting.",
+};
+
+/** Throws CommandError unless root runs the command on the live cluster. */
+export function requireRootOnLiveCluster(session: Session): void {
+  if (!session.isLive) throw usageError("this command works only on the live cluster, not on a shadow CIB or a file");
+  if (process.getuid?.() !== 0)
+    throw new CommandError(ExitCode.notPermitted, "only root may back up or restore a cluster, because of its secrets");
+}
+
+/** Identifies the key in this node's key file. */
+export async function localKeyId({ keyFile }: QuorateConfig): Promise<string> {
+  return keyId(Buffer.from((await readText(keyFile)).trim(), "hex"));
+}
+
+/** Reads and verifies the backup that the first argument names. Throws CommandError (exit code 65) if it is invalid. */
+export async function readBackup(call: Invocation): Promise<Backup> {
+  const [file = ""] = call.args;
+  if (file === "-" && call.options.passphraseFile === "-")
+    throw usageError("the backup and the passphrase cannot both come from standard input");
+  return parseBackup(await readText(file), () => readPassphrase(call, "existing")).catch((error: unknown) => {
+    if (!(error instanceof InvalidBackup)) throw error;
+    throw new CommandError(ExitCode.data, `${file === "-" ? "standard input" : file} ${error.message}`);
+  });
+}
+
+/** A `new` passphrase must be typed twice. */
+export async function readPassphrase({ options, session }: Invocation, kind: "new" | "existing"): Promise<string> {
+  const { isTty, promptSecret } = session.terminal;
+  if (options.passphraseFile !== undefined)
+    return requireNotEmpty((await readText(String(options.passphraseFile))).split(/\r?\n/)[0]);
+  if (!isTty || !promptSecret)
+    throw usageError("an encrypted backup needs a passphrase, and cannot prompt here: use --passphrase-file FILE");
+  const passphrase = requireNotEmpty(await promptSecret("Passphrase: "));
+  if (kind === "new" && passphrase !== (await promptSecret("Repeat the passphrase: ")))
+    throw usageError("the passphrases differ");
+  return passphrase;
+}
+
+function requireNotEmpty(passphrase: string | undefined): string {
+  if (!passphrase) throw usageError("the passphrase is empty");
+  return passphrase;
+}
+
+/** Replaces `file` atomically, with mode 600. After an error or a power failure, an earlier backup is still intact. */
+export async function writeBackupFile(file: string, text: string): Promise<void> {
+  const existing = await lstat(file).catch(() => undefined);
+  if (existing && !existing.isFile())
+    throw new CommandError(ExitCode.cannotCreate, `${file} is not a regular file; for standard output, specify -`);
+  const temporary = join(dirname(file), `.${basename(file)}.${process.pid}`);
+  try {
+    await writeFile(temporary, text, { mode: 0o600, flag: "wx", flush: true });
+    await rename(temporary, file);
+    const directory = await open(dirname(file), "r");
+    await directory.sync().finally(() => directory.close());
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined);
+    throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,264 @@
+/**
+ * `crm cluster restore`: loads a backup into a cluster, which it first creates if this machine belongs to none.
+ *
+ * A created cluster has a new key and a new name in quorate.yaml. Surviving old nodes therefore cannot join it, and a
+ * witness does not confuse the two clusters.
+ *
+ * Never: anything changes before the backup has been verified and validated.
+ * Never: resources start while a node of the old cluster is known to run.
+ */
+import { randomBytes } from "node:crypto";
+import { connect } from "node:net";
+import type { Backup } from "../../../client/backup-file.js";
+import { fileState } from "../../../core/cib/file-status.js";
+import { linkCount, type MembershipConfig, nodesById } from "../../../core/cib/membership-config.js";
+import { formatVersion } from "../../../core/cib/revision.js";
+import { referencedSecrets } from "../../../core/cib/secret-values.js";
+import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
+import { quorumForSize } from "../../../core/joining/admission.js";
+import { DEFAULT_TOKEN_TTL_MS } from "../../../core/joining/tokens.js";
+import type { Millis } from "../../../core/model/duration.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { parseQuorateYaml } from "../../../formats/node-config/quorate-yaml.js";
+import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
+import { clusterName } from "../../../status/cluster-name.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { findAgentIssues, formatIssue } from "../../operations/configuration-issues.js";
+import { waitForState } from "../../operations/fence.js";
+import { reportDeclined, type Session } from "../../operations/session.js";
+import { FIRST_NODE_OPTIONS, newConfig } from "../cluster/init.js";
+import {
+  configStep,
+  generateKey,
+  keyStep,
+  readNodeConfig,
+  refuseOtherCluster,
+  refuseOtherWatchdog,
+  refuseWithoutKey,
+} from "../cluster/node-files.js";
+import { startStep, waitUntilMember } from "../cluster/startup.js";
+import { runSteps } from "../cluster/steps.js";
+import { createToken } from "../cluster/token.js";
+import type { Command, Invocation } from "../command.js";
+import { describeBackup } from "./backup.js";
+import { localKeyId, PASSPHRASE_FILE_OPTION, readBackup, requireRootOnLiveCluster } from "./files.js";
+import { matchNodes, type NodeMap, parseNodeMap, planRestore, type RestorePlan } from "./restore-plan.js";
+
+const INSTALL_TIMEOUT_MS: Millis = 120_000;
+const PROBE_TIMEOUT_MS: Millis = 2000;
+
+export const RESTORE: Command = {
+  arguments: "<file>",
+  summary:
+    "Rebuild a cluster from a backup (- for standard input). On a new machine, creates the cluster and prints a join token for the others. Overwriting a configured cluster needs --force.",
+  options: [
+    {
+      flags: "--node <old=new...>",
+      summary: "Replace the node OLD with NEW, or drop it if NEW is empty (default: by name, then in order of joining).",
+    },
+    { flags: "--stopped", summary: "Start no resources (stop-all-resources=true). Required while old nodes run." },
+    { flags: "--keep-fencing", summary: "Leave the fence devices enabled, because they control these machines." },
+    PASSPHRASE_FILE_OPTION,
+    ...FIRST_NODE_OPTIONS,
+    { flags: "--dry-run", summary: "Check the backup and show the steps without performing them." },
+  ],
+  run: restore,
+};
+
+async function restore(call: Invocation): Promise<number> {
+  const { options, session } = call;
+  requireRootOnLiveCluster(session);
+  const backup = await readBackup(call);
+  const savedConfig = parseSavedConfig(backup);
+  const nodes = parseNodeMap((options.node as string[] | undefined) ?? [], backup.revision.layout);
+  const existing = readNodeConfig();
+  refuseOtherCluster(existing, undefined);
+  refuseOtherWatchdog(existing, options.watchdog);
+  if (existing) refuseWithoutKey(existing);
+  // Fails if the daemon is stopped: starting it could start the resources of an existing configuration.
+  if (existing) refuseConfigured(session, await session.state());
+  await requireRestorable(backup);
+  const config = existing ?? (await newClusterConfig(backup, savedConfig, options));
+  const isSameCluster = existing !== undefined && (await localKeyId(existing)) === backup.keyId;
+  const refuseSurvivors = (target: MembershipConfig) =>
+    options.stopped === true ? undefined : refuseRunningNodes(backup.revision.layout, savedConfig.port, target);
+  await refuseSurvivors(existing ? (await session.state()).layout : config.membership);
+  session.terminal.printError(describeBackup(backup).join("\n"));
+
+  const dryRun = options.dryRun === true;
+  if (!existing) {
+    if (!dryRun && !(await session.confirm("Do you want to create a cluster on this machine for this backup")))
+      return reportDeclined(session);
+    const steps = [keyStep(generateKey), configStep(() => printQuorateYaml(config)), startStep()];
+    await runSteps((text) => session.info(text), steps, dryRun);
+    if (dryRun) return ExitCode.ok;
+  }
+  const state = await gatherNodes(session, backup.revision.layout, nodes, dryRun);
+  if (!state) return dryRun ? ExitCode.ok : ExitCode.temporary;
+
+  // Waiting for the other nodes can take long.
+  refuseConfigured(session, state);
+  await refuseSurvivors(state.layout);
+  const keepFencing = isSameCluster || options.keepFencing === true;
+  const plan = planRestore(backup, state.layout, { nodes, keepFencing, stopped: options.stopped === true });
+  for (const [from, to] of plan.nodes) if (to !== from) session.info(to ? `${to} replaces ${from}` : `${from} is dropped`);
+  const warnings = [...plan.warnings, ...(isSameCluster ? [] : machineWarnings(backup, savedConfig, config, state))];
+  for (const warning of warnings) session.warn(warning);
+  if (dryRun) return ExitCode.ok;
+  const question =
+    isSameCluster || options.stopped === true
+      ? "Do you want to restore the backup"
+      : "Do you confirm that the old cluster is off, so that its resources can start here";
+  if (!(await session.confirm(question))) return reportDeclined(session);
+  await applyPlan(call, backup, plan);
+  await waitForFiles(session, backup);
+  session.info(`restored ${clusterName(backup)}; check it with: crm cluster health`);
+  return ExitCode.ok;
+}
+
+function parseSavedConfig({ nodeConfig }: Backup): QuorateConfig {
+  const parsed = parseQuorateYaml(nodeConfig, "quorate.yaml");
+  if (parsed.kind === "ok") return parsed.config;
+  throw new CommandError(ExitCode.data, `the backup's quorate.yaml is invalid: ${parsed.problems[0]?.message}`);
+}
+
+/** Throws CommandError if the configuration is invalid, or needs agents that this machine lacks. */
+async function requireRestorable({ revision: { configuration, secrets, layout } }: Backup): Promise<void> {
+  const issues = [
+    ...validateConfiguration(configuration, { nodes: nodesById(layout) }),
+    ...(await findAgentIssues(configuration)),
+  ];
+  const { missing } = referencedSecrets(configuration, secrets);
+  const errors = [...issues.filter(isError).map(formatIssue), ...(missing ? [`the secret ${missing} is missing`] : [])];
+  if (errors.length === 0) return;
+  const message = ["the backup cannot be restored on this machine; nothing was changed:", ...errors].join("\n");
+  throw new CommandError(ExitCode.invalidConfiguration, message);
+}
+
+/** What `crm cluster init` writes does not count as a configuration. */
+function refuseConfigured(session: Session, state: ClusterState): void {
+  const { resources, templates, alerts, aclRoles, aclTargets } = state.revision.configuration;
+  if (session.options.force || ![resources, templates, alerts, aclRoles, aclTargets].some((each) => each?.length)) return;
+  throw new CommandError(
+    ExitCode.alreadyExists,
+    `the cluster ${clusterName(state)} is already configured; nothing was changed. To replace its configuration, ` +
+      "secrets and managed files, run: crm --force cluster restore FILE",
+  );
+}
+
+async function newClusterConfig(backup: Backup, saved: QuorateConfig, options: Invocation["options"]) {
+  const name = `${backup.cluster.replace(/-r[0-9a-f]{6}$/, "").slice(0, 50)}-r${randomBytes(3).toString("hex")}`;
+  const { tokenMs, port, linkMode } = saved;
+  return { ...(await newConfig({ ...options, name })), tokenMs, port, linkMode };
+}
+
+/** Throws CommandError if a daemon listens at an address of a saved node that does not belong to `target`. */
+async function refuseRunningNodes(saved: MembershipConfig, port: number, target: MembershipConfig): Promise<void> {
+  const own = Object.values(target.nodes).flatMap(({ addresses }) => addresses);
+  const probes = Object.entries(saved.nodes).flatMap(([node, { addresses }]) =>
+    addresses
+      .filter((address) => !own.includes(address))
+      .map(async (address) => ((await isListening(address, port)) ? [`${node} (${address})`] : [])),
+  );
+  const running = (await Promise.all(probes)).flat();
+  if (running.length === 0) return;
+  throw new CommandError(
+    ExitCode.unsafe,
+    `the old cluster is still running on ${running.join(", ")}, so resources could run twice; the backup was not ` +
+      "loaded. Run `crm cluster stop` and `crm cluster disable` there, or restore with --stopped",
+  );
+}
+
+function isListening(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: PROBE_TIMEOUT_MS });
+    const finish = (result: boolean) => () => {
+      socket.destroy();
+      resolve(result);
+    };
+    socket.once("connect", finish(true)).once("timeout", finish(false)).on("error", finish(false));
+  });
+}
+
+/**
+ * Returns the state once every saved node has a replacement. Otherwise prints a join token, and waits on a terminal or
+ * with --wait. Returns undefined if it does not wait.
+ */
+async function gatherNodes(
+  session: Session,
+  saved: MembershipConfig,
+  specified: NodeMap,
+  dryRun: boolean,
+): Promise<ClusterState | undefined> {
+  const findMissing = ({ layout }: ClusterState) => {
+    const matched = matchNodes(saved, layout, specified);
+    return nodesById(saved).filter((node) => !matched.has(node));
+  };
+  const state = await waitUntilMember(session);
+  const missing = findMissing(state);
+  if (missing.length === 0) return state;
+  const wanted = missing.map((node) => (specified.has(node) ? `${node} (by ${specified.get(node)})` : node));
+  session.info(`still to be replaced: ${wanted.join(", ")}; to do without a node, add: --node ${missing.at(-1)}=`);
+  if (dryRun) return undefined;
+  session.info("run this command on each of the other machines:");
+  await createToken(session, missing.length);
+  if (!session.terminal.isTty && !session.options.wait) {
+    session.info("the backup is not loaded yet; when the machines have joined, repeat the restore command here");
+    return undefined;
+  }
+  session.info("waiting for them to join; if you interrupt this command, repeat it later");
+  return waitForState(session.states(), DEFAULT_TOKEN_TTL_MS, "not all machines have joined", (current) => {
+    const { layout, status, revision, quorate } = current;
+    const areMembers = nodesById(layout).every((node) => status.nodes[node]?.state === "member");
+    // A join continues after the node has become a member: it gets its vote, and the second node enables two_node.
+    const isSettled = quorate && !revision.layoutBefore && !layout.standing?.voters && !quorumForSize(layout);
+    return areMembers && isSettled && findMissing(current).length === 0 ? current : undefined;
+  });
+}
+
+/** Reports the settings that belong to a machine or to the cluster's identity, and so are not restored. */
+function machineWarnings(
+  { cluster, revision }: Backup,
+  saved: QuorateConfig,
+  current: Pick<QuorateConfig, "watchdog" | "reboot">,
+  state: ClusterState,
+): readonly string[] {
+  const addSetting = (setting: string) =>
+    `the old quorate.yaml had \`${setting}\`; add it on each node, then run: crm cluster restart`;
+  return [
+    saved.watchdog && !current.watchdog && addSetting(`watchdog: { device: ${saved.watchdog.device} }`),
+    saved.reboot && !current.reboot && addSetting(`reboot: ${saved.reboot}`),
+    linkCount(revision.layout) > linkCount(state.layout) &&
+      `the old cluster had ${linkCount(revision.layout)} links; to add one, run: crm corosync link add NODE=ADDRESS...`,
+    revision.layout.quorum.witness &&
+      state.cluster === cluster &&
+      `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see the restore runbook`,
+  ].filter((warning) => typeof warning === "string");
+}
+
+async function applyPlan({ session, line }: Invocation, backup: Backup, plan: RestorePlan) {
+  const { configuration, membershipEdits } = plan;
+  const { version, secrets = {}, files } = backup.revision;
+  const comment = session.options.comment ?? `${line} (revision ${formatVersion(version)} of ${backup.cluster})`;
+  await session.request({ kind: "restore-backup", configuration, secrets, ...(files && { files }), comment });
+  if (membershipEdits.length > 0)
+    await session.request({ kind: "change-membership", edits: membershipEdits, force: false, comment });
+}
+
+/** Throws CommandError (exit code 1) with the reason if a member cannot install the managed files. */
+async function waitForFiles(session: Session, { revision: { files } }: Backup): Promise<void> {
+  if (!files?.current.length) return;
+  const errors = await waitForState(session.states(), INSTALL_TIMEOUT_MS, "the files are not installed yet", (state) => {
+    const outdated = nodesById(state.layout).flatMap((node) => {
+      const states = files.current.map((file) => fileState(files, file, state.status, node));
+      const detail = states.find((each) => each.state === "outdated")?.detail;
+      return detail === undefined ? [] : [{ node, detail }];
+    });
+    return outdated.every(({ detail }) => detail !== "") ? outdated : undefined;
+  });
+  if (errors.length === 0) return;
+  const summary = "the backup was restored, but some nodes cannot install its files; they retry until you repair this:";
+  throw new CommandError(ExitCode.error, [summary, ...errors.map(({ node, detail }) => `${node}: ${detail}`)].join("\n"));
+}

@@ -1,0 +1,141 @@
+/**
+ * The file format of `crm cluster backup`. A backup is four lines of text:
+ *
+ *     quorate-backup 1
+ *     {"encryption":"none"}    or    {"encryption":"scrypt-aes-256-gcm","salt":HEX,"nonce":HEX}
+ *     the content as JSON            the ciphertext of that JSON and its tag, in base64
+ *     sha256 HEX                     of the preceding lines
+ *
+ * The checksum tells damage from a wrong passphrase. Only encryption protects against deliberate changes.
+ *
+ * Never: a backup is partly understood. Unknown fields and higher feature levels are refused.
+ */
+import { createCipheriv, createDecipheriv, createHash, randomBytes, scryptSync } from "node:crypto";
+import * as z from "zod/mini";
+import { BASE_FEATURE_LEVEL, supportedLevel } from "../core/cib/feature-level.js";
+import type { MembershipConfig } from "../core/cib/membership-config.js";
+import type { Revision } from "../core/cib/revision.js";
+import { DecodeError } from "../wire/codec.js";
+import { revision as revisionCodec } from "../wire/codecs/revision.js";
+
+export interface Backup {
+  /** Milliseconds since 1970. */
+  readonly created: number;
+  /** The version of Quorate, and the node, that wrote the backup. */
+  readonly version: string;
+  readonly node: string;
+  /** The name in quorate.yaml, by which the nodes and the witness identify the cluster. */
+  readonly cluster: string;
+  /** A hash of the cluster key, to recognize the same cluster. The key itself is not saved. */
+  readonly keyId: string;
+  /** The text of the node's quorate.yaml. */
+  readonly nodeConfig: string;
+  /** Has secrets, but no credentials. */
+  readonly revision: Revision & { readonly layout: MembershipConfig };
+}
+
+/** The message completes a sentence that begins with the file's name. */
+export class InvalidBackup extends Error {}
+
+const MAGIC = "quorate-backup";
+const FORMAT_VERSION = 1;
+const ENCRYPTION = "scrypt-aes-256-gcm";
+/** 64 MiB of memory. One of the settings that OWASP's Password Storage Cheat Sheet recommends. */
+const SCRYPT_OPTIONS = { N: 2 ** 16, r: 8, p: 2, maxmem: 2 ** 27 };
+const TAG_BYTES = 16;
+
+const hexBytes = (bytes: number) => z.string().check(z.regex(new RegExp(`^[0-9a-f]{${2 * bytes}}$`)));
+
+const headerSchema = z.union([
+  z.strictObject({ encryption: z.literal("none") }),
+  z.strictObject({ encryption: z.literal(ENCRYPTION), salt: hexBytes(16), nonce: hexBytes(12) }),
+]);
+
+type EncryptionHeader = Extract<z.infer<typeof headerSchema>, { salt: string }>;
+
+const contentSchema = z.strictObject({
+  created: z.number(),
+  version: z.string(),
+  node: z.string(),
+  cluster: z.string(),
+  keyId: z.string(),
+  nodeConfig: z.string(),
+  revision: z.looseObject({}),
+});
+
+export function formatBackup(backup: Backup, passphrase?: string): string {
+  const content = JSON.stringify({ ...backup, revision: revisionCodec.toWire(backup.revision) });
+  const [header, body] = passphrase === undefined ? [{ encryption: "none" }, content] : encrypt(content, passphrase);
+  const text = `${MAGIC} ${FORMAT_VERSION}\n${JSON.stringify(header)}\n${body}\n`;
+  return `${text}${checksumLine(text)}\n`;
+}
+
+/** Calls `getPassphrase` only for an intact, encrypted backup. Rejects with InvalidBackup. */
+export async function parseBackup(text: string, getPassphrase: () => Promise<string>): Promise<Backup> {
+  const [magic = "", headerLine = "", body = "", checksum = "", ...rest] = text.split("\n");
+  const version = new RegExp(`^${MAGIC} (\\d{1,9})\\r?$`).exec(magic)?.[1];
+  if (version === undefined)
+    throw new InvalidBackup(text === "" ? "is empty" : "is not a backup written by `crm cluster backup`");
+  if (Number(version) > FORMAT_VERSION) throw tooNew(`format ${version}`);
+  if (rest.length === 0 && checksum.length < checksumLine("").length)
+    throw new InvalidBackup("is truncated: its checksum is missing; use another copy");
+  if (checksum !== checksumLine(`${magic}\n${headerLine}\n${body}\n`) || rest.join("") !== "")
+    throw new InvalidBackup("is damaged: its checksum does not match; use another copy");
+  const header = parseJson(headerSchema, headerLine);
+  return parseContent(header.encryption === "none" ? body : decrypt(header, body, await getPassphrase()));
+}
+
+function parseContent(json: string): Backup {
+  const content = parseJson(contentSchema, json);
+  try {
+    const { layout, ...revision } = revisionCodec.fromWire(content.revision);
+    if ((revision.featureLevel ?? BASE_FEATURE_LEVEL) > supportedLevel()) throw tooNew(content.version);
+    if (!layout) throw new InvalidBackup("is damaged: it lists no nodes");
+    return { ...content, revision: { ...revision, layout } };
+  } catch (error) {
+    throw error instanceof DecodeError ? tooNew(`${content.version}; ${error.message}`) : error;
+  }
+}
+
+/** The checksum was right, so whatever cannot be parsed was written that way. */
+function parseJson<T>(schema: z.ZodMiniType<T>, json: string): T {
+  try {
+    return schema.parse(JSON.parse(json));
+  } catch {
+    throw tooNew("unknown content");
+  }
+}
+
+function tooNew(detail: string): InvalidBackup {
+  return new InvalidBackup(`was written by a newer version of Quorate (${detail}); upgrade this machine first`);
+}
+
+function checksumLine(text: string): string {
+  return `sha256 ${createHash("sha256").update(text).digest("hex")}`;
+}
+
+function encrypt(content: string, passphrase: string): readonly [EncryptionHeader, string] {
+  const [salt, nonce] = [randomBytes(16), randomBytes(12)];
+  const cipher = createCipheriv("aes-256-gcm", deriveKey(passphrase, salt), nonce);
+  const body = Buffer.concat([cipher.update(content, "utf8"), cipher.final(), cipher.getAuthTag()]);
+  return [
+    { encryption: ENCRYPTION, salt: salt.toString("hex"), nonce: nonce.toString("hex") },
+    body.toString("base64"),
+  ];
+}
+
+function decrypt({ salt, nonce }: EncryptionHeader, body: string, passphrase: string): string {
+  const bytes = Buffer.from(body, "base64");
+  const key = deriveKey(passphrase, Buffer.from(salt, "hex"));
+  const decipher = createDecipheriv("aes-256-gcm", key, Buffer.from(nonce, "hex"), { authTagLength: TAG_BYTES });
+  try {
+    decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
+    return Buffer.concat([decipher.update(bytes.subarray(0, -TAG_BYTES)), decipher.final()]).toString("utf8");
+  } catch {
+    throw new InvalidBackup("cannot be decrypted: the passphrase is wrong");
+  }
+}
+
+function deriveKey(passphrase: string, salt: Buffer): Buffer {
+  return scryptSync(passphrase.normalize("NFC"), salt, 32, SCRYPT_OPTIONS);
+}
