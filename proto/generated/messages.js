@@ -47,12 +47,13 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.rollOutFiles = null;
         Request.prototype.unregisterFiles = null;
         Request.prototype.getFile = null;
+        Request.prototype.restoreBackup = null;
         Request.prototype.attempt = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness", "checkResource", "reload", "rollOutFiles", "unregisterFiles", "getFile"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness", "checkResource", "reload", "rollOutFiles", "unregisterFiles", "getFile", "restoreBackup"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -127,6 +128,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.UnregisterFiles.encode(message.unregisterFiles, writer.uint32(818).fork(), _depth + 1).ldelim();
             if (message.getFile != null && $Object.hasOwnProperty.call(message, "getFile"))
                 $root.quorate.GetFile.encode(message.getFile, writer.uint32(826).fork(), _depth + 1).ldelim();
+            if (message.restoreBackup != null && $Object.hasOwnProperty.call(message, "restoreBackup"))
+                $root.quorate.RestoreBackup.encode(message.restoreBackup, writer.uint32(962).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -354,6 +357,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.getFile = $root.quorate.GetFile.decode(reader, reader.size(), $undefined, _depth + 1, message.getFile);
                         message.kind = "getFile";
+                        continue;
+                    }
+                case 120: {
+                        if (wireType !== 2)
+                            break;
+                        message.restoreBackup = $root.quorate.RestoreBackup.decode(reader, reader.size(), $undefined, _depth + 1, message.restoreBackup);
+                        message.kind = "restoreBackup";
                         continue;
                     }
                 case 15: {
@@ -2686,6 +2696,128 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ReplaceConfiguration;
+    })();
+
+    quorate.RestoreBackup = (function() {
+
+        const RestoreBackup = function (properties) {
+            this.secrets = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        RestoreBackup.prototype.configuration = null;
+        RestoreBackup.prototype.secrets = $util.emptyArray;
+        RestoreBackup.prototype.files = null;
+        RestoreBackup.prototype.comment = "";
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(RestoreBackup.prototype, "_files", {
+            get: $util.oneOfGetter($oneOfFields = ["files"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        RestoreBackup.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration"))
+                $root.quorate.Configuration.encode(message.configuration, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.secrets != null && message.secrets.length)
+                for (let i = 0; i < message.secrets.length; ++i)
+                    $root.quorate.SecretsEntry.encode(message.secrets[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.files != null && $Object.hasOwnProperty.call(message, "files"))
+                $root.quorate.ManagedFiles.encode(message.files, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.comment != null && $Object.hasOwnProperty.call(message, "comment") && message.comment !== "")
+                writer.uint32(34).string(message.comment);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        RestoreBackup.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.RestoreBackup();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.configuration = $root.quorate.Configuration.decode(reader, reader.size(), $undefined, _depth + 1, message.configuration);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.secrets && message.secrets.length))
+                            message.secrets = [];
+                        message.secrets.push($root.quorate.SecretsEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.files = $root.quorate.ManagedFiles.decode(reader, reader.size(), $undefined, _depth + 1, message.files);
+                        message._files = "files";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.comment = value;
+                        else
+                            delete message.comment;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return RestoreBackup;
     })();
 
     quorate.ChangeSecret = (function() {

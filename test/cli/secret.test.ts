@@ -42,6 +42,8 @@ exit 64
 $ crm resource secret d set key
 ! ERROR: resource.secret: expected: set NAME VALUE (quote a value that contains spaces)
 exit 64
+$ crm configure save d /dev/null
+! WARNING: the output omits the secret key of d; for a complete copy, run: crm cluster backup FILE
 $ crm configure show d
 primitive d ocf:quorate:Dummy \\
 	params key="lrm://" \\

@@ -1,4 +1,4 @@
-/** `crm node delete` and `crm cluster remove`: remove a stopped node from the cluster. */
+/** `crm node delete` and `crm cluster remove`: remove stopped nodes from the cluster. */
 
 import { ExitCode } from "../common/exit-codes.js";
 import { waitForRotation } from "./key-rotation.js";
@@ -6,18 +6,22 @@ import { requireNode } from "./object-names.js";
 import type { CommandContext } from "./session.js";
 import { reportDeclined } from "./session.js";
 
-/** With `--force`, also deletes the configuration that refers to the node, and assumes that a lost node is off. */
-export async function removeNode({ session, line }: CommandContext, name: string): Promise<number> {
-  const node = requireNode(await session.state(), name);
-  if (!(await session.confirm(`Do you want to remove ${node} from the cluster`))) return reportDeclined(session);
+/**
+ * Removes all nodes in one change, so that the key rotation waits for none of them. With `--force`, also deletes the
+ * configuration that refers to them, and assumes that a lost node is off.
+ */
+export async function removeNodes({ session, line }: CommandContext, names: readonly string[]): Promise<number> {
+  const state = await session.state();
+  const nodes = [...new Set(names.map((name) => requireNode(state, name)))];
+  if (!(await session.confirm(`Do you want to remove ${nodes.join(" ")} from the cluster`))) return reportDeclined(session);
   const message = await session.request({
     kind: "change-membership",
-    edits: [{ kind: "remove-node", node }],
+    edits: nodes.map((node) => ({ kind: "remove-node", node })),
     force: session.options.force,
     comment: line,
   });
   if (message) session.info(message);
-  session.info(`removed ${node} from the cluster`);
+  session.info(`removed ${nodes.join(" ")} from the cluster`);
   await waitForRotation(session);
   return ExitCode.ok;
 }

@@ -41,9 +41,9 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
   const command = lastCommand(options, COMMANDS);
   if (command === undefined) throw usageError("no command given; see crm_node --help");
   if (command === "remove") {
-    const { removeNode } = await import("../operations/node-removal.js");
+    const { removeNodes } = await import("../operations/node-removal.js");
     const name = options.get("remove") ?? "";
-    return removeNode({ session, line: `crm_node --remove ${name}` }, name);
+    return removeNodes({ session, line: `crm_node --remove ${name}` }, [name]);
   }
   // Many agents ask for the name in every operation, which must not depend on the daemon's response.
   const agentNode = command === "name" && session.environment.OCF_RESKEY_CRM_meta_on_node;

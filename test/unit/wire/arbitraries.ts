@@ -415,6 +415,7 @@ const requestBody = oneOf<Request>({
   "get-history": fc.record({}),
   "get-journal": withOptional({}, { since: number, limit: number }),
   "replace-configuration": withOptional({ configuration, comment: text }, { base: version }),
+  "restore-backup": fc.record({ configuration, secrets: fc.constant({ db: { password: "x" } }), comment: text }),
   edit: fc.record({ edit, comment: text }),
   "change-secret": withOptional(
     { resource: text, name: text, change: fc.constantFrom("set", "stash", "unstash", "delete"), comment: text },

@@ -32,6 +32,7 @@ import { FIRST_NODE_OPTIONS, newConfig } from "../cluster/init.js";
 import {
   configStep,
   generateKey,
+  hasState,
   keyStep,
   readNodeConfig,
   refuseOtherCluster,
@@ -78,17 +79,18 @@ async function restore(call: Invocation): Promise<number> {
   refuseOtherWatchdog(existing, options.watchdog);
   if (existing) refuseWithoutKey(existing);
   // Fails if the daemon is stopped: starting it could start the resources of an existing configuration.
-  if (existing) refuseConfigured(session, await session.state());
+  const before = existing && hasState(existing.stateDir) ? await session.state() : undefined;
+  if (before) refuseConfigured(session, before);
   await requireRestorable(backup);
   const config = existing ?? (await newClusterConfig(backup, savedConfig, options));
   const isSameCluster = existing !== undefined && (await localKeyId(existing)) === backup.keyId;
   const refuseSurvivors = (target: MembershipConfig) =>
     options.stopped === true ? undefined : refuseRunningNodes(backup.revision.layout, savedConfig.port, target);
-  await refuseSurvivors(existing ? (await session.state()).layout : config.membership);
+  await refuseSurvivors(before?.layout ?? config.membership);
   session.terminal.printError(describeBackup(backup).join("\n"));
 
   const dryRun = options.dryRun === true;
-  if (!existing) {
+  if (!before) {
     if (!dryRun && !(await session.confirm("Do you want to create a cluster on this machine for this backup")))
       return reportDeclined(session);
     const steps = [keyStep(generateKey), configStep(() => printQuorateYaml(config)), startStep()];

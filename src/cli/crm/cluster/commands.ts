@@ -4,7 +4,7 @@ import { quorumForSize } from "../../../core/joining/admission.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { removeNode } from "../../operations/node-removal.js";
+import { removeNodes } from "../../operations/node-removal.js";
 import { reportDeclined } from "../../operations/session.js";
 import { BACKUP } from "../backup/backup.js";
 import { RESTORE } from "../backup/restore.js";
@@ -50,7 +50,9 @@ export const CLUSTER: Commands = {
     summary: "Remove stopped nodes from the cluster and rotate the cluster key. Asks for confirmation.",
     options: [{ flags: "--qdevice", summary: "Stop using the witness." }],
     run: async (call) => {
-      const exitCode = call.options.qdevice === true ? await removeWitness(call) : await removeNodes(call);
+      const { args, options } = call;
+      if (options.qdevice !== true && args.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
+      const exitCode = options.qdevice === true ? await removeWitness(call) : await removeNodes(call, args);
       if (exitCode === ExitCode.ok && quorumForSize((await call.session.state()).layout)) {
         call.session.info(
           "two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true",
@@ -60,15 +62,6 @@ export const CLUSTER: Commands = {
     },
   },
 };
-
-async function removeNodes(call: Invocation): Promise<number> {
-  if (call.args.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
-  for (const node of call.args) {
-    const exitCode = await removeNode(call, node);
-    if (exitCode !== ExitCode.ok) return exitCode;
-  }
-  return ExitCode.ok;
-}
 
 async function quorumCommand({ args, session, line }: Invocation): Promise<number> {
   const [action = "show", ...rest] = args;

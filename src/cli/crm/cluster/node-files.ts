@@ -37,9 +37,14 @@ export function refuseOtherCluster(existing: QuorateConfig | undefined, cluster:
       `this machine already belongs to the cluster ${existing.cluster}; ${remedy}`,
     );
   }
-  if (existing || !existsSync(stateDir) || readdirSync(stateDir).length === 0) return;
+  if (existing || !hasState(stateDir)) return;
   const reason = `${stateDir} contains state from an earlier cluster`;
   throw new CommandError(ExitCode.alreadyExists, `${reason}; move it elsewhere and try again`);
+}
+
+/** Whether a daemon has ever run with this state directory. */
+export function hasState(directory: string): boolean {
+  return existsSync(directory) && readdirSync(directory).length > 0;
 }
 
 /** Throws if the key file is missing. Generating a new key would lock the node out of its own cluster. */

@@ -13,7 +13,7 @@ import {
   removeAttributeRequests,
   standbyRequest,
 } from "../../operations/node-attributes.js";
-import { removeNode } from "../../operations/node-removal.js";
+import { removeNodes } from "../../operations/node-removal.js";
 import { requireNode } from "../../operations/object-names.js";
 import { requireReadyTargets } from "../../operations/readiness.js";
 import { reportDeclined } from "../../operations/session.js";
@@ -75,7 +75,7 @@ export const NODE: Commands = {
     arguments: "<node>",
     summary:
       "Remove a stopped node from the cluster. Asks for confirmation. With --force, also delete references to it.",
-    run: (call) => removeNode(call, call.args[0] ?? ""),
+    run: (call) => removeNodes(call, [call.args[0] ?? ""]),
   },
   votes: {
     arguments: "<node> <votes>",

@@ -85,6 +85,14 @@ test("crm backend can be delegated on its own", () => {
   assert.equal(decide(WITH_ACLS, withServerStates(WITH_ACLS, "haproxy", "app/one=drain")), "refused");
 });
 
+test("only root may restore a backup, with or without ACLs", () => {
+  const request = { kind: "restore-backup", configuration: CONFIGURATION, secrets: {}, comment: "" } as const;
+  for (const control of [access, new AccessControl(() => clusterState({ configuration: CONFIGURATION }))]) {
+    const decide = (name: string, isAuthenticated: boolean) => control.authorize({ name, isAuthenticated }, request).kind;
+    assert.deepEqual([decide("root", true), decide("root", false), decide("max", true)], ["allowed", "refused", "refused"]);
+  }
+});
+
 test("an edit is forwarded as the complete checked configuration with its base revision", () => {
   const decision = access.authorize(joe, { kind: "edit", edit: stopEdit("g-web"), comment: "stop" });
   assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");

@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { test } from "node:test";
+import { type Backup, formatBackup, InvalidBackup, parseBackup } from "../../../src/client/backup-file.js";
+import { supportedLevel } from "../../../src/core/cib/feature-level.js";
+import { clusterState } from "../status/cluster-states.js";
+
+const { revision, layout } = clusterState({});
+const BACKUP: Backup = {
+  created: 1000,
+  version: "0.1.0",
+  node: "lb1",
+  cluster: "web",
+  keyId: "0123456789ab",
+  nodeConfig: "cluster: web\n",
+  revision: { ...revision, layout, secrets: { db: { password: "sécret" } } },
+};
+
+const parse = (text: string, passphrase = "") => parseBackup(text, async () => passphrase);
+
+/** Edits a backup and corrects its checksum. */
+function rewritten(text: string, from: string, to: string): string {
+  assert.ok(text.includes(from));
+  const body = text.replace(/sha256 \w+\n$/, "").replace(from, to);
+  return `${body}sha256 ${createHash("sha256").update(body).digest("hex")}\n`;
+}
+
+test("a backup is read as it was written", async () => {
+  assert.deepEqual(await parse(formatBackup(BACKUP)), BACKUP);
+});
+
+test("an encrypted backup reveals nothing, and needs its passphrase", async () => {
+  const text = formatBackup(BACKUP, "correct horse");
+  assert.doesNotMatch(text + Buffer.from(text.split("\n")[2] ?? "", "base64"), /sécret|nodeConfig/);
+  assert.deepEqual(await parse(text, "correct horse"), BACKUP);
+  await assert.rejects(parse(text, "wrong"), /the passphrase is wrong/);
+  await assert.rejects(parse(text.slice(0, -100), "correct horse"), /is truncated/);
+});
+
+test("every truncation and every changed character is detected", async () => {
+  const text = formatBackup(BACKUP);
+  // Only the final newline may be missing.
+  for (let index = 0; index < text.length - 1; index++) {
+    await assert.rejects(parse(text.slice(0, index)), /is (truncated|empty|not a backup)/);
+    const changed = `${text.slice(0, index)}${text[index] === "0" ? "1" : "0"}${text.slice(index + 1)}`;
+    await assert.rejects(parse(changed), InvalidBackup);
+  }
+  await assert.rejects(parse(text + text), /is damaged/);
+});
+
+test("a backup from a newer version is refused", async () => {
+  const text = formatBackup(BACKUP);
+  const newer = [
+    "quorate-backup 2\nanother layout",
+    rewritten(text, '"none"', '"another-cipher"'),
+    rewritten(text, '{"created"', '{"more":1,"created"'),
+    rewritten(text, '"configuration":{', '"configuration":{"more":1,'),
+    formatBackup({ ...BACKUP, revision: { ...BACKUP.revision, featureLevel: supportedLevel() + 1 } }),
+  ];
+  for (const each of newer) await assert.rejects(parse(each), /written by a newer version/);
+});
