@@ -13,7 +13,8 @@ import { reportDeclined } from "./session.js";
 export async function removeNodes({ session, line }: CommandContext, names: readonly string[]): Promise<number> {
   const state = await session.state();
   const nodes = [...new Set(names.map((name) => requireNode(state, name)))];
-  if (!(await session.confirm(`Do you want to remove ${nodes.join(" ")} from the cluster`))) return reportDeclined(session);
+  if (!(await session.confirm(`Do you want to remove ${nodes.join(" ")} from the cluster`)))
+    return reportDeclined(session);
   const message = await session.request({
     kind: "change-membership",
     edits: nodes.map((node) => ({ kind: "remove-node", node })),

@@ -213,13 +213,6 @@ export class Session {
     throw new CommandError(ExitCode.error, `expected join tokens from the daemon, but got a ${response.kind} response`);
   }
 
-  /** The current or the previous version of a managed file, with its content. */
-  async managedFile(path: string, previous = false): Promise<ManagedFile> {
-    const response = await this.exchange({ kind: "get-file", path, previous });
-    if (response.kind === "file") return response.file;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a managed file");
-  }
-
   /** Asks the daemon to generate a join token. The token is not yet recorded in the cluster. */
   async generateJoinToken(): Promise<string> {
     const response = await this.callClient((client) => client.generateToken());

@@ -101,7 +101,9 @@ export function describeBackup(backup: Backup): readonly string[] {
   const { version, layout, configuration, secrets = {}, files } = backup.revision;
   const { witness } = layout.quorum;
   const list = (items: readonly string[]) => items.join(", ") || "none";
-  const secretNames = Object.entries(secrets).flatMap(([id, values]) => Object.keys(values).map((name) => `${id}.${name}`));
+  const secretNames = Object.entries(secrets).flatMap(([id, values]) =>
+    Object.keys(values).map((name) => `${id}.${name}`),
+  );
   return formatTable([
     ["Cluster:", `${clusterName(backup)}, revision ${formatVersion(version)}`],
     ["Created:", `${formatDate(backup.created)} on ${backup.node}, by Quorate ${backup.version}`],

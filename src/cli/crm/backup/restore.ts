@@ -57,7 +57,8 @@ export const RESTORE: Command = {
   options: [
     {
       flags: "--node <old=new...>",
-      summary: "Replace the node OLD with NEW, or drop it if NEW is empty (default: by name, then in order of joining).",
+      summary:
+        "Replace the node OLD with NEW, or drop it if NEW is empty (default: by name, then in order of joining).",
     },
     { flags: "--stopped", summary: "Start no resources (stop-all-resources=true). Required while old nodes run." },
     { flags: "--keep-fencing", summary: "Leave the fence devices enabled, because they control these machines." },
@@ -105,7 +106,8 @@ async function restore(call: Invocation): Promise<number> {
   await refuseSurvivors(state.layout);
   const keepFencing = isSameCluster || options.keepFencing === true;
   const plan = planRestore(backup, state.layout, { nodes, keepFencing, stopped: options.stopped === true });
-  for (const [from, to] of plan.nodes) if (to !== from) session.info(to ? `${to} replaces ${from}` : `${from} is dropped`);
+  for (const [from, to] of plan.nodes)
+    if (to !== from) session.info(to ? `${to} replaces ${from}` : `${from} is dropped`);
   const warnings = [...plan.warnings, ...(isSameCluster ? [] : machineWarnings(backup, savedConfig, config, state))];
   for (const warning of warnings) session.warn(warning);
   if (dryRun) return ExitCode.ok;
@@ -142,7 +144,8 @@ async function requireRestorable({ revision: { configuration, secrets, layout } 
 /** What `crm cluster init` writes does not count as a configuration. */
 function refuseConfigured(session: Session, state: ClusterState): void {
   const { resources, templates, alerts, aclRoles, aclTargets } = state.revision.configuration;
-  if (session.options.force || ![resources, templates, alerts, aclRoles, aclTargets].some((each) => each?.length)) return;
+  if (session.options.force || ![resources, templates, alerts, aclRoles, aclTargets].some((each) => each?.length))
+    return;
   throw new CommandError(
     ExitCode.alreadyExists,
     `the cluster ${clusterName(state)} is already configured; nothing was changed. To replace its configuration, ` +
@@ -252,15 +255,23 @@ async function applyPlan({ session, line }: Invocation, backup: Backup, plan: Re
 /** Throws CommandError (exit code 1) with the reason if a member cannot install the managed files. */
 async function waitForFiles(session: Session, { revision: { files } }: Backup): Promise<void> {
   if (!files?.current.length) return;
-  const errors = await waitForState(session.states(), INSTALL_TIMEOUT_MS, "the files are not installed yet", (state) => {
-    const outdated = nodesById(state.layout).flatMap((node) => {
-      const states = files.current.map((file) => fileState(files, file, state.status, node));
-      const detail = states.find((each) => each.state === "outdated")?.detail;
-      return detail === undefined ? [] : [{ node, detail }];
-    });
-    return outdated.every(({ detail }) => detail !== "") ? outdated : undefined;
-  });
+  const errors = await waitForState(
+    session.states(),
+    INSTALL_TIMEOUT_MS,
+    "the files are not installed yet",
+    (state) => {
+      const outdated = nodesById(state.layout).flatMap((node) => {
+        const states = files.current.map((file) => fileState(files, file, state.status, node));
+        const detail = states.find((each) => each.state === "outdated")?.detail;
+        return detail === undefined ? [] : [{ node, detail }];
+      });
+      return outdated.every(({ detail }) => detail !== "") ? outdated : undefined;
+    },
+  );
   if (errors.length === 0) return;
   const summary = "the backup was restored, but some nodes cannot install its files; they retry until you repair this:";
-  throw new CommandError(ExitCode.error, [summary, ...errors.map(({ node, detail }) => `${node}: ${detail}`)].join("\n"));
+  throw new CommandError(
+    ExitCode.error,
+    [summary, ...errors.map(({ node, detail }) => `${node}: ${detail}`)].join("\n"),
+  );
 }

@@ -63,11 +63,11 @@ const UNSUPPORTED_OPTIONS: Readonly<Record<string, readonly [flags: string, alte
 
 /** The options that `newConfig` reads, apart from the name. */
 export const FIRST_NODE_OPTIONS: readonly CommandOption[] = [
-    { flags: "-i, --interface <if...>", summary: "Interface or address of a cluster link." },
-    {
-      flags: "-w, --watchdog <device>",
-      summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
-    },
+  { flags: "-i, --interface <if...>", summary: "Interface or address of a cluster link." },
+  {
+    flags: "-w, --watchdog <device>",
+    summary: "Watchdog that reboots this node if it drops out of the cluster, such as /dev/watchdog.",
+  },
 ];
 
 export const INIT: Command = {
@@ -137,7 +137,9 @@ function refuseUnsupportedOptions(options: Readonly<Record<string, unknown>>): v
 }
 
 /** The settings of a cluster that consists of this machine. */
-export async function newConfig(options: Readonly<Record<string, unknown>>): Promise<Pick<QuorateConfig, InitialConfigKey>> {
+export async function newConfig(
+  options: Readonly<Record<string, unknown>>,
+): Promise<Pick<QuorateConfig, InitialConfigKey>> {
   const cluster = parseClusterName(String(options.name ?? DEFAULT_NAME));
   const addresses = await chooseAddresses((options.interface as string[] | undefined) ?? []);
   const membership: MembershipConfig = {

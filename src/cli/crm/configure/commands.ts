@@ -137,7 +137,8 @@ export const CONFIGURE: Commands = {
   },
   save: {
     arguments: "<arguments...>",
-    summary: "Save the configuration, including passwords but not secrets or managed files, to a file. Takes the filters of `show`, then FILE.",
+    summary:
+      "Save the configuration, including passwords but not secrets or managed files, to a file. Takes the filters of `show`, then FILE.",
     run: save,
   },
   export: {

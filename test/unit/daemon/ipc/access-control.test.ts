@@ -88,8 +88,12 @@ test("crm backend can be delegated on its own", () => {
 test("only root may restore a backup, with or without ACLs", () => {
   const request = { kind: "restore-backup", configuration: CONFIGURATION, secrets: {}, comment: "" } as const;
   for (const control of [access, new AccessControl(() => clusterState({ configuration: CONFIGURATION }))]) {
-    const decide = (name: string, isAuthenticated: boolean) => control.authorize({ name, isAuthenticated }, request).kind;
-    assert.deepEqual([decide("root", true), decide("root", false), decide("max", true)], ["allowed", "refused", "refused"]);
+    const decide = (name: string, isAuthenticated: boolean) =>
+      control.authorize({ name, isAuthenticated }, request).kind;
+    assert.deepEqual(
+      [decide("root", true), decide("root", false), decide("max", true)],
+      ["allowed", "refused", "refused"],
+    );
   }
 });
 

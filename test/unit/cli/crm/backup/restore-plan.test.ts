@@ -19,7 +19,9 @@ role operator write node:lb1`;
 
 function membership(names: string, subnet: number, options = {}): MembershipConfig {
   const nodes = Object.fromEntries(
-    names.split(" ").map((name, index) => [name, { id: index + 1, addresses: [`198.18.${subnet}.${index + 1}`], votes: 1 }]),
+    names
+      .split(" ")
+      .map((name, index) => [name, { id: index + 1, addresses: [`198.18.${subnet}.${index + 1}`], votes: 1 }]),
   );
   return { nodes, quorum: readQuorumOptions(options, nodes).options };
 }
@@ -30,7 +32,11 @@ function plan(saved: MembershipConfig, target: MembershipConfig, nodes: string[]
   const revision = { ...NO_REVISION, configuration: parsed.configuration, layout: saved };
   const backup = { created: 0, version: "", node: "", cluster: "web", keyId: "", nodeConfig: "", revision };
   const result = planRestore(backup, target, { nodes: parseNodeMap(nodes, saved), keepFencing, stopped: false });
-  return { ...result, text: printCrmText(result.configuration, nodeIdsByName(target)), notes: result.warnings.join("\n") };
+  return {
+    ...result,
+    text: printCrmText(result.configuration, nodeIdsByName(target)),
+    notes: result.warnings.join("\n"),
+  };
 }
 
 const SAVED = membership("lb1 lb2", 0);
@@ -72,7 +78,11 @@ test("a dropped node loses its references, and the quorum options stay as they a
 });
 
 test("quorum options are restored, but the target keeps its own witness", () => {
-  const saved = membership("lb1 lb2", 0, { witness: "198.18.0.9", witness_algorithm: "lms", witness_tie_breaker: "lb2" });
+  const saved = membership("lb1 lb2", 0, {
+    witness: "198.18.0.9",
+    witness_algorithm: "lms",
+    witness_tie_breaker: "lb2",
+  });
   const target = membership("x y", 1, { witness: "198.18.1.9" });
   const edited = applyMembershipEdits(target, plan(saved, target).membershipEdits);
   assert.deepEqual(edited.kind === "edited" && edited.config.quorum.witness, {
