@@ -60,9 +60,14 @@ can_have_master_socket() {
   [ "${#master_socket}" -le "$MAX_SOCKET_PATH" ] && [ "${master_socket#*,}" = "$master_socket" ]
 }
 
-# Sets $server_table to the current worker's reply to `show servers state`.
+# Sets $server_table to the current worker's reply to `show servers state`. The master drops its connections when it
+# executes itself again, which it does shortly after every start and reload.
 read_server_table() {
-  [ -S "$master_socket" ] && server_table=$(echo '@1 show servers state' | query_socket "$master_socket") &&
+  [ -S "$master_socket" ] && wait_until 50 query_server_table
+}
+
+query_server_table() {
+  server_table=$(echo '@1 show servers state' | query_socket "$master_socket") &&
     [ "${server_table#*be_name}" != "$server_table" ]
 }
 
@@ -78,7 +83,7 @@ plan_server_commands() {
 # Brings the current worker in line with $server_states. On failure, sets $error_message and returns 1.
 apply_server_states() {
   has_server_changes || return 0
-  error_message="HAProxy has no working master socket: run 'crm resource restart ${ocf_instance%%:*}'"
+  error_message="HAProxy's master socket does not respond: if this persists, run 'crm resource restart ${ocf_instance%%:*}'"
   plan_server_commands || return 1
   if [ -n "$commands" ]; then
     refusal=$(printf '%s\n' "$commands" | while read -r command; do
@@ -95,7 +100,7 @@ apply_server_states() {
 # A new worker already has the overrides from its configuration, except that drained servers only have a weight of 0.
 finish_server_states() {
   ! load_state released || clear_state released
-  [ -z "$server_states" ] || [ ! -S "$master_socket" ] || { wait_until 100 read_server_table && apply_server_states; } || :
+  apply_server_states || :
 }
 
 monitor_server_states() {
