@@ -29,12 +29,14 @@ export interface LoadSettings {
   readonly keepAlive: number;
   /** The time after which a request counts as failed; default 2000. */
   readonly timeoutMs?: Millis;
+  /** Uses HTTPS, without verifying the certificate. */
+  readonly tls?: boolean;
 }
 
 /** Starts the load and returns a function that stops it. */
 export function startLoad(settings: LoadSettings): () => Promise<LoadResult> {
   const { machine, host, port, rate, keepAlive, timeoutMs = 2000 } = settings;
-  const args = [host, port, rate, keepAlive, timeoutMs].map(String);
+  const args = [host, port, rate, keepAlive, timeoutMs, ...(settings.tls ? ["tls"] : [])].map(String);
   const load = machine.spawn([process.execPath, PROGRAM, ...args], ["pipe", "pipe", "inherit"]);
   let text = "";
   load.stdout?.on("data", (chunk) => {

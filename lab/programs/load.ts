@@ -1,22 +1,26 @@
 /**
- * `load.js HOST PORT RATE CONNECTIONS [TIMEOUT]` requests /load RATE times per second over CONNECTIONS keep-alive
+ * `load.js HOST PORT RATE CONNECTIONS [TIMEOUT [tls]]` requests /load RATE times per second over CONNECTIONS keep-alive
  * connections, or over a new connection each if that is 0. At the end of standard input it prints a LoadResult as
  * JSON.
  *
  * The load is open-loop. A request fails unless it gets a complete 200 response within TIMEOUT ms (2000), and is never
  * retried. A connection that is closed between requests is replaced.
  */
+
 import { connect, type Socket } from "node:net";
+import { connect as connectTls, createSecureContext } from "node:tls";
 import { timerDelay } from "../../src/core/model/timer-delay.js";
 import { monotonicMs } from "../common/monotonic.js";
 import type { LoadResult } from "../measure/load.js";
 
-const [host = "", port = "80", rate = "2000", connectionLimit = "0", timeout = "2000"] = process.argv.slice(2);
+const [host = "", port = "80", rate = "2000", connectionLimit = "0", timeout = "2000", protocol] =
+  process.argv.slice(2);
 const periodMs = 1000 / Number(rate);
 const keepAlive = Number(connectionLimit) > 0;
 const REQUEST = `GET /load HTTP/1.1\r\nHost: ${host}\r\n${keepAlive ? "" : "Connection: close\r\n"}\r\n`;
 const TIMEOUT_MS = Number(timeout);
 
+const secureContext = createSecureContext({ ca: [] });
 const result = { sent: 0, succeeded: 0, failed: 0, firstError: "", lateMs: 0, worstMs: 0 };
 const startMs = monotonicMs();
 const idleConnections: Connection[] = [];
@@ -31,7 +35,10 @@ class Connection {
 
   constructor() {
     openCount++;
-    this.socket = connect(Number(port), host).setEncoding("latin1").setNoDelay(true);
+    const target = { host, port: Number(port) };
+    const socket =
+      protocol === "tls" ? connectTls({ ...target, secureContext, rejectUnauthorized: false }) : connect(target);
+    this.socket = socket.setEncoding("latin1").setNoDelay(true);
     this.socket.on("data", (text: string) => this.onData(text));
     this.socket.on("error", (error) => this.fail(error.message));
     this.socket.on("close", () => this.onClose());
@@ -105,10 +112,14 @@ function takeConnection(): Connection {
 
 process.stdin.on("end", () => {
   stopped = true;
-  setTimeout(() => {
-    const finalResult: LoadResult = { ...result, seconds: (monotonicMs() - startMs - TIMEOUT_MS) / 1000 };
+  const seconds = (monotonicMs() - startMs) / 1000;
+  // Every request ends, at the latest by its timeout.
+  const poll = setInterval(() => {
+    if (result.succeeded + result.failed < result.sent) return;
+    clearInterval(poll);
+    const finalResult: LoadResult = { ...result, seconds };
     process.stdout.write(`${JSON.stringify(finalResult)}\n`, () => process.exit(0));
-  }, TIMEOUT_MS);
+  }, 50);
 });
 process.stdin.resume();
 sendDueRequests();

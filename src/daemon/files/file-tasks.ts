@@ -1,7 +1,7 @@
 /** Performs the core's tasks for managed files (core/protocol/file-tasks.ts). Runs in the executor worker. */
 import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { FILE_LIMITS, type ManagedFile } from "../../core/cib/managed-files.js";
+import { FILE_LIMITS, type ManagedFile, withFiles, withoutContent } from "../../core/cib/managed-files.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -33,8 +33,8 @@ export class FileTasks {
   private readonly store: FileStore;
   private readonly reserved: readonly string[];
   private readonly workDirectory: string;
-  /** The files of the last inspection. */
-  private inspected: readonly ManagedFile[] = [];
+  /** The files of the last inspection, and those written since. */
+  private managed: readonly ManagedFile[] = [];
   /** By path, the hash of the cluster's version that was last seen or written there. */
   private readonly knownHashes = new Map<string, string>();
 
@@ -47,7 +47,7 @@ export class FileTasks {
   /** The managed files whose rollouts reload the resource, which may be an instance of a clone. */
   pathsOf(resource: ResourceId): readonly string[] {
     const primitive = resource.replace(/:\d+$/, "");
-    return this.inspected.filter(({ resources }) => resources.includes(primitive)).map(({ path }) => path);
+    return this.managed.filter(({ resources }) => resources.includes(primitive)).map(({ path }) => path);
   }
 
   /** Calls must not overlap. Never rejects. */
@@ -62,7 +62,7 @@ export class FileTasks {
   }
 
   private async inspect(files: readonly ManagedFile[]): Promise<FileTaskResult> {
-    this.inspected = files;
+    this.managed = files;
     // A worker that was killed during a validation has left its candidates behind.
     await rm(this.workDirectory, { recursive: true, force: true }).catch(() => undefined);
     const drift: [string, string][] = [];
@@ -103,6 +103,7 @@ export class FileTasks {
     for (const path of preserve) await this.store.saveOriginal(path, await this.read(path));
     await this.store.writeRecord(record);
     await this.replace(versions);
+    this.managed = withFiles(this.managed, files.map(withoutContent));
     for (const path of restore) {
       const original = await this.store.readOriginal(path);
       if (original === "absent") await this.remove(path);
@@ -123,11 +124,13 @@ export class FileTasks {
     await syncDirectory(dirname(path));
   }
 
+  /** An edit that is being rolled out is saved too, because a rollback would leave no other copy of it. */
   private async keepUnknownContent(path: string, replacement?: Buffer): Promise<void> {
     const file = await this.read(path);
-    if (!file || replacement?.equals(file.content) || contentHash(file.content) === this.knownHashes.get(path)) return;
+    if (!file || contentHash(file.content) === this.knownHashes.get(path)) return;
     const copy = await this.store.keepReplaced(file);
     this.knownHashes.set(path, contentHash(file.content));
+    if (replacement?.equals(file.content)) return;
     this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}`);
   }
 

@@ -19,6 +19,7 @@ import {
   running,
   VIP,
 } from "./cluster-states.js";
+import { SITE_PEM, stateWithFile } from "./file-states.js";
 
 const path = join(process.env.QUORATE_ROOT ?? process.cwd(), "src/status/status.schema.json");
 const schema: object = JSON.parse(readFileSync(path, "utf8"), (_, value) => forbidExtraFields(value));
@@ -69,7 +70,10 @@ const FAILING_CLUSTER: ClusterState = clusterState({
   },
 });
 
-for (const [name, state] of Object.entries({ healthy: clusterState(), failing: FAILING_CLUSTER })) {
+const DRIFTED_CLUSTER = stateWithFile({ lb1: { drift: { [SITE_PEM.path]: "the content differs" } } });
+const STATES = { healthy: clusterState(), failing: FAILING_CLUSTER, drifted: DRIFTED_CLUSTER };
+
+for (const [name, state] of Object.entries(STATES)) {
   test(`the status of a ${name} cluster matches the schema`, () => {
     const validate = new Ajv2020({ allErrors: true, formats: { "date-time": ISO_TIME } }).compile(schema);
     validate(JSON.parse(JSON.stringify(statusJson(buildStatusModel(state, NOW)))));

@@ -61,6 +61,8 @@ export async function pushFiles(call: Invocation): Promise<number> {
     const restore = `crm file restore ${updates.map(({ path }) => path).join(" ")}`;
     session.warn(`your edit is still on ${state.self}: correct it and push again, or run: ${restore}`);
   }
+  if (exitCode === ExitCode.error && options.from === undefined)
+    session.info(`if your edit on ${state.self} was replaced, a copy is in files/replaced in the state directory`);
   return exitCode;
 }
 

@@ -87,7 +87,9 @@ export function handleReloadResult(context: StepContext, correlationId: number, 
   if (first?.running?.correlationId !== correlationId) return false;
   const { running, ...reload } = first;
   const { step, spec } = running;
-  const succeeded = result.kind === "exited" && ACTIVE_CODES.includes(result.rc);
+  // A reload that leaves the old configuration active reports the resource as degraded.
+  const succeeded =
+    result.kind === "exited" && (step === "reload" ? result.rc === OcfRc.ok : ACTIVE_CODES.includes(result.rc));
   const isChanging = Object.values(context.state.execution.calls).some(
     (call) => call.spec.resource === spec.resource && CANCELS_MONITORS.has(call.spec.operation),
   );

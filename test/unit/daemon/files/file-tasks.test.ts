@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import type { FileTask } from "../../../../src/core/protocol/file-tasks.js";
+import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
+import { validationOperation } from "../../../../src/daemon/files/validator.js";
+import { temporaryDirectory } from "../temporary-directory.js";
+import { managedFile } from "./local-file.js";
+
+function setUp(context: TestContext) {
+  const [directory, own] = [temporaryDirectory(context), temporaryDirectory(context)];
+  const host = { runDirectory: join(own, "run"), stateDirectory: own, reserved: [] };
+  const open = () => new FileTasks({ ...host, validate: async () => undefined, warn: () => undefined });
+  const tasks = open();
+  const write = (task: Partial<Extract<FileTask, { kind: "write" }>>, using = tasks) =>
+    using.run({ preserve: [], record: {}, files: [], restore: [], ...task, kind: "write" });
+  const copiesOf = (path: string) => {
+    const copies = join(own, "files/replaced", path);
+    return existsSync(copies) ? readdirSync(copies).map((name) => readFileSync(join(copies, name), "utf8")) : [];
+  };
+  return { at: (name: string) => join(directory, name), tasks, open, write, copiesOf };
+}
+
+test("an inspection after a restart returns the record and the drift, and removes leftovers", async (context) => {
+  const { at, open, write } = setUp(context);
+  const files = ["same", "edited", "chmod", "deleted", "linked"].map((name) => managedFile(at(name), "one"));
+  assert.deepEqual(await write({ files, record: { a: "b" } }), {});
+  writeFileSync(at("edited"), "two");
+  chmodSync(at("chmod"), 0o666);
+  for (const name of ["deleted", "linked"]) rmSync(at(name));
+  symlinkSync("same", at("linked"));
+  mkdirSync(at(".quorate-new"));
+  const restarted = open();
+  assert.deepEqual(await restarted.run({ kind: "inspect", files }), {
+    record: { a: "b" },
+    drift: {
+      [at("edited")]: "the content differs",
+      [at("chmod")]: "the mode is 666, not 644",
+      [at("deleted")]: "the file is missing",
+      [at("linked")]: `${at("linked")} is a symbolic link: manage the real path, or replace the link with a copy`,
+    },
+  });
+  assert.ok(!existsSync(at(".quorate-new")));
+  assert.deepEqual([restarted.pathsOf("web:1").length, restarted.pathsOf("db").length], [5, 0]);
+});
+
+test("restore puts back the file that was there before the path became managed, or removes it", async (context) => {
+  const { at, open, write } = setUp(context);
+  const [old, added, other] = [at("old"), at("added"), at("other")];
+  for (const path of [old, other]) writeFileSync(path, "mine", { mode: 0o600 });
+  await write({ preserve: [old, added], files: [managedFile(old, "theirs"), managedFile(added, "theirs")] });
+  for (const _repetition of [1, 2]) assert.deepEqual(await write({ restore: [old, added, other] }, open()), {});
+  assert.deepEqual([readFileSync(old, "utf8"), statSync(old).mode & 0o777], ["mine", 0o600]);
+  assert.deepEqual([existsSync(added), existsSync(other)], [false, true]);
+});
+
+test("an edit is saved before it is overwritten, also if it was pushed and then rolled back", async (context) => {
+  const { at, write, copiesOf } = setUp(context);
+  const path = at("conf");
+  for (const text of ["one", "two"]) await write({ files: [managedFile(path, text)] });
+  assert.deepEqual(copiesOf(path), []);
+  writeFileSync(path, "edited");
+  for (const text of ["edited", "two"]) await write({ files: [managedFile(path, text)] });
+  assert.deepEqual(copiesOf(path), ["edited"]);
+});
+
+test("damaged content and unknown accounts are refused", async (context) => {
+  const { at, tasks, write } = setUp(context);
+  const file = managedFile(at("conf"), "one");
+  assert.match((await write({ files: [{ ...file, content: "AAAA" }] })).error ?? "", /is damaged/);
+  const { error } = await tasks.run({ kind: "validate", files: [{ ...file, owner: "no-such-user" }], operations: [] });
+  assert.match(error ?? "", /no-such-user, does not exist/);
+  assert.ok(!existsSync(file.path));
+});
+
+test("the unit of a known server is validated by our agent, and other units are not validated", () => {
+  const validatorOf = (type: string) => {
+    const spec = { resource: "r", operation: "ready", interval: 0, timeoutMs: 1, params: {} };
+    return validationOperation({ ...spec, agent: { class: "systemd", type } }, undefined)?.agent.type;
+  };
+  assert.deepEqual(["haproxy.service", "apache2", "postfix"].map(validatorOf), ["haproxy", "httpd", undefined]);
+});
