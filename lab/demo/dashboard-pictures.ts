@@ -15,6 +15,9 @@ import { DemoEnvironment } from "./environment.js";
 const DESKTOP = { width: 1360, height: 860 };
 const PHONE = { width: 390, height: 844 };
 
+const CERTIFICATE = "/etc/haproxy/site.pem";
+const CREATE_CERTIFICATE = `openssl req -x509 -newkey ed25519 -nodes -subj /CN=example.org -days 61 -keyout - >${CERTIFICATE}`;
+
 const [reviewDirectory] = process.argv.slice(2);
 
 async function capture(page: Page, state: string, publishedThemes: readonly ("light" | "dark")[]): Promise<void> {
@@ -38,9 +41,11 @@ async function captureDialog(page: Page, button: string, state: string, theme?: 
 async function takePictures(demo: DemoEnvironment): Promise<void> {
   const { cluster } = demo;
   await demo.configure();
-  await demo.useFenceDevice();
   const [observer, , victim] = cluster.nodes;
   if (!observer || !victim) return;
+  await demo.activeNode();
+  await observer.machine.runOrFail(["sh", "-c", CREATE_CERTIFICATE]);
+  await cluster.crm("file", "add", CERTIFICATE, "--resource", "proxy");
   if ((await demo.activeNode()) !== victim.name) await cluster.crm("--wait", "resource", "move", "vip", victim.name);
   const killServer = await serveDashboard(observer);
   const browser = await launchBrowser(observer);
@@ -52,6 +57,7 @@ async function takePictures(demo: DemoEnvironment): Promise<void> {
   await captureDialog(page, "vip", "explanation", "light");
   await captureDialog(page, `What if ${victim.name} fails?`, "simulation");
 
+  await demo.useFenceDevice();
   await cluster.crm("--wait", "configure", "property", "stonith-action=off");
   await victim.machine.cutPower();
   await page.getByText(/Recovered in .*fenced/).waitFor();

@@ -5,7 +5,7 @@ import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 
 /** The proxy agents use the same period for certificates that are not managed (resource-agents/lib/health.sh). */
-const EXPIRY_WARNING_MS = 14 * 86_400_000;
+export const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
 /** Has neither the content nor its hash. */
 export interface FileRow extends Omit<ManagedFile, "content" | "hash" | "size" | "rollout"> {

@@ -156,11 +156,11 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
   const { comment, output } = projection;
   switch (event.kind) {
     case "view":
-      return pick(event, "kind", "members", "joined", "lost", "left");
+      return pick(event, "kind", "members", "joined", "lost", "left", "silentMs");
     case "quorum":
       return pick(event, "kind", "quorate", "note");
     case "decided":
-      return { ...pick(event, "kind", "transition", "summary", "more"), why: output(event.why) };
+      return { ...pick(event, "kind", "transition", "summary", "more", "leasesExpiredAt"), why: output(event.why) };
     case "ordered":
       return pick(event, "kind", "actions");
     case "operation":

@@ -70,6 +70,8 @@ class Grouping {
       case "retry":
         return this.#open.get(`resource ${event.resource}`);
       case "rollout":
+        if (!this.#open.has(`rollout ${event.id}`))
+          for (const group of this.groups) if (group.kind === "rollout") group.nextRolloutAt ??= entry.time;
         return this.#continue(`rollout ${event.id}`, "rollout", entry);
       case "stopping":
         return this.#continue(`shutdown ${node}`, "node-shutdown", entry);

@@ -71,4 +71,6 @@ export interface EntryGroup {
   supersededAt?: number;
   /** For a loss of quorum: its nodes have quorum again. */
   quorumRegained?: boolean;
+  /** For a rollout: when the next one began. Its last entry may have been lost with the DC. */
+  nextRolloutAt?: number;
 }

@@ -14,12 +14,17 @@ const RESULTS = {
 
 export function describeRollout({
   entries,
+  nextRolloutAt,
 }: EntryGroup): Pick<Incident, "title" | "result" | "severity" | "outcome" | "phases"> {
   const steps = entries.flatMap(({ event, time }) => (event.kind === "rollout" ? { ...event, time } : []));
   const { step = "started", paths = [], reason = "" } = steps.at(-1) ?? {};
   const { outcome, severity, text } = RESULTS[step];
   const title = `Rollout of ${paths.length > 2 ? `${paths.length} files` : paths.join(", ")}`;
   const phases = steps.flatMap((each, index) => toPhase(each, steps[index + 1]));
+  if (outcome === "ongoing" && nextRolloutAt !== undefined) {
+    const finished = phases.filter(({ state }) => state !== "running");
+    return { title, result: "its result was not recorded", severity, outcome: "interrupted", phases: finished };
+  }
   return { title, result: reason ? `${text}: ${reason}` : text, severity, outcome, phases };
 }
 

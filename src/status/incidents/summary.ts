@@ -42,7 +42,7 @@ function findTitle({ kind, first, entries }: EntryGroup, findEntry: FindEntry): 
     case "fencing":
       return `Fencing of ${event.record.target} requested by ${event.record.origin}`;
     case "decided":
-      return `Rescheduled: ${event.why}`;
+      return event.why ? `Rescheduled: ${event.why}` : "Rescheduled";
     case "stopping":
       return `${node} ${entries.some((entry) => entry.event.kind === "view") ? "shut down" : "is shutting down"}`;
     default:
@@ -73,14 +73,27 @@ function finalActions(actions: readonly TimedAction[]): TimedAction[] {
   return [...final.values()];
 }
 
+/** For example `vip started on lb1` and `proxy started on lb1, lb2`. */
 function describeActions(actions: readonly TimedAction[]): string[] {
-  const byText = new Map<string, string[]>();
-  for (const { resource, operation, node, state } of actions) {
-    const verb = state === "done" ? (PAST_TENSE[operation] ?? `${operation} done`) : `${operation} ${state}`;
-    const text = `${verb} ${verb === "migrated" ? "to" : "on"} ${node}`;
-    byText.set(text, [...(byText.get(text) ?? []), resource]);
-  }
-  return [...byText].map(([text, resources]) => `${listResources(resources)} ${text}`);
+  const byResource = groupValues(
+    actions.map(({ resource, operation, node, state }) => {
+      const verb = state === "done" ? (PAST_TENSE[operation] ?? `${operation} done`) : `${operation} ${state}`;
+      return [`${listResources([resource])} ${verb} ${verb === "migrated" ? "to" : "on"}`, node];
+    }),
+  );
+  const byChange = groupValues(
+    [...byResource].map(([text, nodes]) => {
+      const [resource = "", ...verb] = text.split(" ");
+      return [`${verb.join(" ")} ${[...new Set(nodes)].sort().join(", ")}`, resource];
+    }),
+  );
+  return [...byChange].map(([change, resources]) => `${listResources(resources)} ${change}`);
+}
+
+function groupValues(pairs: readonly (readonly [string, string])[]): Map<string, string[]> {
+  const groups = new Map<string, string[]>();
+  for (const [key, value] of pairs) groups.set(key, [...(groups.get(key) ?? []), value]);
+  return groups;
 }
 
 /** The last attempt to fence each node. */

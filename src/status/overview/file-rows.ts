@@ -1,12 +1,12 @@
 /** The table of managed files in the overview. */
 import { fileState } from "../../core/cib/file-status.js";
 import { type ManagedFile, NO_FILES } from "../../core/cib/managed-files.js";
+import { EXPIRY_WARNING_MS } from "../files.js";
 import type { StatusModel } from "../model.js";
 import { pluralize } from "../text/lines.js";
 import type { FileRow, Label } from "./types.js";
 
 const DAY_MS = 86_400_000;
-const EXPIRY_WARNING_DAYS = 14;
 
 export function fileRows(model: StatusModel): FileRow[] {
   return (model.state.revision.files ?? NO_FILES).current.map((file) => {
@@ -30,5 +30,5 @@ function expiryLabel(remainingMs: number): Label {
   if (remainingMs <= 0) return { text: "EXPIRED", tone: "bad" };
   const days = Math.floor(remainingMs / DAY_MS);
   const text = days === 0 ? "expires within a day" : `expires in ${pluralize(days, "day")}`;
-  return { text, tone: days < EXPIRY_WARNING_DAYS ? "warning" : "good" };
+  return { text, tone: remainingMs < EXPIRY_WARNING_MS ? "warning" : "good" };
 }

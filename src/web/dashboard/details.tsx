@@ -176,6 +176,7 @@ function FileDetails({ row: { path, version, resources, time, certificate } }: {
   });
   const actions = [
     action("Roll out the copy on the node where you run this", "push"),
+    action("Undo local changes on all nodes", "restore"),
     ...(version > 1 ? [action("Return to the previous version", "rollback")] : []),
   ];
   const facts = {
@@ -212,7 +213,8 @@ function Question({ title, answer: { data, error }, children }: QuestionProps) {
       {error && <Status tone="warning" text={`${capitalize(error)}. Trying again.`} />}
       {!error && !data && <p class="muted">Asking the scheduler…</p>}
       {children}
-      {data && <Command line={data.command} />}
+      {data && <p>The same answer on the command line</p>}
+{data && <Command line={data.command} />}
     </section>
   );
 }

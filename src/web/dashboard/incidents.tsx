@@ -47,7 +47,7 @@ function Item({
         <Icon tone={toneOf(incident)} />
         <span class="title">{title}</span>
         <time dateTime={new Date(time).toISOString()}>{formatTime(time)}</time>
-        <span class="result">{[describeOutcome(incident), result].filter(Boolean).join(": ")}</span>
+        <span class="result">{[describeOutcome(incident), result].filter(Boolean).join(" · ")}</span>
       </button>
       {isOpen && (
         // A newer failure must not collapse the incident that the user is reading.
@@ -76,7 +76,7 @@ function Item({
 }
 
 function toneOf({ severity, outcome }: Incident): Tone {
-  if (severity === "info") return "quiet";
+  if (severity === "info") return outcome === "completed" ? "good" : "quiet";
   return severity === "critical" && outcome !== "recovered" ? "bad" : "warning";
 }
 
@@ -84,6 +84,7 @@ function describeOutcome({ outcome, durationMs, kind, phases }: Incident): strin
   if (outcome !== "recovered" && outcome !== "completed") return capitalize(outcome);
   // The phases of a quorum loss end when the resources have stopped, not when quorum returns.
   if (kind === "quorum-loss") return "Recovered";
+  if (kind === "rollout" && phases.some(({ state }) => state === "failed")) return "";
   if (durationMs === undefined || phases.every((phase) => phase.kind === "detection")) return "";
   return `${outcome === "recovered" ? "Recovered" : "Done"} in ${formatDuration(durationMs)}`;
 }

@@ -34,7 +34,7 @@ export function Resources({ overview: { resources }, select, isStale }: SectionP
       </a>
     </>
   ) : (
-    resources.length > 0 && <span class="muted">Select one to see why it is where it is</span>
+    resources.length > 0 && <span class="muted">Select a resource to see why it runs there</span>
   );
   return (
     <Section title="Resources" isStale={isStale} tools={tools}>

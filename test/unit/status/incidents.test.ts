@@ -1,0 +1,134 @@
+/** Incidents found in the journals of simulated clusters. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { JournalEntry } from "../../../src/core/journal/entry.js";
+import { productionCore } from "../../../src/sim/node-core.js";
+import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
+import { Scenario } from "../../../src/sim/scenario/scenario.js";
+import { parseScenario } from "../../../src/sim/scenario/syntax.js";
+import { runVerb } from "../../../src/sim/scenario/verbs.js";
+import { findIncidents, type Incident } from "../../../src/status/incidents.js";
+
+const FENCE = "primitive fence-all stonith:fence_sim";
+const DB = ["primitive db ocf:test:Dummy op monitor interval=10s", "location l db 100: gamma"];
+const VIP = ["primitive vip ocf:test:Dummy meta requires=lease", "location l vip 100: gamma"];
+const PROXIES = ["primitive proxy ocf:test:Dummy op monitor interval=1s", "clone proxies proxy"];
+
+function journalAfter(configuration: readonly string[], steps: readonly string[]): readonly JournalEntry[] {
+  const setup = ["cluster alpha beta gamma token=1s boot=never", "config", ...configuration.map((line) => `  ${line}`)];
+  const scenario = new Scenario(productionCore, false);
+  for (const { verb, words, body } of parseScenario([...setup, "run until=idle", ...steps].join("\n")))
+    runVerb(scenario, verb, words, body, readConfiguration);
+  return scenario.world.journalOf("beta");
+}
+
+/** Oldest first, without the start of the cluster. */
+function incidentsAfter(configuration: readonly string[], ...steps: readonly string[]): Incident[] {
+  return findIncidents(journalAfter(configuration, steps)).reverse().slice(1);
+}
+
+function outline({ kind, severity, outcome, summary }: Incident): string {
+  return `${kind} ${severity} ${outcome}: ${summary}`;
+}
+
+/** In simulated tenths of a second since the incident began. */
+function timeline(incident: Incident | undefined): string[] {
+  const offset = (time: number) => Math.round((time - (incident?.time ?? 0)) / 100);
+  return (incident?.phases ?? []).map(
+    ({ label, start, end, state }) => `${offset(start)}-${end === undefined ? "" : offset(end)} ${label}: ${state}`,
+  );
+}
+
+test("a power cut is one incident with detection, fencing and start", () => {
+  const incidents = incidentsAfter([FENCE, ...DB], "crash gamma", "run until=idle");
+  assert.deepEqual(incidents.map(outline), ["node-loss critical recovered: gamma lost; fenced; db started on beta"]);
+  assert.deepEqual(timeline(incidents[0]), [
+    "0-10 Detect loss of gamma: done",
+    "10-21 Fence gamma: done",
+    "21-22 Start db on beta: done",
+  ]);
+  assert.equal(Math.round((incidents[0]?.durationMs ?? 0) / 100), 22);
+});
+
+test("an incident keeps its id while it develops, and any part of a journal can be read", () => {
+  const journal = journalAfter([FENCE, ...DB], ["crash gamma", "run until=idle"]);
+  const [ongoing] = findIncidents(journal.slice(0, journal.findIndex(({ event }) => event.kind === "fencing") + 1));
+  assert.equal(ongoing && outline(ongoing), "node-loss critical ongoing: gamma lost; fencing");
+  assert.deepEqual(timeline(ongoing), ["0-10 Detect loss of gamma: done", "10- Fence gamma: running"]);
+  assert.equal(ongoing?.id, findIncidents(journal)[0]?.id);
+  for (let index = 0; index <= journal.length; index++) {
+    for (const incidents of [findIncidents(journal.slice(index)), findIncidents(journal.slice(0, index))]) {
+      assert.equal(new Set(incidents.map(({ id }) => id)).size, incidents.length);
+      assert.deepEqual(JSON.parse(JSON.stringify(incidents)), incidents);
+    }
+  }
+});
+
+test("a leased address waits for its lease, and not for a slow fence device", () => {
+  const incidents = incidentsAfter([FENCE, ...VIP], "fence-device fence-all hangs", "crash gamma", "run for=5s");
+  assert.deepEqual(timeline(incidents[0]), [
+    "0-10 Detect loss of gamma: done",
+    "10-10 Wait for lease expiry: done",
+    "10- Fence gamma: running",
+    "10-11 Start vip on beta: done",
+  ]);
+  assert.deepEqual(incidentsAfter(VIP, "crash gamma", "run for=5s").map(outline), [
+    "node-loss critical recovered: gamma lost; lease expired; vip started on alpha",
+  ]);
+});
+
+test("the loss of a node without leased addresses has no lease phase, also if it was the DC", () => {
+  assert.deepEqual(incidentsAfter([FENCE, ...VIP], "crash alpha", "run for=10s").map(outline), [
+    "node-loss critical recovered: alpha lost; fenced; fence-all started on beta",
+  ]);
+});
+
+test("fencing that fails leaves the incident unresolved", () => {
+  assert.deepEqual(
+    incidentsAfter([FENCE, ...DB], "fence-device fence-all fails", "crash gamma", "run for=6s").map(outline),
+    ["node-loss critical unresolved: gamma lost; fencing failed"],
+  );
+});
+
+test("a resource failure includes its recovery", () => {
+  assert.deepEqual(incidentsAfter([FENCE, ...DB], "kill-resource db on gamma", "run until=idle").map(outline), [
+    "resource-failure warning recovered: db monitor failed on gamma (not running); db started on gamma",
+  ]);
+});
+
+test("a loss of quorum is unresolved until the minority has rejoined", () => {
+  const configuration = ["primitive vip ocf:test:Dummy meta requires=lease", "location l vip 100: beta"];
+  const steps = ["partition beta | alpha gamma", "run for=5s"];
+  const summary = "alpha, gamma lost; no quorum on beta; vip stopped on beta";
+  assert.deepEqual(incidentsAfter(configuration, ...steps).map(outline), [`quorum-loss critical unresolved: ${summary}`]);
+  const healed = incidentsAfter(configuration, ...steps, "heal", "run until=idle");
+  assert.deepEqual(healed.filter(({ kind }) => kind === "quorum-loss").map(outline), [
+    `quorum-loss critical recovered: ${summary}; quorum regained`,
+  ]);
+});
+
+test("a move is a planned change, and a command that moves nothing is no incident", () => {
+  const configuration = [FENCE, "primitive db ocf:test:Dummy meta resource-stickiness=100"];
+  const steps = ["crm configure property stonith-timeout=30s", "run until=idle", "crm resource move db gamma"];
+  assert.deepEqual(incidentsAfter(configuration, ...steps, "run until=idle").map(outline), [
+    "planned-change info completed: root: move db to gamma; db started on gamma",
+  ]);
+});
+
+test("the operations of clone instances end", () => {
+  const [incident] = incidentsAfter([FENCE, ...PROXIES], "crm node standby gamma", "run until=idle");
+  assert.deepEqual(timeline(incident), ["0-1 Stop proxy on gamma: done"]);
+});
+
+test("a rollout has a phase for validation and for each node, and names the step that failed", () => {
+  const steps = ["v1", "invalid", "unhealthy"].flatMap((text) => [`crm file push ${text} proxy /cfg=${text}`, "run until=idle"]);
+  const incidents = incidentsAfter([FENCE, ...PROXIES], ...steps);
+  assert.deepEqual(
+    incidents.map(({ severity, result, phases }) => [severity, result.split(":")[0], ...phases.map(({ state }) => state)]),
+    [
+      ["info", "installed on every online node", "done", "done", "done", "done"],
+      ["warning", "rejected", "failed"],
+      ["warning", "rolled back", "done", "failed"],
+    ],
+  );
+});
