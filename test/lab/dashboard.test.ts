@@ -98,11 +98,15 @@ await inLab(import.meta.url, () => {
 
     await context.test("it predicts and explains a failover, shows its timeline, and keeps the focus", async () => {
       await page.getByRole("button", { name: "What if lb3 fails?" }).click();
-      await section("What if lb3 fails?").getByText(/^move vip from lb3 to/).waitFor();
+      await section("What if lb3 fails?")
+        .getByText(/^move vip from lb3 to/)
+        .waitFor();
       await page.keyboard.press("Escape");
       await tabTo(page, vip);
       await cluster.node("lb3").machine.cutPower();
-      await section("Incidents").getByText(/Recovered in .* fenced; .*vip started/).waitFor();
+      await section("Incidents")
+        .getByText(/Recovered in .* fenced; .*vip started/)
+        .waitFor();
       const active = await demo.activeNode();
       await verdict(`Up: ${demo.vip} on ${active}`);
       const timeline = await page.getByRole("list", { name: "Timeline" }).first().innerText();
@@ -135,7 +139,10 @@ await inLab(import.meta.url, () => {
       assert.ok(await staleTag.isVisible());
       lb1.signalDaemon("SIGCONT");
       // Chromium itself logs the failed connections.
-      assert.deepEqual(problems.filter((problem) => !problem.includes("net::ERR_")), []);
+      assert.deepEqual(
+        problems.filter((problem) => !problem.includes("net::ERR_")),
+        [],
+      );
     });
   });
 });

@@ -100,7 +100,9 @@ test("a loss of quorum is unresolved until the minority has rejoined", () => {
   const configuration = ["primitive vip ocf:test:Dummy meta requires=lease", "location l vip 100: beta"];
   const steps = ["partition beta | alpha gamma", "run for=5s"];
   const summary = "alpha, gamma lost; no quorum on beta; vip stopped on beta";
-  assert.deepEqual(incidentsAfter(configuration, ...steps).map(outline), [`quorum-loss critical unresolved: ${summary}`]);
+  assert.deepEqual(incidentsAfter(configuration, ...steps).map(outline), [
+    `quorum-loss critical unresolved: ${summary}`,
+  ]);
   const healed = incidentsAfter(configuration, ...steps, "heal", "run until=idle");
   assert.deepEqual(healed.filter(({ kind }) => kind === "quorum-loss").map(outline), [
     `quorum-loss critical recovered: ${summary}; quorum regained`,
@@ -121,10 +123,17 @@ test("the operations of clone instances end", () => {
 });
 
 test("a rollout has a phase for validation and for each node, and names the step that failed", () => {
-  const steps = ["v1", "invalid", "unhealthy"].flatMap((text) => [`crm file push ${text} proxy /cfg=${text}`, "run until=idle"]);
+  const steps = ["v1", "invalid", "unhealthy"].flatMap((text) => [
+    `crm file push ${text} proxy /cfg=${text}`,
+    "run until=idle",
+  ]);
   const incidents = incidentsAfter([FENCE, ...PROXIES], ...steps);
   assert.deepEqual(
-    incidents.map(({ severity, result, phases }) => [severity, result.split(":")[0], ...phases.map(({ state }) => state)]),
+    incidents.map(({ severity, result, phases }) => [
+      severity,
+      result.split(":")[0],
+      ...phases.map(({ state }) => state),
+    ]),
     [
       ["info", "installed on every online node", "done", "done", "done", "done"],
       ["warning", "rejected", "failed"],
