@@ -22,9 +22,14 @@ export abstract class ClusterNode {
   /** Runs a Quorate command on this node. */
   abstract command(program: Program, ...args: readonly string[]): Promise<CommandResult>;
 
+  /** The path of the daemon's socket from outside the machine. Throws LabError if the machine is off. */
+  get socket(): string {
+    return this.machine.pathInside(SOCKET);
+  }
+
   /** Connects to the daemon's socket. Rejects with NotConnected, or throws LabError if the machine is off. */
   connect(): Promise<ClusterClient> {
-    return ClusterClient.open({ socket: this.machine.pathInside(SOCKET) });
+    return ClusterClient.open({ socket: this.socket });
   }
 
   /** Returns the node's cluster state, or undefined if its daemon does not respond. */

@@ -29,8 +29,8 @@ export class DemoEnvironment {
   ) {}
 
   /** Powers everything on. The cluster has no resources until `configure` is called. */
-  static async build(directory: string): Promise<DemoEnvironment> {
-    const lab = await Lab.open({ directory });
+  static async build(directory: string, fenceDelayMs: Millis = 0): Promise<DemoEnvironment> {
+    const lab = await Lab.open({ directory, fenceDelayMs });
     const [cluster, client, ...servers] = await Promise.all([
       Cluster.start(lab, { size: CLUSTER_SIZE }),
       lab.startClient("client"),

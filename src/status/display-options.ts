@@ -30,8 +30,6 @@ export interface DisplayOptions {
   readonly timing: boolean;
   readonly detail: boolean;
   readonly brief: boolean;
-  /** Show each node's votes, links and fencing readiness. */
-  readonly nodeDetails?: boolean;
   /** 0: no fencing actions; 1: failed and pending ones; 2: the latest of each kind; 3: the full history. */
   readonly fencingLevel: FencingHistoryLevel;
   /** Show only the bans whose constraint id starts with this prefix. */

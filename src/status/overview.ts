@@ -23,6 +23,7 @@ export function buildOverview(model: StatusModel): Overview {
   const losses = simulateNodeLosses(model);
   const resources = resourceRows(model, losses);
   const backends = backendRows(model);
+  const servers = serverRows(model);
   return {
     cluster: clusterName(state),
     self: state.self,
@@ -31,12 +32,12 @@ export function buildOverview(model: StatusModel): Overview {
     quorum: state.quorumNote,
     revision: formatVersion(state.revision.version),
     time: now,
-    verdict: buildVerdict(model, resources, backends, losses),
+    verdict: buildVerdict(model, { resources, backends, servers }, losses),
     nodes: nodeRows(model),
     links: linkRows(model),
     resources,
     backends,
-    servers: serverRows(model),
+    servers,
     files: fileRows(model),
   };
 }

@@ -9,67 +9,71 @@ import {
   withFencingLevel,
   withSections,
 } from "../status/display-options.js";
-import { plainText, type Subject } from "../status/text/lines.js";
-import { statusText } from "../status/text/status-text.js";
 import { availableActions, type CrmCommand } from "./actions.js";
-import { subjectKey } from "./body.js";
-import { bodyRows } from "./frame.js";
-import { type LiveModel, rebuildBody } from "./model.js";
+import { bodyHeight, lastPageTop } from "./frame.js";
+import { findItem, type LiveModel, type Page, rebuildTables, selectableItems } from "./model.js";
 
 export interface KeyResult {
   readonly model: LiveModel;
-  /** A command to run. Its output is shown in the pane. */
+  /** A command to run. Its output belongs to the page that `model` shows. */
   readonly crm?: CrmCommand;
 }
+
+const BROWSE = { kind: "browse" } as const;
 
 /** `key` is a printable character or a key name such as `up`, `pagedown` or `C-c`. */
 export function pressKey(previous: LiveModel, key: string, now: number): KeyResult | "quit" {
   const model = { ...previous, notice: "" };
   if (key === "C-c") return "quit";
   switch (model.mode.kind) {
-    case "search":
-      return { model: editSearch(model, model.mode.text, key, now) };
+    case "filter":
+      return { model: editFilter(model, key) };
     case "choose": {
       const action = model.mode.actions[Number(key) - 1];
-      return { model: { ...model, mode: action ? { kind: "confirm", action } : { kind: "browse" } } };
+      return { model: { ...model, mode: action ? { kind: "confirm", action } : BROWSE } };
     }
     case "confirm": {
       const { action } = model.mode;
-      const browsing: LiveModel = { ...model, mode: { kind: "browse" } };
-      if (key !== "y") return { model: { ...browsing, notice: "cancelled" } };
-      return { model: { ...browsing, notice: `crm ${action.join(" ")} ...` }, crm: ["--yes", ...action] };
+      if (key !== "y") return { model: { ...model, mode: BROWSE, notice: "cancelled" } };
+      const page: Page = { kind: "output", id: `crm ${action.join(" ")}`, top: 0, output: ["Running..."] };
+      return { model: { ...model, mode: BROWSE, page }, crm: ["--yes", ...action] };
     }
     default:
-      return key === "q" ? "quit" : handleBrowseKey(model, key, now);
+      if (key === "q") return "quit";
+      return key === "enter" && !model.page ? showDetails(model) : { model: browse(model, key, now) };
   }
 }
 
-function handleBrowseKey(model: LiveModel, key: string, now: number): KeyResult {
+function browse(model: LiveModel, key: string, now: number): LiveModel {
   const display = toggleDisplay(model.display, key);
-  if (display) return { model: rebuildBody({ ...model, display, mode: { kind: "browse" } }) };
-  const subject = model.body.selectables[model.selected]?.subject;
+  if (display) return { ...model, display, page: { kind: "status", id: "", top: 0 } };
   switch (key) {
     case "?":
-      return { model: { ...model, mode: { kind: model.mode.kind === "help" ? "browse" : "help" }, top: 0 } };
+      return togglePage(model, "help");
+    case "v":
+      return togglePage(model, "status");
+    case "w":
+      return togglePage(model, "problems");
     case "/":
-      return { model: { ...model, mode: { kind: "search", text: "" } } };
+      return { ...model, page: undefined, mode: { kind: "filter" } };
+    case "p":
+      return rebuildTables({ ...model, page: undefined, onlyProblems: !model.onlyProblems });
     case "J":
-      return { model: { ...model, showsJournal: !model.showsJournal } };
+      return rebuildTables({ ...model, showsIncidents: !model.showsIncidents });
     case "c":
-      return { model: { ...model, notice: "tickets are not supported" } };
-    case "j":
-      return { model: { ...model, notice: "pending actions are always shown" } };
+      return { ...model, notice: "tickets are not supported" };
     case "escape":
-      return { model: closePane(model) };
     case "enter":
-      return subject ? showDetails(model, subject) : { model };
+      return model.page ? { ...model, page: undefined } : rebuildTables({ ...model, filter: "", onlyProblems: false });
     case "a":
-      return { model: subject ? offerActions(model, subject) : model };
-    case "space":
-      return { model: subject ? toggleFold(model, subject) : model };
+      return offerActions(model);
     default:
-      return { model: navigate(model, key, now) };
+      return model.page ? scroll(model, model.page, key, now) : moveSelection(model, key, now);
   }
+}
+
+function togglePage(model: LiveModel, kind: Page["kind"]): LiveModel {
+  return { ...model, page: model.page?.kind === kind ? undefined : { kind, id: "", top: 0 } };
 }
 
 function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | undefined {
@@ -103,96 +107,53 @@ function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | u
   }
 }
 
-// ---- acting on the selection ----
-
-/** Shows a node's details from the status model, or runs `crm explain` for a resource. */
-function showDetails(model: LiveModel, { kind, id }: Subject): KeyResult {
-  const { status, display } = model;
-  if (kind === "resource") return { model: { ...model, notice: `crm explain ${id} ...` }, crm: ["explain", id] };
-  if (!status) return { model };
-  const nodeDisplay = withSections(display, ["attributes", "failcounts", "links", "fencing-succeeded"]);
-  const lines = statusText(status, { ...nodeDisplay, groupByNode: true, detail: true, fencingLevel: 3, onlyNode: id });
-  return { model: { ...model, pane: { title: `Node ${id}`, lines, top: 0 } } };
+function showDetails(model: LiveModel): KeyResult {
+  const item = findItem(model, model.selected);
+  if (!item) return { model };
+  const page: Page = { kind: "details", id: item.key, top: 0 };
+  if (item.target.kind !== "resource") return { model: { ...model, page } };
+  const crm = ["explain", item.target.resource.id];
+  return { model: { ...model, page: { ...page, output: [`Running crm ${crm.join(" ")}...`] } }, crm };
 }
 
-function offerActions(model: LiveModel, subject: Subject): LiveModel {
-  const actions = model.status ? availableActions(subject, model.status) : [];
-  if (model.connection.kind !== "connected") return { ...model, notice: "actions are unavailable while disconnected" };
-  return actions.length > 0 ? { ...model, mode: { kind: "choose", actions } } : model;
+/** Acts only on what the screen shows: the selected row, or the subject of a details page. */
+function offerActions(model: LiveModel): LiveModel {
+  const { connection, cluster, page } = model;
+  if (connection.kind !== "connected") return { ...model, notice: "actions are unavailable while disconnected" };
+  const item = findItem(model, page ? page.id : model.selected);
+  const actions = item && cluster ? availableActions(item.target, cluster.status) : [];
+  if (actions.length === 0) return { ...model, notice: "select a node, resource or server in the tables first" };
+  return { ...model, mode: { kind: "choose", actions } };
 }
 
-function toggleFold(model: LiveModel, subject: Subject): LiveModel {
-  const key = subjectKey(subject);
-  const otherKeys = [...model.folded].filter((foldedKey) => foldedKey !== key);
-  return rebuildBody({ ...model, folded: new Set(model.folded.has(key) ? otherKeys : [...otherKeys, key]) });
+/** Returns the position after a navigation key, within 0 and `last`. */
+function move(position: number, key: string, pageRows: number, last: number): number {
+  const steps = { up: -1, k: -1, down: 1, j: 1, pageup: -pageRows, pagedown: pageRows, home: -Infinity, end: Infinity };
+  return Math.max(0, Math.min(last, position + (new Map(Object.entries(steps)).get(key) ?? 0)));
 }
 
-function closePane({ pane: _, ...model }: LiveModel): LiveModel {
-  return { ...model, mode: { kind: "browse" } };
+function scroll(model: LiveModel, page: Page, key: string, now: number): LiveModel {
+  const top = move(page.top, key, Math.max(1, bodyHeight(model, now) - 2), lastPageTop(page, model, now));
+  return { ...model, page: { ...page, top } };
 }
 
-// ---- navigation ----
-
-function navigate(model: LiveModel, key: string, now: number): LiveModel {
-  const pageRows = Math.max(1, bodyRows(model, now) - 1);
-  if (model.pane && (key === "pageup" || key === "pagedown")) {
-    const lastLine = Math.max(0, model.pane.lines.length - 1);
-    const top = Math.max(0, Math.min(lastLine, model.pane.top + (key === "pagedown" ? pageRows : -pageRows)));
-    return { ...model, pane: { ...model.pane, top } };
+function moveSelection(model: LiveModel, key: string, now: number): LiveModel {
+  const items = selectableItems(model);
+  if (key === "tab" || key === "S-tab") {
+    const tables = model.tables.filter(({ items: [first] }) => first && items.includes(first));
+    const current = tables.findIndex((table) => table.items.some((item) => item.key === model.selected));
+    return { ...model, selected: tables.at((current + (key === "tab" ? 1 : -1)) % tables.length)?.items[0]?.key };
   }
-  const { selectables, lines } = model.body;
-  const currentLine = selectables[model.selected]?.line ?? 0;
-  const indexAbove = selectables.findLastIndex(({ line }) => line < currentLine);
-  const targets: Readonly<Record<string, number>> = {
-    left: model.selected - 1,
-    right: model.selected + 1,
-    up: selectables.findIndex(({ line }) => line === selectables[indexAbove]?.line),
-    down: selectables.findIndex(({ line }) => line > currentLine),
-    pageup: selectables.findIndex(({ line }) => line >= currentLine - pageRows),
-    pagedown: selectables.findLastIndex(({ line }) => line <= currentLine + pageRows),
-    home: 0,
-    end: selectables.length - 1,
-  };
-  const target = targets[key];
-  if (target === undefined) return model;
-  // Scroll past the last selectable name, so that the remaining lines can be read.
-  if (target < 0 || target >= selectables.length)
-    return { ...model, top: key === "down" ? Math.max(0, lines.length - pageRows - 1) : 0 };
-  return select(model, target, now);
+  const index = items.findIndex((item) => item.key === model.selected);
+  const pageRows = Math.max(1, Math.floor(bodyHeight(model, now) / 2));
+  return { ...model, selected: items[move(index, key, pageRows, items.length - 1)]?.key };
 }
 
-function select(model: LiveModel, selected: number, now: number): LiveModel {
-  const selectedLine = model.body.selectables[selected]?.line ?? 0;
-  const rows = bodyRows(model, now);
-  const isNearTop = selected === 0 || selectedLine < rows - 1;
-  const top =
-    isNearTop && selectedLine < rows ? 0 : Math.min(Math.max(model.top, selectedLine - rows + 2), selectedLine);
-  return { ...model, selected, top };
-}
-
-function editSearch(model: LiveModel, text: string, key: string, now: number): LiveModel {
-  if (key === "escape") return { ...model, mode: { kind: "browse" } };
-  if (key === "backspace") return { ...model, mode: { kind: "search", text: text.slice(0, -1) } };
-  if (key === "enter")
-    return findNext({ ...model, mode: { kind: "browse" }, lastSearch: text || model.lastSearch }, now);
+function editFilter(model: LiveModel, key: string): LiveModel {
+  if (key === "enter") return { ...model, mode: BROWSE };
+  if (key === "escape") return rebuildTables({ ...model, mode: BROWSE, filter: "" });
+  if (key === "backspace") return rebuildTables({ ...model, filter: model.filter.slice(0, -1) });
   const character = key === "space" ? " " : key;
-  return character.length === 1 ? { ...model, mode: { kind: "search", text: text + character } } : model;
-}
-
-/** Selects the next match after the current selection, wrapping around at the end. */
-function findNext(model: LiveModel, now: number): LiveModel {
-  const { selectables, lines } = model.body;
-  const query = model.lastSearch.toLowerCase();
-  const searchOrder = selectables.map((_, index) => (model.selected + 1 + index) % selectables.length);
-  const isMatch = (index: number) => {
-    const selectable = selectables[index];
-    return (
-      selectable !== undefined &&
-      plainText([lines[selectable.line]?.[selectable.span] ?? { text: "" }])
-        .toLowerCase()
-        .includes(query)
-    );
-  };
-  const match = query === "" ? undefined : searchOrder.find(isMatch);
-  return match === undefined ? { ...model, notice: `'${model.lastSearch}' not found` } : select(model, match, now);
+  if (character.length !== 1) return model;
+  return rebuildTables({ ...model, filter: model.filter + character, selected: undefined });
 }

@@ -1,56 +1,62 @@
 /**
- * The state of the live screen and its updates. keys.ts handles input and frame.ts lays out the lines. Only screen.ts
- * uses a terminal, so everything else can be tested without one.
+ * The state of the live screen and its updates. keys.ts handles input and frame.ts lays out the rows. Only screen.ts
+ * and terminal.ts do I/O, so everything else can be tested without a terminal.
  *
- * When the connection is lost, the last status stays on the screen below a banner that marks it as stale.
+ * When the connection is lost, the last status stays on the screen and is marked as stale.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import { type DisplayOptions, SUMMARY_SECTIONS, withoutSections } from "../status/display-options.js";
+import { DEFAULT_DISPLAY, type DisplayOptions, SUMMARY_SECTIONS, withoutSections } from "../status/display-options.js";
+import { findIncidents, type Incident } from "../status/incidents.js";
 import { buildStatusModel, type StatusModel } from "../status/model.js";
-import { formatTime } from "../status/text/date.js";
-import { describeEntry } from "../status/text/journal-entries.js";
-import { type Line, line, styled } from "../status/text/lines.js";
+import { buildOverview, type Overview } from "../status/overview.js";
 import type { CrmCommand } from "./actions.js";
-import { type Body, buildBody, EMPTY_BODY, subjectKey } from "./body.js";
-import { predictTakeovers, type TakeoverPlacements } from "./lease-lines.js";
+import { predictTakeovers, type TakeoverPlacements } from "./leases.js";
+import type { Item, Table } from "./table.js";
+import { buildTables, type TableFilter } from "./tables.js";
 
-export interface LiveModel {
-  readonly display: DisplayOptions;
+export interface LiveModel extends TableFilter {
   readonly rows: number;
   readonly columns: number;
   readonly connection: Connection;
-  /** The latest status. Not refreshed while the connection is lost. */
-  readonly status?: StatusModel;
-  /** Computed once per cluster state, because it takes a scheduler run. */
-  readonly successors: TakeoverPlacements;
-  readonly body: Body;
-  /** The `subjectKey` of each folded heading. */
-  readonly folded: ReadonlySet<string>;
-  /** Index into `body.selectables`. */
-  readonly selected: number;
-  /** The number of body lines scrolled off the top. */
-  readonly top: number;
-  readonly journal: readonly Line[];
-  readonly showsJournal: boolean;
-  /** Details or command output, shown in place of the journal. */
-  readonly pane?: Pane;
+  /** Not refreshed while the connection is lost. */
+  readonly cluster?: ClusterData;
+  /** Newest first. */
+  readonly incidents: readonly Incident[];
+  /** Why the daemon refused to send the journal. */
+  readonly journalError?: string | undefined;
+  readonly showsIncidents: boolean;
+  readonly tables: readonly Table[];
+  /** The key of the selected item. */
+  readonly selected?: string | undefined;
+  /** Shown in place of the tables. */
+  readonly page?: Page | undefined;
   readonly mode: Mode;
-  readonly lastSearch: string;
-  /** A message in the status bar, cleared by the next key. */
+  /** A message in place of the key bar, cleared by the next key. */
   readonly notice: string;
 }
 
-interface Pane {
-  readonly title: string;
-  readonly lines: readonly Line[];
-  readonly top: number;
+export interface ClusterData {
+  readonly status: StatusModel;
+  readonly overview: Overview;
+  /** Computed once per cluster state, because it takes a scheduler run. */
+  readonly successors: TakeoverPlacements;
 }
 
-export type Mode =
+export interface Page {
+  readonly kind: "details" | "status" | "problems" | "help" | "output";
+  /** For `details` the key of the item, and for `output` the command line. */
+  readonly id: string;
+  /** The number of lines scrolled off the top. */
+  readonly top: number;
+  /** The output of the page's `crm` command. */
+  readonly output?: readonly string[];
+}
+
+type Mode =
   | { readonly kind: "browse" }
-  | { readonly kind: "help" }
-  | { readonly kind: "search"; readonly text: string }
+  | { readonly kind: "filter" }
   | { readonly kind: "choose"; readonly actions: readonly CrmCommand[] }
   | { readonly kind: "confirm"; readonly action: CrmCommand };
 
@@ -60,36 +66,38 @@ export type Connection =
   | { readonly kind: "connected" }
   | { readonly kind: "lost"; readonly why: string; readonly since: number };
 
-/** The summary starts hidden, because the header has its essentials. The `D` key shows it. */
+/** Opens the text view if the options ask for something that the tables do not show. */
 export function newLiveModel(display: DisplayOptions, rows: number, columns: number): LiveModel {
+  const { onlyNode: _, onlyResource: __, ...layout } = display;
+  const fitsTables = isDeepStrictEqual({ ...layout, inactive: false }, DEFAULT_DISPLAY);
   return {
-    display: { ...withoutSections(display, SUMMARY_SECTIONS), nodeDetails: true },
+    // The header has the essentials of the summary. The `D` key shows the rest.
+    display: withoutSections(display, SUMMARY_SECTIONS),
+    filter: "",
+    onlyProblems: false,
     rows,
     columns,
     connection: { kind: "connecting" },
-    successors: {},
-    body: EMPTY_BODY,
-    folded: new Set(),
-    selected: 0,
-    top: 0,
-    journal: [],
-    showsJournal: true,
+    incidents: [],
+    showsIncidents: true,
+    tables: [],
+    page: fitsTables ? undefined : { kind: "status", id: "", top: 0 },
     mode: { kind: "browse" },
-    lastSearch: "",
     notice: "",
   };
 }
 
 export function applyState(model: LiveModel, state: ClusterState, now: number): LiveModel {
-  const successors = predictTakeovers(state);
-  return rebuildBody({ ...model, connection: { kind: "connected" }, status: buildStatusModel(state, now), successors });
+  const status = buildStatusModel(state, now);
+  const successors = model.cluster?.status.state === state ? model.cluster.successors : predictTakeovers(state);
+  const cluster = { status, overview: buildOverview(status), successors };
+  return rebuildTables({ ...model, connection: { kind: "connected" }, cluster });
 }
 
 /** Rebuilds the status for the current time from the unchanged cluster state. */
 export function advanceTime(model: LiveModel, now: number): LiveModel {
-  const { status, connection } = model;
-  if (!status || connection.kind !== "connected") return model;
-  return rebuildBody({ ...model, status: buildStatusModel(status.state, now) });
+  const { cluster, connection } = model;
+  return cluster && connection.kind === "connected" ? applyState(model, cluster.status.state, now) : model;
 }
 
 export function markDisconnected(model: LiveModel, reason: string, now: number): LiveModel {
@@ -97,33 +105,32 @@ export function markDisconnected(model: LiveModel, reason: string, now: number):
   return { ...model, connection: { kind: "lost", why: reason, since } };
 }
 
-export function resize(model: LiveModel, rows: number, columns: number): LiveModel {
-  return { ...model, rows, columns };
-}
-
 /** `entries` must be sorted oldest first. */
 export function applyJournal(model: LiveModel, entries: readonly JournalEntry[]): LiveModel {
-  const journal = entries.map((entry) => {
-    const { text, style } = describeEntry(entry, () => undefined);
-    return line(styled(`${formatTime(entry.time)} `, "quiet"), style ? styled(text, style) : text);
-  });
-  return { ...model, journal };
+  return rebuildTables({ ...model, incidents: findIncidents(entries), journalError: undefined });
 }
 
-/** Shows the output of a `crm` command in the pane. */
-export function showOutput(model: LiveModel, title: string, lines: readonly string[]): LiveModel {
-  return { ...model, notice: "", pane: { title, lines: lines.map((text) => line(text)), top: 0 } };
+/** Shows the output of a `crm` command, unless the user has left the page that ran it. */
+export function showOutput(model: LiveModel, pageId: string, output: readonly string[]): LiveModel {
+  const { page } = model;
+  if (page?.id === pageId) return { ...model, page: { ...page, output } };
+  return pageId.startsWith("crm ") ? { ...model, notice: `${pageId}: ${output.at(-1)}` } : model;
 }
 
-/** Rebuilds the body after one of its inputs has changed. The same node or resource stays selected. */
-export function rebuildBody(model: LiveModel): LiveModel {
-  if (!model.status) return model;
-  const body = buildBody(model.status, model.successors, model.display, model.folded);
-  const previousSubject = model.body.selectables[model.selected]?.subject;
-  const matchingIndexes = body.selectables.flatMap(({ subject }, index) =>
-    previousSubject !== undefined && subjectKey(subject) === subjectKey(previousSubject) ? [index] : [],
-  );
-  const nearest = matchingIndexes.sort((a, b) => Math.abs(a - model.selected) - Math.abs(b - model.selected))[0];
-  const selected = nearest ?? Math.max(0, Math.min(model.selected, body.selectables.length - 1));
-  return { ...model, body, selected };
+export function selectableItems({ tables, showsIncidents }: LiveModel): Item[] {
+  return tables.flatMap(({ name, items }) => (name === "incidents" && !showsIncidents ? [] : items));
+}
+
+export function findItem(model: LiveModel, key: string | undefined): Item | undefined {
+  return selectableItems(model).find((item) => item.key === key);
+}
+
+/** Rebuilds the tables after one of their inputs has changed. The same item stays selected while it exists. */
+export function rebuildTables(model: LiveModel): LiveModel {
+  if (!model.cluster) return model;
+  const next = { ...model, tables: buildTables(model.cluster.status, model.cluster.overview, model.incidents, model) };
+  if (findItem(next, model.selected)) return next;
+  const items = selectableItems(next);
+  const named = items.find(({ key }) => key.toLowerCase().includes(` ${model.filter.toLowerCase()}`));
+  return { ...next, selected: (named ?? items[0])?.key };
 }

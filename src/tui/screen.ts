@@ -1,13 +1,11 @@
 /**
- * Connects the live screen's model to the terminal (using blessed), the daemon, the keyboard and the clock.
+ * Connects the live screen's model to the terminal, the daemon and the clock.
  *
  * If the daemon is unreachable, the screen stays open and reconnects every second.
  */
-import blessed from "blessed";
+import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
 import type { DisplayOptions } from "../status/display-options.js";
-import { colouredText, type Line, printable } from "../status/text/lines.js";
 import type { CrmCommand } from "./actions.js";
 import { renderFrame } from "./frame.js";
 import { pressKey } from "./keys.js";
@@ -18,16 +16,21 @@ import {
   type LiveModel,
   markDisconnected,
   newLiveModel,
-  resize,
+  rebuildTables,
   showOutput,
 } from "./model.js";
+import { Terminal } from "./terminal.js";
 
 const RETRY_MS = 1000;
-/** The ticking clock in the status bar shows that the screen is not frozen. */
 const CLOCK_TICK_MS = 1000;
-/** Repaints are delayed by this long, so that a burst of changes is painted once. */
-const PAINT_DELAY_MS = 40;
-const JOURNAL_ENTRIES = 50;
+/** Lease countdowns show tenths of a second. */
+const LEASE_TICK_MS = 100;
+const JOURNAL_POLL_MS = 1000;
+/** A daemon that takes longer to answer counts as disconnected. */
+const RESPONSE_TIMEOUT_MS = 5000;
+/** Updates are at least this far apart, and use at most a quarter of the time, so that keys stay responsive. */
+const MIN_UPDATE_GAP_MS = 40;
+const UPDATE_GAP_FACTOR = 3;
 
 export interface LiveOptions {
   readonly display: DisplayOptions;
@@ -39,153 +42,118 @@ export interface LiveOptions {
 
 /** Runs the live screen until the user quits. Resolves to the exit code. */
 export async function runLiveScreen(options: LiveOptions): Promise<number> {
-  const screen = blessed.screen({ smartCSR: true, title: "crm_mon" });
-  const live = new LiveScreen(screen, options);
-  try {
-    await live.untilQuit();
-  } finally {
-    live.stop();
-    screen.destroy();
-  }
+  await new LiveScreen(options).run();
   return 0;
 }
 
 class LiveScreen {
-  private readonly box: blessed.Widgets.BoxElement;
-  private readonly quit: Promise<void>;
-  private requestQuit: () => void = () => undefined;
+  private readonly quit = new AbortController();
+  private readonly terminal: Terminal;
   private model: LiveModel;
   private client: ClusterClient | undefined;
-  private stopped = false;
-  private refreshedAt = 0;
-  private paintTimer: NodeJS.Timeout | undefined;
-  private retryTimer: NodeJS.Timeout | undefined;
-  private clockTimer: NodeJS.Timeout | undefined;
+  private isPaintPending = false;
+  /** Identifies the newest journal entry that was fetched. */
+  private journalMark = "";
 
-  constructor(
-    private readonly screen: blessed.Widgets.Screen,
-    private readonly options: LiveOptions,
-  ) {
-    this.quit = new Promise((resolve) => {
-      this.requestQuit = resolve;
+  constructor(private readonly options: LiveOptions) {
+    this.terminal = new Terminal({
+      onKey: (key) => this.handleKey(key),
+      onResize: () => this.show(rebuildTables({ ...this.model, ...this.terminal.size })),
+      onHangup: () => this.quit.abort(),
     });
-    this.box = blessed.box({ top: 0, left: 0, width: "100%", height: "100%", wrap: false, tags: false });
-    screen.append(this.box);
-    this.model = newLiveModel(options.display, Number(screen.height), Number(screen.width));
-    screen.on("keypress", (character: string | undefined, key: { full?: string; name?: string }) =>
-      this.handleKey(keyName(character, key)),
-    );
-    screen.on("resize", () => this.show(resize(this.model, Number(screen.height), Number(screen.width))));
-    for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.once(signal, () => this.requestQuit());
-    this.tick();
-    void this.watchCluster();
+    this.model = newLiveModel(options.display, this.terminal.size.rows, this.terminal.size.columns);
+    for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.once(signal, () => this.quit.abort());
   }
 
-  untilQuit(): Promise<void> {
-    return this.quit;
+  async run(): Promise<void> {
+    try {
+      await Promise.race([this.runClock(), this.watchCluster()]);
+    } finally {
+      this.quit.abort();
+      this.client?.close();
+      this.terminal.close();
+    }
   }
 
-  stop(): void {
-    this.stopped = true;
-    clearTimeout(this.clockTimer);
-    clearTimeout(this.paintTimer);
-    clearTimeout(this.retryTimer);
-    this.client?.close();
+  private get isRunning(): boolean {
+    return !this.quit.signal.aborted;
+  }
+
+  /** Returns early when the user quits. */
+  private sleep(ms: number): Promise<void> {
+    return delay(ms, undefined, { signal: this.quit.signal }).catch(() => undefined);
   }
 
   private handleKey(key: string): void {
+    if (key === "C-l") this.terminal.invalidate();
     const result = pressKey(this.model, key, Date.now());
     if (result === "quit") {
-      this.requestQuit();
+      this.quit.abort();
       return;
     }
-    this.show(result.model);
-    if (result.crm) void this.runCommand(result.crm);
+    const { model, crm } = result;
+    this.show(model);
+    if (crm)
+      void this.options.crm(crm).then((output) => this.show(showOutput(this.model, model.page?.id ?? "", output)));
   }
 
-  private async runCommand(command: CrmCommand): Promise<void> {
-    const output = await this.options.crm(command);
-    const commandLine = command.filter((word) => word !== "--yes").join(" ");
-    this.show(showOutput(this.model, `crm ${commandLine}`, output));
-  }
-
-  private tick(): void {
-    const now = Date.now();
-    const isDue = this.msUntilRefresh(now) <= 0;
-    if (isDue) this.refreshedAt = now;
-    this.show(isDue ? advanceTime(this.model, now) : this.model);
-    this.armClock(now);
-  }
-
-  private armClock(now: number): void {
-    clearTimeout(this.clockTimer);
-    this.clockTimer = setTimeout(() => this.tick(), Math.min(CLOCK_TICK_MS, Math.max(1, this.msUntilRefresh(now))));
-  }
-
-  /** Returns the time until the status must be rebuilt to keep its timers current. */
-  private msUntilRefresh(now: number): number {
-    return this.refreshedAt + (this.model.body.refreshMs ?? this.options.intervalMs) - now;
+  private async runClock(): Promise<void> {
+    while (this.isRunning) {
+      const now = Date.now();
+      const status = this.model.cluster?.status;
+      const isDue = status !== undefined && Math.abs(now - status.now) >= this.options.intervalMs;
+      this.show(isDue ? advanceTime(this.model, now) : this.model);
+      const isCountingDown = status?.state.status.leases?.expired === false && this.model.connection.kind !== "lost";
+      const tickMs = Math.min(this.options.intervalMs, isCountingDown ? LEASE_TICK_MS : CLOCK_TICK_MS);
+      await this.sleep(tickMs - (Date.now() % tickMs));
+    }
   }
 
   private async watchCluster(): Promise<void> {
-    while (!this.stopped) {
+    while (this.isRunning) {
       try {
         this.client = await ClusterClient.open();
-        for await (const state of this.client.watch()) await this.handleState(state, this.client);
+        if (this.isRunning) await Promise.race([this.followState(this.client), this.followJournal(this.client)]);
       } catch (error) {
-        this.show(markDisconnected(this.model, errorMessage(error), Date.now()));
+        this.show(markDisconnected(this.model, error instanceof Error ? error.message : String(error), Date.now()));
       }
       this.client?.close();
-      if (!this.stopped) await this.waitBeforeRetry();
+      await this.sleep(RETRY_MS);
     }
   }
 
-  /** Fetches the journal after each state, because the events that led to the state are recorded by then. */
-  private async handleState(state: ClusterState, client: ClusterClient): Promise<void> {
-    this.refreshedAt = Date.now();
-    this.show(applyState(this.model, state, this.refreshedAt));
-    this.armClock(this.refreshedAt);
-    const response = await client.request({ kind: "get-journal", limit: JOURNAL_ENTRIES });
-    if (response.kind === "journal") this.show(applyJournal(this.model, response.entries));
+  /** The subscription skips to the newest state while this loop sleeps. */
+  private async followState(client: ClusterClient): Promise<void> {
+    for await (const state of client.watch()) {
+      const began = performance.now();
+      this.show(applyState(this.model, state, Date.now()));
+      await this.sleep(Math.max(MIN_UPDATE_GAP_MS, UPDATE_GAP_FACTOR * (performance.now() - began)));
+    }
   }
 
-  private waitBeforeRetry(): Promise<void> {
-    return new Promise((resolve) => {
-      this.retryTimer = setTimeout(resolve, RETRY_MS);
-    });
+  /** Polls, because not every entry changes the state. The requests also detect a daemon that hangs. */
+  private async followJournal(client: ClusterClient): Promise<void> {
+    while (this.isRunning) {
+      const newest = await client.request({ kind: "get-journal", limit: 1 }, RESPONSE_TIMEOUT_MS);
+      const mark = JSON.stringify([newest, this.model.cluster?.status.state.view?.id]);
+      if (mark !== this.journalMark) {
+        const response = await client.request({ kind: "get-journal" }, RESPONSE_TIMEOUT_MS);
+        if (response.kind === "journal") this.show(applyJournal(this.model, response.entries));
+        if (response.kind === "refused") this.show({ ...this.model, journalError: response.message });
+        this.journalMark = mark;
+      }
+      await this.sleep(JOURNAL_POLL_MS);
+    }
   }
 
+  /** A burst of changes is painted once. */
   private show(model: LiveModel): void {
     this.model = model;
-    if (this.stopped) return;
-    this.paintTimer ??= setTimeout(() => this.paint(), PAINT_DELAY_MS);
+    if (this.isPaintPending) return;
+    this.isPaintPending = true;
+    setImmediate(() => {
+      this.isPaintPending = false;
+      if (this.isRunning) this.terminal.paint(renderFrame(this.model, Date.now()));
+    });
   }
-
-  private paint(): void {
-    this.paintTimer = undefined;
-    const renderLine = this.hasColours() ? colouredText : inverseText;
-    this.box.setContent(renderFrame(this.model, Date.now()).map(renderLine).join("\n"));
-    this.screen.render();
-  }
-
-  private hasColours(): boolean {
-    const colours: unknown = Reflect.get(this.screen.tput ?? {}, "colors");
-    return !process.env.NO_COLOR && typeof colours === "number" && colours >= 8;
-  }
-}
-
-/** Renders without colours, but keeps the selection in inverse video. */
-function inverseText(content: Line): string {
-  return content.map((span) => (span.style === "selected" ? colouredText([span]) : printable(span.text))).join("");
-}
-
-function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
-/** Prefers the typed character to blessed's key name, so that `R` and `r` are different keys. */
-function keyName(character: string | undefined, key: { full?: string; name?: string }): string {
-  const isPrintable = character !== undefined && character.length === 1 && character > " " && character <= "~";
-  const name = isPrintable ? character : (key.full ?? key.name ?? "");
-  return name === "return" ? "enter" : name;
 }

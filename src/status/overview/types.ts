@@ -33,7 +33,7 @@ export interface Overview {
 }
 
 export interface Verdict {
-  /** As in `crm_mon -s`, but at least `warning` if the cluster would not survive the loss of a node. */
+  /** As in `crm_mon -s`, but also `warning` if a backend server is down or a node's loss would stop a service. */
   readonly level: "ok" | "warning" | "critical";
   /** Whether the services are up. `degraded`: some are down. `unknown`: another partition may run them. */
   readonly service: Label & { readonly state: "up" | "degraded" | "down" | "unknown" | "none" };

@@ -1,24 +1,40 @@
 /** The verdict of the overview: whether the services are up, and whether they would survive the loss of a node. */
-import { findProblems } from "../health.js";
+
+import { findProblems, type HealthProblem } from "../health.js";
 import type { StatusModel } from "../model.js";
+import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
 import { usesAvailabilityMode } from "../two-node.js";
 import type { NodeLosses } from "./node-loss.js";
-import type { BackendRow, ResourceRow, Verdict } from "./types.js";
+import type { BackendRow, Overview, ResourceRow, ServerRow, Verdict } from "./types.js";
 
 export function buildVerdict(
   model: StatusModel,
-  resources: readonly ResourceRow[],
-  backends: readonly BackendRow[],
+  { resources, backends, servers }: Pick<Overview, "resources" | "backends" | "servers">,
   losses: NodeLosses,
 ): Verdict {
-  const problems = findProblems(model);
+  const problems = [
+    ...findProblems(model),
+    ...serverWarnings(servers),
+    ...keyRotationWarnings(model.state).map(warning),
+  ];
   const wanted = resources.filter(({ kind, disabled }) => kind === "primitive" && !disabled);
   const service = serviceVerdict(model, wanted, backends);
   const redundancy = redundancyVerdict(model, wanted, losses);
   const isCritical = problems.some(({ critical }) => critical);
   const needsAttention = problems.length > 0 || redundancy.tone === "warning" || service.tone === "bad";
   return { level: isCritical ? "critical" : needsAttention ? "warning" : "ok", service, redundancy, problems };
+}
+
+function warning(text: string): HealthProblem {
+  return { critical: false, text };
+}
+
+/** A server that an administrator has taken out of service is not a problem. */
+function serverWarnings(servers: readonly ServerRow[]): HealthProblem[] {
+  const down = servers.filter(({ state, health }) => state === "ready" && (health === "down" || health === "partial"));
+  if (down.length === 0) return [];
+  return [warning(`server down: ${listNames(down.map(({ backend, server }) => `${backend}/${server}`))}`)];
 }
 
 function serviceVerdict(

@@ -5,13 +5,11 @@
  * Much of the text comes from agents and peers. Control characters are replaced on output, so that such text cannot
  * move the cursor or forge a line.
  */
-export type Style = "heading" | "good" | "warning" | "bad" | "quiet" | "selected";
+export type Style = "heading" | "good" | "warning" | "bad" | "quiet";
 
 export interface Span {
   readonly text: string;
   readonly style?: Style;
-  /** The node or resource that the text refers to. Such spans can be selected on the live screen. */
-  readonly subject?: Subject;
 }
 
 export interface Subject {
@@ -38,11 +36,6 @@ export function styled(text: string, style: Style): Span {
   return { text, style };
 }
 
-/** Builds a span that refers to a node or resource. */
-export function subjectSpan(kind: Subject["kind"], id: string, text = id): Span {
-  return { text, subject: { kind, id } };
-}
-
 export const BLANK: Line = [];
 
 export function plainText(content: Line): string {
@@ -62,7 +55,6 @@ const SGR: Readonly<Record<Style, string>> = {
   warning: "\u001b[33m",
   bad: "\u001b[31m",
   quiet: "\u001b[36m",
-  selected: "\u001b[7m",
 };
 
 /** Replaces every control character except tab with U+FFFD. */

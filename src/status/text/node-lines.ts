@@ -8,18 +8,17 @@ import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
-import { assessNodeFencing } from "../fencing-readiness.js";
 import { filterNodes } from "../filter.js";
 import { hasArmedWatchdog } from "../membership.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { describeFencing } from "./fencing-lines.js";
-import { heading, item, type Line, pluralize, type Span, type Style, styled, subjectSpan } from "./lines.js";
+import { heading, item, type Line, type Span, type Style, styled } from "./lines.js";
 
 export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
   const nodes = filterNodes(model, options);
   const nodesInState = (stateText: string) =>
-    options.detail || options.nodeDetails ? [] : nodes.filter((node) => node.statusText === stateText);
+    options.detail ? [] : nodes.filter((node) => node.statusText === stateText);
   const [online, offline] = [nodesInState("online"), nodesInState("OFFLINE")];
   const listedSeparately = nodes.filter((node) => !online.includes(node) && !offline.includes(node));
   return [
@@ -31,7 +30,6 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
         ": ",
         nodeStateSpan(node),
         ...watchdogSpans(node, model, options),
-        ...nodeDetailSpans(node, model, options),
       ),
       ...uncleanNodeLines(node, model, 2),
     ]),
@@ -48,12 +46,12 @@ function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line
 
 /** Formats node names as `[ lb1 lb2 ]`. */
 export function bracketedNodeList(names: readonly NodeName[]): Span[] {
-  return [{ text: "[ " }, ...names.flatMap((name) => [subjectSpan("node", name), { text: " " }]), { text: "]" }];
+  return [{ text: `[ ${names.map((name) => `${name} `).join("")}]` }];
 }
 
 export function nodeNameSpans(node: NodeView, model: BaseStatusModel, options: DisplayOptions): Span[] {
   const id = options.detail ? ` (${model.view.settings.nodesByName.get(node.name)?.id ?? "?"})` : "";
-  return [{ text: "Node " }, subjectSpan("node", node.name), { text: id }];
+  return [{ text: `Node ${node.name}${id}` }];
 }
 
 export function nodeStateSpan(node: NodeView): Span {
@@ -65,29 +63,6 @@ function watchdogSpans({ name, online }: NodeView, { state }: BaseStatusModel, o
   if (!options.detail || !online || !state || !usesWatchdogFencing(state.revision.configuration)) return [];
   const armed = hasArmedWatchdog(name, state);
   return [{ text: ", " }, armed ? styled("watchdog: armed", "good") : styled("watchdog: not used", "warning")];
-}
-
-/** Extra details for the live screen: DC role, votes, links and fencing readiness. */
-function nodeDetailSpans({ name }: NodeView, model: BaseStatusModel, options: DisplayOptions): Span[] {
-  if (!options.nodeDetails || !isLive(model)) return [];
-  const { dc, layout: membership, links } = model.state;
-  const peerLinks = links.filter(({ peer }) => peer === name);
-  const upCount = peerLinks.filter((link) => link.up).length;
-  const fencing = assessNodeFencing(name, model);
-  const details = [
-    ...(name === dc ? [styled("DC", "heading")] : []),
-    { text: pluralize(membership.nodes[name]?.votes ?? 0, "vote") },
-    ...(peerLinks.length > 0
-      ? [
-          styled(
-            `${upCount} of ${pluralize(peerLinks.length, "link")} up`,
-            upCount === peerLinks.length ? "good" : "bad",
-          ),
-        ]
-      : []),
-    ...(fencing ? [styled(fencing.text, fencing.style)] : []),
-  ];
-  return details.flatMap((detail) => [{ text: ", " }, detail]);
 }
 
 function isLive(model: BaseStatusModel): model is StatusModel {

@@ -22,7 +22,7 @@ import type { DisplayOptions } from "../display-options.js";
 import { filterResources } from "../filter.js";
 import type { BaseStatusModel } from "../model.js";
 import { displayRole } from "../resources.js";
-import { heading, item, type Line, pluralize, type Span, type Style, styled, subjectSpan } from "./lines.js";
+import { heading, item, type Line, pluralize, type Span, type Style, styled } from "./lines.js";
 import { bracketedNodeList } from "./node-lines.js";
 
 export function resourceLines(model: BaseStatusModel, options: DisplayOptions): Line[] {
@@ -111,7 +111,7 @@ function groupLines(group: GroupView, depth: number, options: DisplayOptions, pr
   const shown = options.inactive ? group.members : active;
   const inactiveNote = hiddenCount > 0 ? [styled(` (${pluralize(hiddenCount, "member")} inactive)`, "warning")] : [];
   const flags = flagSpans(groupFlags(group));
-  const title = item(depth, "Resource Group: ", subjectSpan("resource", group.id), ...flags, ...inactiveNote, ":");
+  const title = item(depth, "Resource Group: ", group.id, ...flags, ...inactiveNote, ":");
   if (options.brief) return [title, ...briefLines(shown, depth + 1, options.inactive)];
   return [title, ...shown.map((member) => instanceLine(member, depth + 1, { promotable }))];
 }
@@ -133,14 +133,7 @@ function cloneLines(clone: CloneView, depth: number, model: BaseStatusModel, opt
   const stopped = separate.filter((instance) => !isActive(instance) && !hasPendingAction(instance));
   const summarizedStopped = clone.unique || options.detail ? [] : stopped;
   return [
-    item(
-      depth,
-      "Clone Set: ",
-      subjectSpan("resource", clone.id),
-      ` [${clone.child}]`,
-      ...flagSpans(cloneFlags(clone)),
-      ":",
-    ),
+    item(depth, "Clone Set: ", clone.id, ` [${clone.child}]`, ...flagSpans(cloneFlags(clone)), ":"),
     ...separate
       .filter((instance) => !summarizedStopped.includes(instance))
       .flatMap((instance) => cloneInstanceLines(instance, clone, depth + 1, options)),
@@ -231,11 +224,7 @@ function instanceLine(instance: InstanceView, depth: number, lineOptions: Instan
   const flags = flagSpans(instanceFlags(instance, locations.find((location) => location.unclean) ?? activeOn));
   const name = `${instance.id.includes(":") && !isUniqueCloneInstance(instance) ? instance.historyId : instance.id}`;
   const orphan = instance.orphan ? [styled("ORPHANED ", "warning")] : [];
-  const prefix = [
-    subjectSpan("resource", instance.historyId, name),
-    `\t(${formatAgent(instance.agent)}):\t `,
-    ...orphan,
-  ];
+  const prefix = [name, `\t(${formatAgent(instance.agent)}):\t `, ...orphan];
   const state = instanceState(instance, locations, promotable);
   if (activeOn === undefined || underNode !== undefined) return item(depth, ...prefix, state, ...flags);
   if (otherLocations.length > 0)

@@ -186,3 +186,18 @@ export const FAILING_CLUSTER = clusterState({
   },
   state: { activity: "transition 7: start api on lb2" },
 });
+
+/** A fence device and the resources r0, r1... spread over the three nodes. The one at `failedIndex` has failed. */
+export function manyResources(count: number, failedIndex: number): ClusterState {
+  const resources = Array.from({ length: count }, (_, index) => primitive(`r${index}`, "ocf:quorate:Dummy"));
+  const history = (node: number) =>
+    resources.flatMap((resource, index) => {
+      if (index % 3 !== node) return stopped(resource);
+      const rc = index === failedIndex ? 7 : 0;
+      return [record(resource, "start"), record(resource, "monitor", { interval: 10_000, rc })];
+    });
+  return clusterState({
+    configuration: { ...CONFIGURATION, resources: [FENCE, ...resources] },
+    nodes: { lb1: member([...running(FENCE), ...history(0)]), lb2: member(history(1)), lb3: member(history(2)) },
+  });
+}

@@ -1,11 +1,8 @@
-/**
- * How the live screen reacts to keys, state changes and a lost connection. `>word<` marks the selection. See
- * snapshots.test.ts for complete frames.
- */
+/** How the live screen reacts to keys, state changes and a lost connection. See snapshots.test.ts for complete frames. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
-import type { Line } from "../../../src/status/text/lines.js";
+import type { JournalEntry } from "../../../src/core/journal/entry.js";
+import { DEFAULT_DISPLAY, withSections } from "../../../src/status/display-options.js";
 import { renderFrame } from "../../../src/tui/frame.js";
 import { pressKey } from "../../../src/tui/keys.js";
 import {
@@ -15,21 +12,31 @@ import {
   type LiveModel,
   markDisconnected,
   newLiveModel,
-  resize,
   showOutput,
 } from "../../../src/tui/model.js";
-import { CONFIGURATION, clusterState, FAILING_CLUSTER, NOW } from "../status/cluster-states.js";
-
-function text(line: Line): string {
-  return line.map((span) => (span.style === "selected" ? `>${span.text}<` : span.text)).join("");
-}
+import {
+  API,
+  CONFIGURATION,
+  clusterState,
+  FAILING_CLUSTER,
+  FENCE,
+  HAPROXY,
+  manyResources,
+  member,
+  NOW,
+  record,
+  running,
+  VIP,
+} from "../status/cluster-states.js";
 
 function frame(model: LiveModel, now = NOW): string[] {
-  return renderFrame(model, now).map(text);
+  return renderFrame(model, now).map(({ spans }) => spans.map(({ text }) => text).join(""));
 }
 
-function screenText(model: LiveModel): string {
-  return frame(model).join("\n").replace(/\n+$/, "");
+function screenText(model: LiveModel, now = NOW): string {
+  return frame(model, now)
+    .map((row) => row.trimEnd())
+    .join("\n");
 }
 
 function liveModel(rows = 24, columns = 80, state = clusterState()): LiveModel {
@@ -44,104 +51,126 @@ function press(model: LiveModel, ...keys: readonly string[]): LiveModel {
   }, model);
 }
 
+/** The first word of the row that has the selection marker. */
+function selectedText(model: LiveModel): string {
+  return /^›(?:[├└] )?(\S+)/m.exec(screenText(model))?.[1] ?? "";
+}
+
+function viewEntry(epoch: number, change: { lost?: string[]; joined?: string[] }): JournalEntry {
+  const event = { kind: "view", members: ["lb1", "lb2"], joined: [], lost: [], left: [], ...change } as const;
+  return {
+    id: { view: { epoch, node: "lb1", incarnation: 1 }, number: 1 },
+    time: NOW + epoch * 600_000,
+    node: "lb1",
+    event,
+  };
+}
+
+const HOSTILE_REASON = "\u001b[2J\u009b1m\u202e{red-fg}<b>\u6f22\u{1f4a5}e\u0301\r\n\tend";
+const HOSTILE = clusterState({
+  nodes: {
+    lb1: member([
+      ...running(FENCE, VIP, API, HAPROXY),
+      record(HAPROXY, "monitor", { interval: 10_000, rc: 7, exitReason: HOSTILE_REASON }),
+    ]),
+  },
+});
+
 test("a frame fits the terminal exactly, at any size and in any mode", () => {
-  const models = [
-    liveModel(),
-    liveModel(24, 80, FAILING_CLUSTER),
-    press(liveModel(), "?"),
-    press(liveModel(), "a"),
-    press(liveModel(), "enter"),
-  ];
-  for (const model of [...models, markDisconnected(liveModel(), "no daemon answers", NOW)]) {
-    for (const [rows, columns] of [
-      [24, 80],
-      [10, 20],
-      [2, 1],
-      [1, 1],
-      [200, 300],
-    ] as const) {
-      const lines = renderFrame(resize(model, rows, columns), NOW);
-      assert.equal(lines.length, rows, `${rows}x${columns}`);
-      for (const line of lines) {
-        const plain = line.map((span) => span.text).join("");
-        assert.ok([...plain].length <= columns, plain);
-        assert.doesNotMatch(plain, /\p{Cc}/u);
+  const hostile = applyJournal(liveModel(24, 80, HOSTILE), [viewEntry(1, { lost: ["lb3"] })]);
+  const keys = [[], ["?"], ["a"], ["enter"], ["v"], ["w"], ["end"], ["end", "enter"], ["p", "enter"], ["/", "z"]];
+  const models = [...keys.map((each) => press(hostile, ...each)), liveModel(24, 80, FAILING_CLUSTER)];
+  for (const model of [...models, markDisconnected(hostile, "no daemon answers", NOW)]) {
+    for (const rows of [1, 2, 3, 5, 10, 24, 100]) {
+      for (const columns of [1, 2, 20, 59, 80, 300]) {
+        const lines = frame({ ...model, rows, columns });
+        assert.equal(lines.length, rows);
+        for (const line of lines) assert.equal(line.length, columns, line);
+        assert.doesNotMatch(lines.join(""), /[\p{C}\p{M}\p{Script=Han}]/u);
       }
     }
   }
 });
 
-function selectedText(model: LiveModel): string {
-  return /(?<=>)[^<]*(?=<)/.exec(screenText(model))?.[0] ?? "";
-}
+test("escape sequences and markup in an exit reason are shown as text", () => {
+  const details = press(liveModel(24, 120, HOSTILE), "/", "h", "a", "enter", "down", "enter");
+  assert.ok(screenText(details).includes("monitor on lb1: ?[2J?1m?{red-fg}<b>??e???"), screenText(details));
+});
 
-test("arrow keys move the selection and scroll to keep it visible", () => {
-  assert.equal(selectedText(press(liveModel(), "down")), "lb2");
-  assert.equal(selectedText(press(liveModel(), "down", "up")), "lb1");
-  assert.equal(selectedText(press(liveModel(), "end")), "lb2");
-  assert.equal(selectedText(press(liveModel(), "end", "left")), "lb1");
-  const small = liveModel(8);
-  for (const keys of [["end"], ["pagedown"], ["end", "pageup"], ["end", "home"], ["down", "down", "down", "down"]])
-    assert.notEqual(selectedText(press(small, ...keys)), "", keys.join(" "));
+test("keys move the selection, which stays visible in a small terminal", () => {
+  for (const model of [liveModel(), liveModel(6, 30)]) {
+    assert.equal(selectedText(press(model, "down")), "lb2");
+    assert.equal(selectedText(press(model, "j", "k", "up")), "lb1");
+    assert.equal(selectedText(press(model, "end")), "api");
+    assert.equal(selectedText(press(model, "tab")), "fence-lb1");
+    assert.equal(selectedText(press(model, "tab", "tab")), "lb1");
+    assert.equal(selectedText(press(model, "S-tab")), "fence-lb1");
+  }
 });
 
 test("the selection is preserved when the status changes", () => {
-  const vip = press(liveModel(), "/", "v", "i", "p", "enter");
-  assert.equal(selectedText(vip), "vip");
-  assert.equal(selectedText(applyState(resize(vip, 40, 80), FAILING_CLUSTER, NOW)), "vip");
+  const vip = press(liveModel(), "tab", "down", "down");
+  assert.equal(selectedText(applyState(vip, FAILING_CLUSTER, NOW)), "vip");
 });
 
-test("search continues from the selection and reports a missing match", () => {
-  const second = press(liveModel(), "/", "l", "b", "2", "enter", "/", "enter");
-  assert.match(screenText(second), /Started: \[ lb1 >lb2< \]/);
-  assert.match(screenText(press(liveModel(), "/", "z", "z", "enter")), /'zz' not found$/);
-  assert.match(screenText(press(liveModel(), "/", "x", "y", "backspace")), /\n\/x_$/);
+test("among 300 resources, the failed one comes first and all can be reached", () => {
+  const many = liveModel(24, 80, manyResources(300, 250));
+  assert.match(screenText(many), /RESOURCE.* 1-\d+\/301\n r250 +✗ FAILED/);
+  assert.match(screenText(many), /NODE.*INCIDENTS/s);
+  assert.equal(selectedText(press(many, "end")), "r299");
+  assert.deepEqual(screenText(press(many, "p")).match(/^.r\d+/gm), ["›r250"]);
+  const filtered = press(many, "/", "R", "1", "7", "x", "backspace", "7", "enter");
+  assert.deepEqual(screenText(filtered).match(/^.r\d+/gm), ["›r177"]);
+  assert.match(screenText(press(filtered, "escape")), /\/301\n/);
 });
 
-test("a group is folded and unfolded", () => {
-  const group = press(liveModel(), "/", "g", "-", "w", "enter", "space");
-  assert.match(screenText(group), /Resource Group: >g-web<: \.\.\.\n {2}\* Clone Set/);
-  assert.match(screenText(press(group, "space")), /\* vip/);
+test("--node and --resource restrict the tables; other display options open the text view", () => {
+  const open = (display: typeof DEFAULT_DISPLAY) =>
+    screenText(applyState(newLiveModel(display, 40, 80), clusterState(), NOW));
+  assert.match(open({ ...DEFAULT_DISPLAY, onlyResource: "vip" }), /RESOURCE.*\n g-web .*\n └ vip .*\n\n/);
+  assert.match(open({ ...DEFAULT_DISPLAY, onlyNode: "lb2" }), /NODE.*\n›lb2 .*\n\n RESOURCE.*\n api .*\n\n/);
+  assert.match(open(withSections(DEFAULT_DISPLAY, ["operations"])), /Operations:/);
 });
 
 test("an action is chosen, confirmed and run as a crm command", () => {
   const menu = press(liveModel(), "down", "a");
   assert.match(
     screenText(menu),
-    /-- Actions -+\n1 {2}crm node standby lb2\n2 {2}crm node maintenance lb2\n3 {2}crm node fence lb2\nPress 1 to 3 to choose/,
+    /1 {2}crm node standby lb2\n 2 {2}crm node maintenance lb2\n 3 {2}crm node fence lb2\n/,
   );
   const pending = press(menu, "1");
-  assert.match(screenText(pending), /\ncrm node standby lb2 \(y\/n\)\?$/);
+  assert.match(screenText(pending), /crm node standby lb2 \(y\/n\)\?$/);
   assert.match(screenText(press(pending, "n")), /cancelled$/);
   const done = pressKey(pending, "y", NOW);
   assert.ok(done !== "quit");
   assert.deepEqual(done.crm, ["--yes", "node", "standby", "lb2"]);
-  assert.match(
-    screenText(showOutput(done.model, "crm node standby lb2", ["INFO: standby node lb2"])),
-    /\nINFO: standby node lb2\n/,
-  );
+  const finish = (model: LiveModel) => screenText(showOutput(model, "crm node standby lb2", ["refused"]));
+  assert.match(finish(done.model), /\n refused\n/);
+  assert.match(finish(press(done.model, "escape")), /crm node standby lb2: refused$/);
 });
 
-test("actions are refused while disconnected", () => {
+test("actions are refused while disconnected, and while the selection is not on the screen", () => {
   const lost = markDisconnected(liveModel(), "gone", NOW);
   assert.match(screenText(press(lost, "a")), /actions are unavailable while disconnected$/);
+  assert.match(screenText(press(liveModel(), "v", "a")), /in the tables first$/);
 });
 
 test("Enter runs crm explain for a resource and shows details for a node", () => {
   const pending = pressKey(press(liveModel(), "/", "v", "i", "p", "enter"), "enter", NOW);
   assert.ok(pending !== "quit");
   assert.deepEqual(pending.crm, ["explain", "vip"]);
+  assert.match(screenText(showOutput(pending.model, "resource vip", ["because"])), /RESOURCE vip.*\n because/s);
   const node = press(liveModel(), "enter");
-  assert.match(screenText(node), /-- Node lb1 -+\nNode List:\n {2}\* Node lb1 \(1\): online:\n {4}\* Resources:/);
-  assert.doesNotMatch(screenText(press(node, "escape")), /-- Node lb1/);
+  assert.match(screenText(node), /NODE lb1.*If it fails +● vip moves to lb2/s);
+  assert.doesNotMatch(screenText(press(node, "escape")), /NODE lb1/);
 });
 
-test("the journal pane is shown until J hides it", () => {
-  const id = { view: { epoch: 1, node: "lb1", incarnation: 1 }, number: 1 };
-  const event = { kind: "quorum", quorate: false, note: "1 of 3 votes" } as const;
-  const model = applyJournal(liveModel(), [{ id, time: NOW, node: "lb1", event }]);
-  assert.match(screenText(model), /-- Journal -+\n09:28:33 quorum LOST: 1 of 3 votes\n09:28:33 {2}\?: help/);
-  assert.doesNotMatch(screenText(press(model, "J")), /Journal/);
+test("routine incidents do not push a node loss off the screen; J hides them all", () => {
+  const joins = Array.from({ length: 30 }, (_, index) => viewEntry(index + 2, { joined: [`n${index}`] }));
+  const model = applyJournal(liveModel(), [viewEntry(1, { lost: ["lb3"] }), ...joins]);
+  assert.match(screenText(model), /INCIDENTS\n.* n29 joined[^]*✗ lb3 lost/);
+  assert.match(screenText(press(model, "S-tab", ...Array(15).fill("down"))), /^›.* n14 joined/m);
+  assert.doesNotMatch(screenText(press(model, "J")), /INCIDENTS/);
 });
 
 test("each display key toggles its section", () => {
@@ -152,13 +181,13 @@ test("each display key toggles its section", () => {
   };
   const whole = liveModel(60, 200, clusterState({ configuration }));
   const shows: readonly (readonly [string, RegExp])[] = [
-    ["n", /\* Node >lb1<: online:/],
+    ["n", /\* Node lb1: online:/],
     ["r", /Full List of Resources:/],
     ["f", /Migration Summary:/],
     ["o", /Operations:/],
     ["A", /Node Attributes:/],
     ["L", /Negative Location Constraints:/],
-    ["R", /\* Node >lb1< \(1\): online/],
+    ["R", /\* Node lb1 \(1\): online/],
     ["b", /1\/1 /],
     ["D", /Cluster Summary:/],
   ];
@@ -173,30 +202,31 @@ test("each display key toggles its section", () => {
 
 test("? toggles the help; q and Ctrl-C quit", () => {
   const help = press(liveModel(), "?");
-  assert.match(screenText(help), /\nKeys:\n {2}arrows/);
-  assert.doesNotMatch(screenText(press(help, "?")), /Keys:/);
+  assert.match(screenText(help), /KEYS\n Up Down/);
+  assert.doesNotMatch(screenText(press(help, "?")), /KEYS/);
   assert.equal(pressKey(liveModel(), "q", NOW), "quit");
   assert.equal(pressKey(press(liveModel(), "/"), "C-c", NOW), "quit");
 });
 
 test("a lost connection keeps the last status and marks it as stale", () => {
-  assert.equal(frame(newLiveModel(DEFAULT_DISPLAY, 24, 80))[0], "Connecting to the local cluster daemon...");
+  assert.match(screenText(newLiveModel(DEFAULT_DISPLAY, 24, 80)), /^Connecting to the local cluster daemon/);
   const lost = markDisconnected(liveModel(), "the daemon closed the connection", NOW);
   const later = markDisconnected(lost, "no daemon answers", NOW + 2000);
-  const lines = frame(later, NOW + 5000);
-  assert.equal(lines[0], "NOT CONNECTED for 5s, retrying. The status below is stale.");
-  assert.equal(lines[1], "no daemon answers");
-  assert.ok(lines.includes("Active Resources:"));
-  assert.deepEqual(advanceTime(later, NOW + 5000).status, later.status);
-  assert.match(frame(applyState(later, clusterState(), NOW + 6000))[0] ?? "", /^web: CLUSTER OK/);
+  const text = screenText(later, NOW + 5000);
+  assert.match(text, /^ DISCONNECTED {2}for 5s, retrying.*STALE, from 09:28:33.*no daemon answers.*vip +\? Started/s);
+  assert.doesNotMatch(text, /●|HEALTHY/);
+  assert.equal(advanceTime(later, NOW + 5000).cluster, later.cluster);
+  assert.match(screenText(applyState(later, clusterState(), NOW + 6000)), /^ HEALTHY {2}web/);
 });
 
 test("a long connection error is wrapped", () => {
-  const lost = markDisconnected(newLiveModel(DEFAULT_DISPLAY, 24, 20), "no cluster daemon answers: start it", NOW);
-  assert.deepEqual(frame(lost).slice(1, 3), ["no cluster daemon", "answers: start it"]);
+  const lost = markDisconnected(newLiveModel(DEFAULT_DISPLAY, 24, 32), "no cluster daemon answers: start it", NOW);
+  assert.match(screenText(lost), /no cluster daemon\n +answers: start it/);
 });
 
 test("the update time advances while the state is unchanged", () => {
-  const later = advanceTime(press(liveModel(), "D"), NOW + 60_000);
-  assert.ok(frame(later).includes("  * Last updated: Sat Nov 21 09:29:33 2026"));
+  assert.match(
+    screenText(advanceTime(press(liveModel(), "D"), NOW + 60_000)),
+    /Last updated: Sat Nov 21 09:29:33 2026/,
+  );
 });

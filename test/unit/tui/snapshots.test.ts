@@ -1,5 +1,5 @@
 /**
- * Compares complete 80x24 frames of the live screen with the snapshots in snapshots.txt. `>word<` marks the selection.
+ * Compares complete frames of the live screen with the snapshots in snapshots.txt.
  * Run with REWRITE=1 to update the snapshots, then review the diff.
  */
 import assert from "node:assert/strict";
@@ -27,7 +27,11 @@ import {
 
 const FILE = join(process.env.QUORATE_ROOT ?? process.cwd(), "test/unit/tui/snapshots.txt");
 
-const SERVERS = { "servers-up.haproxy.app": "2", "servers-down.haproxy.app": "1" };
+const SERVERS = {
+  "servers-up.haproxy.app": "2",
+  "servers-down.haproxy.app": "1",
+  "servers.haproxy.app": "app web1,ready,up,1 web2,ready,up,1 web3,ready,down,1",
+};
 const HEALTHY = clusterState({
   nodes: { lb1: member(running(FENCE, VIP, HAPROXY, API), { attributes: SERVERS }) },
   state: {
@@ -62,7 +66,7 @@ function liveModel(state: ClusterState, ...keys: readonly string[]): LiveModel {
 
 const MODELS: Readonly<Record<string, LiveModel>> = {
   "a healthy cluster": liveModel(HEALTHY),
-  "problems and pending actions precede the status": liveModel(FAILING_CLUSTER),
+  "a failing cluster": liveModel(FAILING_CLUSTER),
   "failover of a leased address": applyJournal(liveModel(LEASED), [
     {
       id: { view: VIEW, number: 1 },
@@ -71,15 +75,21 @@ const MODELS: Readonly<Record<string, LiveModel>> = {
       event: { kind: "view", members: ["lb2", "lb3"], joined: [], lost: ["lb1"], left: [] },
     },
   ]),
-  "the action menu of a resource": liveModel(HEALTHY, "/", "v", "i", "p", "enter", "a"),
+  "the action menu of a resource": liveModel(HEALTHY, "tab", "down", "down", "a"),
   "a node in detail": liveModel(HEALTHY, "enter"),
+  "a resource in detail": liveModel(FAILING_CLUSTER, "tab", "down", "down", "down", "enter"),
+  "a small terminal": { ...liveModel(FAILING_CLUSTER), rows: 10, columns: 44 },
+  "a wide terminal": { ...liveModel(FAILING_CLUSTER), rows: 30, columns: 140 },
   "the connection is lost": markDisconnected(liveModel(HEALTHY), "no cluster daemon answers", NOW - 4000),
   "the help screen": liveModel(HEALTHY, "?"),
 };
 
 function screenText(model: LiveModel): string {
-  const lines = renderFrame(model, NOW).map((line) =>
-    line.map(({ text, style }) => (style === "selected" ? `>${text}<` : text)).join(""),
+  const lines = renderFrame(model, NOW).map(({ spans }) =>
+    spans
+      .map(({ text }) => text)
+      .join("")
+      .trimEnd(),
   );
   return `${lines.join("\n")}\n`;
 }

@@ -6,7 +6,6 @@ import type { ClusterState } from "../core/protocol/client-api.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import { type Placement, schedule } from "../core/scheduler/schedule.js";
 import type { StatusModel } from "../status/model.js";
-import { item, type Line, type Span, subjectSpan } from "../status/text/lines.js";
 
 /** The placement of each instance after the outstanding leases have expired. */
 export type TakeoverPlacements = Readonly<Record<string, Placement>>;
@@ -18,7 +17,7 @@ export function predictTakeovers(state: ClusterState): TakeoverPlacements {
   return schedule({ ...extractSchedulerInput(state, leases.until), leases: "over" }).placements;
 }
 
-export function leaseLines({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): Line[] {
+export function leaseTexts({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): string[] {
   const { leases } = state.status;
   if (!leases || leases.expired) return [];
   const lostNodes = view.nodes
@@ -33,24 +32,10 @@ export function leaseLines({ state, view, now }: StatusModel, takeovers: Takeove
     .flatMap(instanceViews)
     .filter(({ historyId, on }) => leasedIds.has(historyId) && on.every(({ node }) => lostNodes.includes(node)));
   const secondsLeft = (Math.max(0, leases.until - now) / 1000).toFixed(1);
-  return awaitingExpiry.map(({ id, historyId, on }) => {
+  return awaitingExpiry.map(({ id, on }) => {
     const holders = on.length > 0 ? sortedNames(on.map(({ node }) => node)) : lostNodes;
-    const holderSpans = holders.flatMap((name, index): Span[] => [
-      { text: index > 0 ? " or " : "" },
-      subjectSpan("node", name),
-    ]);
     const successor = takeovers[id]?.node;
-    const takeover =
-      successor === undefined
-        ? [", but no node can take over"]
-        : [", then ", subjectSpan("node", successor), " takes over"];
-    return item(
-      1,
-      subjectSpan("resource", historyId, id),
-      ": lease expires on ",
-      ...holderSpans,
-      ` in ${secondsLeft} s`,
-      ...takeover,
-    );
+    const takeover = successor === undefined ? "but no node can take over" : `then ${successor} takes over`;
+    return `${id}: lease expires on ${holders.join(" or ")} in ${secondsLeft} s, ${takeover}`;
   });
 }

@@ -1,0 +1,68 @@
+/** An incident as an entry of the event pane, and as a timeline. */
+import type { Incident } from "../status/incidents.js";
+import { formatDate, formatTime } from "../status/text/date.js";
+import { fit, formatElapsed, type Line, labelSpan, span, truncate, wrap } from "./text.js";
+
+const TONES = { info: "quiet", warning: "warning", critical: "bad" } as const;
+const OUTCOME_STYLES = {
+  ongoing: "warning",
+  recovered: "good",
+  completed: "quiet",
+  unresolved: "bad",
+  interrupted: "warning",
+} as const;
+const PHASE_STYLES = { running: "warning", done: "good", failed: "bad", interrupted: "warning" } as const;
+/** The width of the time and the symbol. */
+const INDENT = 12;
+const DAY_MS = 86_400_000;
+const MAX_SUMMARY_LINES = 2;
+
+/** Returns the summary and, if `withPhases` is set, a line with the duration of each phase. */
+export function incidentLines(incident: Incident, width: number, now: number, withPhases: boolean): Line[] {
+  const { time, severity, title, result } = incident;
+  const when = now - time < DAY_MS ? formatTime(time) : formatDate(time).slice(4, 10).padEnd(8);
+  const headline = labelSpan({ text: title, tone: TONES[severity] });
+  const summary = [
+    span(`${when}  `, "quiet"),
+    severity === "info" ? span(headline.text) : headline,
+    span(result ? `; ${result}` : ""),
+  ];
+  if (severity === "info" && incident.outcome === "completed") return [truncate(summary, width)];
+  const wrapped = wrap([...summary, span("  "), outcomeSpan(incident, now)], width, INDENT);
+  const lines = wrapped.slice(0, MAX_SUMMARY_LINES);
+  const phases = incident.phases.filter(({ kind }) => kind !== "other");
+  if (!withPhases || phases.length < 2) return lines;
+  const steps = phases.map(({ kind, start, end = now }) => `${kind.replace("-", " ")} ${formatElapsed(end - start)}`);
+  return [...lines, [span(" ".repeat(INDENT)), span(steps.join(" › "), "quiet")]];
+}
+
+/** No-break spaces keep the outcome on one line. */
+function outcomeSpan({ outcome, durationMs, time }: Incident, now: number) {
+  const elapsed = outcome === "ongoing" ? ` for ${formatElapsed(now - time)}` : "";
+  const took = durationMs !== undefined && outcome === "recovered" ? ` in ${formatElapsed(durationMs)}` : "";
+  return span(`${outcome}${elapsed}${took}`.replaceAll(" ", "\u00a0"), OUTCOME_STYLES[outcome]);
+}
+
+/** Draws each phase as a bar on a common time axis, followed by the journal entries. */
+export function timelineLines(incident: Incident, width: number, now: number): Line[] {
+  const { time, phases, events, omittedEvents } = incident;
+  const total = Math.max(1, ...phases.map(({ end = now }) => end - time));
+  const labelWidth = Math.min(Math.floor(width / 2), Math.max(0, ...phases.map(({ label }) => label.length)));
+  const scale = Math.max(1, width - labelWidth - 24) / total;
+  const bars = phases.map(({ label, start, end = now, state }) => [
+    ...fit([span(label)], labelWidth),
+    span(`${formatElapsed(end - start).padStart(9)}  `),
+    span(" ".repeat(Math.max(0, Math.round((start - time) * scale)))),
+    span("━".repeat(Math.max(1, Math.round((end - start) * scale))), PHASE_STYLES[state]),
+    span(state === "done" ? "" : ` ${state}`, PHASE_STYLES[state]),
+  ]);
+  return [
+    [span(incident.summary, "heading")],
+    [span(`${formatDate(time)}, `), outcomeSpan(incident, now)],
+    [],
+    ...bars,
+    [],
+    ...events.flatMap((event) => wrap([span(`${formatTime(event.time)}  `, "quiet"), span(event.text)], width, 10)),
+    ...(omittedEvents > 0 ? [[span(`${omittedEvents} more entries: crm history log`, "quiet")]] : []),
+  ];
+}

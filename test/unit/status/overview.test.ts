@@ -1,0 +1,79 @@
+/** The overview's verdict and its prediction of a node's loss. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Configuration } from "../../../src/core/cib/configuration.js";
+import { INFINITY } from "../../../src/core/model/score.js";
+import { buildStatusModel } from "../../../src/status/model.js";
+import { buildOverview } from "../../../src/status/overview.js";
+import {
+  API,
+  CONFIGURATION,
+  clusterState,
+  FAILING_CLUSTER,
+  FENCE,
+  HAPROXY,
+  member,
+  NOW,
+  running,
+  type StateOverrides,
+  stopped,
+  VIP,
+} from "./cluster-states.js";
+
+function overview(overrides: StateOverrides = {}) {
+  return buildOverview(buildStatusModel(clusterState(overrides), NOW));
+}
+
+test("a healthy cluster names the address, its node and the standby", () => {
+  const vip = { ...VIP, params: { ip: "198.18.0.100" } };
+  const { verdict, resources } = overview({
+    configuration: { ...CONFIGURATION, resources: [FENCE, vip] },
+    nodes: { lb1: member(running(FENCE, VIP)), lb2: member(stopped(FENCE, VIP)), lb3: member(stopped(FENCE, VIP)) },
+  });
+  assert.deepEqual([verdict.level, verdict.redundancy.survives], ["ok", true]);
+  assert.equal(verdict.service.text, "Up: 198.18.0.100 on lb1");
+  assert.match(resources[1]?.standby?.text ?? "", /^lb[23] ready$/);
+});
+
+const BANS: Configuration["constraints"] = ["lb2", "lb3"].map((node) => ({
+  kind: "location",
+  id: `ban-${node}`,
+  resource: "g-web",
+  node,
+  score: -INFINITY,
+}));
+const IDLE = stopped(FENCE, VIP, HAPROXY, API);
+const UNREADY = member(IDLE, { attributes: { "#readiness-vip": "unready 1 eth0 has no carrier" } });
+const STANDBY = { attributes: { standby: "on" } };
+
+const OBSTACLES: readonly (readonly [StateOverrides, RegExp])[] = [
+  [{ nodes: { lb3: { ...member([]), state: "left" } } }, /losing lb1 or lb2: quorum would be lost$/],
+  [
+    { configuration: { ...CONFIGURATION, constraints: BANS } },
+    /^vip, haproxy would .* lb1: constraints allow no other/,
+  ],
+  [{ nodes: { lb2: UNREADY, lb3: UNREADY } }, /lb1: lb2 is not ready: eth0 has no carrier$/],
+  [{ nodes: { lb2: member(IDLE, STANDBY), lb3: member(IDLE, STANDBY) } }, /lb1: no other node is available$/],
+  [{ configuration: { ...CONFIGURATION, resources: CONFIGURATION.resources.slice(1) } }, /lb1 cannot be fenced$/],
+  [{ configuration: { ...CONFIGURATION, properties: { "maintenance-mode": "true" } } }, /it is not managed$/],
+];
+
+for (const [overrides, reason] of OBSTACLES) {
+  test(`the verdict says why a node's loss would stop the service: ${reason}`, () => {
+    const { verdict, resources } = overview(overrides);
+    assert.match(verdict.redundancy.text, reason);
+    assert.notEqual(verdict.level, "ok");
+    assert.equal(resources.find(({ id }) => id === "vip")?.standby?.ready, false);
+  });
+}
+
+test("a failed resource degrades the service, and its row has the exit reason", () => {
+  const { verdict, resources } = buildOverview(buildStatusModel(FAILING_CLUSTER, NOW));
+  assert.deepEqual([verdict.level, verdict.service.state], ["critical", "degraded"]);
+  assert.equal(resources.find(({ id }) => id === "haproxy")?.lastFailure?.text, "monitor on lb1: gone");
+});
+
+test("a partition without quorum does not claim to know whether the service is up", () => {
+  const { verdict } = overview({ nodes: { lb1: member(IDLE) }, state: { quorate: false } });
+  assert.equal(verdict.service.state, "unknown");
+});
