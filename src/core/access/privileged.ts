@@ -1,10 +1,17 @@
 /** Detects privileged settings, whose effect reaches beyond the object that holds them. They require `write cib`. */
+
 import { type AttributeSet, allResources, type Configuration, type Values } from "../cib/configuration.js";
+import { FILE_REPORT_ATTRIBUTE, INSTALL_ATTRIBUTE } from "../cib/file-status.js";
 import { TRACE_DIRECTORY } from "../cib/options/tracing.js";
 import { isAclEnabled } from "./rules.js";
 
-/** Node attributes that fence or shut down their node. */
-export const PRIVILEGED_ATTRIBUTES: readonly string[] = ["terminate", "shutdown"];
+/** Node attributes that fence or shut down their node, or steer a rollout of managed files. */
+export const PRIVILEGED_ATTRIBUTES: readonly string[] = [
+  "terminate",
+  "shutdown",
+  FILE_REPORT_ATTRIBUTE,
+  INSTALL_ATTRIBUTE,
+];
 
 /** Describes the first privileged setting that `after` adds, as in "set trace-directory of db to /tmp". */
 export function privilegedChange(before: Configuration, after: Configuration): string | undefined {

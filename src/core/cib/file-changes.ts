@@ -60,8 +60,10 @@ function buildCandidate(
   if (!isNormalPath(path))
     return invalid(`${quoteInput(path)} must be an absolute path of at most 255 characters, without "." or ".."`);
   const current = findFile(files.current, path);
-  const settings = update.settings ? checkSettings(configuration, path, update.settings) : current;
-  if (!settings) return notManaged(path);
+  const requested = update.settings ?? current;
+  if (!requested) return notManaged(path);
+  // Stored settings too: after a resource was renamed, the rollout would succeed without reloading it.
+  const settings = checkSettings(configuration, path, requested);
   if ("code" in settings) return settings;
   if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
   const data = update.data ?? (update.previous ? findFile(files.previous, path) : current);
@@ -91,7 +93,11 @@ function checkSettings(configuration: Configuration, path: string, settings: Fil
   const resources = new Set<ResourceId>();
   for (const id of new Set(settings.resources)) {
     const primitive = findReloadTarget(configuration, id);
-    if (typeof primitive !== "string") return primitive;
+    if (typeof primitive !== "string")
+      return {
+        ...primitive,
+        message: `${path}: ${primitive.message}; register the file for the resource that uses it`,
+      };
     resources.add(primitive);
   }
   return { ...settings, resources: [...resources] };

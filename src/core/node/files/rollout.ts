@@ -23,7 +23,10 @@ import { setFilesDcState } from "./writer.js";
 
 /** For the validation, and for the installation on each node. */
 const STEP_TIMEOUT_MS: Millis = 180_000;
-/** How long the commit waits for a transition, which may yet start a resource with the new files and fail. */
+/**
+ * How long a step waits for the cluster to become idle. Resources that are about to start should do so with proven
+ * files, and one that starts with the new files may yet fail.
+ */
 const SETTLE_TIMEOUT_MS: Millis = 60_000;
 /** The time that a new DC gives the members' journals to arrive. */
 const JOURNAL_SYNC_MS: Millis = 2000;
@@ -86,14 +89,13 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
     if (measureWait(context, id, step) < STEP_TIMEOUT_MS) return undefined;
     return fail(context, id, ["timeout", ...nodes], `${step} did not finish in ${STEP_TIMEOUT_MS / 1000} s`);
   }
-  const remaining = memberNames(context.dc.view).filter((node) => !done.includes(node));
-  if (remaining.length > 0) {
-    const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
-    if (next) instructNode(context, rollout, next.node);
+  if (measureWait(context, id, `settling after ${done.length}`) < SETTLE_TIMEOUT_MS && !isSettled(context))
     return undefined;
-  }
-  const isOverdue = measureWait(context, id, "settling") >= SETTLE_TIMEOUT_MS;
-  return isOverdue || isSettled(context) ? { outcome: "committed", reason: "" } : undefined;
+  const remaining = memberNames(context.dc.view).filter((node) => !done.includes(node));
+  if (remaining.length === 0) return { outcome: "committed", reason: "" };
+  const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
+  if (next) instructNode(context, rollout, next.node);
+  return undefined;
 }
 
 function isSettled({ dc, state }: StepContext): boolean {

@@ -7,6 +7,7 @@
  * Never: a check stops or moves a healthy instance.
  */
 
+import type { Values } from "../../cib/configuration.js";
 import {
   outdatedAttribute,
   parseReadiness,
@@ -21,7 +22,7 @@ import type { NodeSettings } from "../resolve/settings.js";
 import type { Relation } from "../solve/problem.js";
 import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
-import { ban, termsOn } from "./preference.js";
+import { ban, type Preference, termsOn } from "./preference.js";
 import type { Source, Term } from "./source.js";
 
 /** Outweighs even infinite preferences, including those of the other members of a group. */
@@ -43,6 +44,7 @@ export function withReadiness(
     for (const { index: node, attributes } of nodes) {
       const reason = outdated.get(node)?.get(observed.index);
       if (reason !== undefined) preferences.push(ban({ kind: "not-ready", reason }, (each) => each === node));
+      preferences.push(...outdatedPromotionBan(observed, node, attributes));
       const problem = readinessProblem(attributes, observed.resource.id);
       if (!preventsStart(problem) || isHealthyOn(observed, node)) continue;
       const source: Source = { kind: "not-ready", reason: problem.reason };
@@ -74,6 +76,12 @@ function tiedToOutdated(
     }
   }
   return reasons;
+}
+
+function outdatedPromotionBan({ resource, active }: ObservedInstance, node: number, attributes: Values): Preference[] {
+  const problem = parseReadiness(attributes[outdatedAttribute(resource.id)]);
+  if (!problem || !active.some((each) => each.node === node && each.role === "Unpromoted")) return [];
+  return [{ ...ban({ kind: "not-ready", reason: problem.reason }, (each) => each === node), promotion: true }];
 }
 
 function isHealthyOn({ active }: ObservedInstance, node: number): boolean {
