@@ -3,7 +3,7 @@
  * definitions in the code. Reading those is much faster than running every program.
  */
 import { readFileSync } from "node:fs";
-import { escapeRoff, literalLines, markdownToRoff } from "./roff.js";
+import { escapeRoff, helpBlock, literalLines, markdownToRoff } from "./roff.js";
 
 export interface ManPage {
   readonly name: string;
@@ -51,16 +51,6 @@ function programPage(name: string, help: string): ManPage {
     ...[description, ...blocks].map(helpBlock),
   ];
   return manPage(name, 8, summary, body.join("\n"));
-}
-
-function helpBlock(block: string): string {
-  const [, heading, list] = /^(\S.*):\n(.*(?:\n.*)*)/.exec(block) ?? [];
-  if (heading === undefined || list === undefined) return `.PP\n${escapeRoff(block)}`;
-  const items = list.split(/\n(?= {2}\S)/).map((item) => {
-    const [term = "", ...text] = item.trim().split(/\s{2,}/);
-    return `.TP\n\\fB${escapeRoff(term)}\\fR\n\\&${escapeRoff(text.join(" "))}`;
-  });
-  return [".SH", escapeRoff(heading.toUpperCase()), ...items].join("\n");
 }
 
 function manPage(name: string, section: number, summary: string, body: string): ManPage {

@@ -27,6 +27,17 @@ export function literalLines(text: string): string {
   return lines.map((line) => (line === "" ? ".sp" : `${escapeRoff(line)}\n.br`)).join("\n");
 }
 
+/** Converts one paragraph of `--help` output. A list under a heading becomes a section. */
+export function helpBlock(block: string): string {
+  const [, heading, list] = /^(\S.*):\n(.*(?:\n.*)*)/.exec(block) ?? [];
+  if (heading === undefined || list === undefined) return `.PP\n${escapeRoff(block)}`;
+  const items = list.split(/\n(?= {2}\S)/).map((item) => {
+    const [term = "", ...text] = item.trim().split(/\s{2,}/);
+    return `.TP\n\\fB${escapeRoff(term)}\\fR\n\\&${escapeRoff(text.join(" "))}`;
+  });
+  return [".SH", escapeRoff(heading.toUpperCase()), ...items].join("\n");
+}
+
 /** Omits the title. Headings of level 2 become sections, and deeper ones subsections. */
 export function markdownToRoff(markdown: string): string {
   const tokens = new MarkdownIt().parse(markdown.replace(/^<!--.*-->$/gm, "").replace(/^# .*/m, ""), {});
@@ -35,7 +46,7 @@ export function markdownToRoff(markdown: string): string {
   let column = 0;
   for (const [index, token] of tokens.entries()) {
     const parent = tokens[index - 1];
-    if (token.type === "fence") lines.push(".PP", ".RS 4", literalLines(token.content), ".RE");
+    if (token.type === "fence") lines.push(...codeBlock(token.content));
     if (token.type === "table_open") headers = [];
     if (token.type === "tr_open") column = 0;
     if (token.type !== "inline") continue;
@@ -46,6 +57,11 @@ export function markdownToRoff(markdown: string): string {
     else lines.push(tokens[index - 2]?.type === "list_item_open" ? ".IP \\(bu 2" : ".PP", text);
   }
   return lines.join("\n");
+}
+
+function codeBlock(text: string): string[] {
+  if (text.startsWith("Usage: ")) return text.trim().split("\n\n").map(helpBlock);
+  return [".PP", ".RS 4", literalLines(text), ".RE"];
 }
 
 function tableCell(text: string, column: number, headers: readonly string[]): string[] {

@@ -10,8 +10,7 @@ home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate units=$root/usr/lib/s
 mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,etc/corosync/uidgid.d,usr/sbin,usr/lib/pacemaker,var/lib/quorate}
 
 copy_programs() {
-  cp -a --parents package.json bin dist/bundles resource-agents alert-agents "$home"
-  [ ! -d dist/dashboard ] || cp -a --parents dist/dashboard "$home"
+  cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents "$home"
   # Installed files do not change, so commands can skip the check for a stale bundle.
   sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
   rm "$home"/resource-agents/fence_lab

@@ -16,6 +16,7 @@ export async function crmPage(): Promise<string[]> {
     "`crm` configures and controls the cluster. `crm help LEVEL COMMAND` shows the same information as this page.",
     "See also [exit codes](exit-codes.md) and [the shell](../how-to/change-configuration.md#use-the-shell).",
     codeBlock("text", globalHelp()),
+    "## Levels",
     table(
       ["Level", "Purpose"],
       levels.map(([level, { description }]) => [headingLink(`crm ${level}`), prose(description)]),

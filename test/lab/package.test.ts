@@ -6,6 +6,7 @@ import { debianImage, makePackage, whyPackageUnavailable } from "../../lab/commo
 import { insideLab } from "../../lab/namespaces/isolation.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
+import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
 /** A mock systemctl that logs its arguments, reports every unit as active, and can start the daemon. */
@@ -64,6 +65,8 @@ const RPM: PackageManager = {
 
 const skip = whyPackageUnavailable();
 if (!insideLab() && !skip) process.env.MINIMAL_DEBIAN = debianImage("minimal");
+// The minimal system does not have the host's files.
+delete process.env.NODE_EXTRA_CA_CERTS;
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
@@ -112,6 +115,7 @@ async function testLifecycle(machine: Machine, manager: PackageManager): Promise
   await sh("crm --wait configure primitive site ocf:quorate:Dummy");
   assert.match(await sh("crm_resource --locate --resource site"), new RegExp(machine.name));
   await testCompletion(machine);
+  await testWebServer(machine);
 
   await sh(
     "mkdir -p /run/systemd/system; cat >/usr/local/bin/systemctl; chmod 755 /usr/local/bin/systemctl",
@@ -134,6 +138,17 @@ async function testLifecycle(machine: Machine, manager: PackageManager): Promise
     (await sh(LIST_FILES)).split("\n").filter((file) => !originalFiles.has(file)),
     [],
   );
+}
+
+async function testWebServer(machine: Machine): Promise<void> {
+  const server = machine.spawn(["quorate-web", "--listen", "127.0.0.1:9700"], "ignore");
+  const get = async (path: string) => {
+    const script = `fetch("http://127.0.0.1:9700${path}").then((response) => response.text()).then(console.log)`;
+    return (await machine.run(["/usr/lib/quorate/bin/node", "-e", script])).stdout;
+  };
+  await eventually("the overview is served", async () => (await get("/api/v1/overview")).includes('"site"'));
+  assert.match(await get("/"), /<script/);
+  server.kill();
 }
 
 async function testCompletion(machine: Machine): Promise<void> {

@@ -20,6 +20,12 @@ const DEFAULTS = {
   script: new URL("../../../../bin/tool.js", import.meta.url),
 };
 
+/**
+ * The default of Node.js 20. With the larger one of Node.js 24, a single garbage collection can overshoot the heap limit
+ * so far that the whole process aborts instead of the thread.
+ */
+const YOUNG_GENERATION_MIB = 48;
+
 export class SchedulerWorker {
   private readonly settings: typeof DEFAULTS;
   private worker: Worker | undefined;
@@ -77,7 +83,7 @@ export class SchedulerWorker {
     const { script, heapMiB } = this.settings;
     const worker = new Worker(script, {
       argv: ["scheduler-thread"],
-      resourceLimits: { maxOldGenerationSizeMb: heapMiB },
+      resourceLimits: { maxOldGenerationSizeMb: heapMiB, maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     const onFailure = (error: Error) => this.worker === worker && this.abort(error);
     worker.on("message", (reply: Reply) => this.worker === worker && this.finish(reply));

@@ -138,7 +138,9 @@ test("the next incarnation is greater than a persisted one", async (context) => 
   const { store } = await open(directory, 5);
   assert.equal(await store.persist({ kind: "incarnation", incarnation: WALL }), undefined);
   await store.close();
-  assert.ok((await open(directory, 9)).store.incarnation > WALL);
+  const { store: next } = await open(directory, 9);
+  await next.close();
+  assert.ok(next.incarnation > WALL);
 });
 
 test("a failed write returns an error, and later writes succeed", async (context) => {
