@@ -38,10 +38,10 @@ function onlineAttributes(name: NodeName, model: StatusModel) {
 }
 
 /** HAProxy's administrative states. `maint` is what `crm backend disable` sets. */
-export type ServerState = "ready" | "drain" | "maint";
+type ServerState = "ready" | "drain" | "maint";
 
 /** A server as one HAProxy instance sees it. */
-export interface ServerReport {
+interface ServerReport {
   readonly node: NodeName;
   readonly state: ServerState;
   /** `unchecked` if the server has no health check, or is in maintenance. */
