@@ -36,7 +36,12 @@ async function takePictures(directory: string): Promise<void> {
 
   await terminal.waitFor(/lb3 +\S+ +● online.*lb3 joined.*recovered/s);
   terminal.resize(120, 32);
-  await save("recovered", "crm_mon: after the failover", /AGENT.*Started 3\/3.*lb3 joined; proxy started/s, 120);
+  await save(
+    "recovered",
+    "crm_mon: after the failover",
+    /^(?!.*(Now|ongoing)).*AGENT.*proxy on lb1 lb2 lb3.*lb3 joined/s,
+    120,
+  );
   terminal.resize(80, 24);
   terminal.press("/", "lost", "Enter", "Enter");
   await save("incident", "crm_mon: the timeline of a failover", /INCIDENT .*━/s);

@@ -37,7 +37,9 @@ export function lastPageTop(page: Page, model: LiveModel, now: number): number {
 
 /** Stale data must not look healthy, with or without colour. */
 function markStale({ spans }: Row): Row {
-  return { spans: spans.map(({ text }) => span(text.replace(/^● /, "? "), "quiet")) };
+  return {
+    spans: spans.map(({ text, style }) => span(text.replace(/^● /, "? "), style === "columns" ? style : "quiet")),
+  };
 }
 
 function pageRows(page: Page, model: LiveModel, height: number, now: number): Row[] {
@@ -85,7 +87,7 @@ function keyBar(model: LiveModel): Line {
 
 function keyHints({ page }: LiveModel, isFiltered: boolean): Hint[] {
   if (page?.kind === "status") return [["v", "tables"]];
-  if (page) return [["Esc", "back"], ...(page.kind === "details" ? [["a", "actions"] as const] : [])];
+  if (page) return [["Esc", "back"], ...(/^(node|resource|server) /.test(page.id) ? [["a", "actions"] as const] : [])];
   return [
     ...(isFiltered ? [["Esc", "clear"] as const] : []),
     ["Enter", "details"],

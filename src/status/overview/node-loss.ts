@@ -20,7 +20,7 @@ export type Takeover = { readonly nodes: readonly NodeName[] } | { readonly reas
 export type NodeLosses = ReadonlyMap<NodeName, ReadonlyMap<ResourceId, Takeover>>;
 
 /** Date rules and failure timeouts change the result although the state is the same. */
-const MAX_AGE_MS = 10_000;
+const MAX_AGE_MS = 60_000;
 const cache = new WeakMap<ClusterState, { readonly time: number; readonly losses: NodeLosses }>();
 
 export function simulateNodeLosses(model: StatusModel): NodeLosses {

@@ -168,7 +168,7 @@ test("Enter runs crm explain for a resource and shows details for a node", () =>
 test("routine incidents do not push a node loss off the screen; J hides them all", () => {
   const joins = Array.from({ length: 30 }, (_, index) => viewEntry(index + 2, { joined: [`n${index}`] }));
   const model = applyJournal(liveModel(), [viewEntry(1, { lost: ["lb3"] }), ...joins]);
-  assert.match(screenText(model), /INCIDENTS\n.* n29 joined[^]*✗ lb3 lost/);
+  assert.match(screenText(model), /INCIDENTS\n.* n29 joined[\s\S]*✗ lb3 lost/);
   assert.match(screenText(press(model, "S-tab", ...Array(15).fill("down"))), /^›.* n14 joined/m);
   assert.doesNotMatch(screenText(press(model, "J")), /INCIDENTS/);
 });
