@@ -29,7 +29,7 @@ export interface LoadSettings {
   readonly keepAlive: number;
   /** The time after which a request counts as failed; default 2000. */
   readonly timeoutMs?: Millis;
-  /** Uses HTTPS, without verifying the certificate. */
+  /** Uses HTTPS, without verifying the certificate. Requests then wait for one of the keep-alive connections. */
   readonly tls?: boolean;
 }
 

@@ -101,8 +101,13 @@ function sendDueRequests(): void {
   if (stopped) return;
   const now = monotonicMs();
   result.lateMs = Math.max(result.lateMs, now - startMs - scheduledCount * periodMs);
-  for (; startMs + scheduledCount * periodMs <= now; scheduledCount++) takeConnection().sendRequest();
+  for (; startMs + scheduledCount * periodMs <= now && !isPoolBusy(); scheduledCount++) takeConnection().sendRequest();
   setTimeout(sendDueRequests, timerDelay(startMs + scheduledCount * periodMs - monotonicMs()));
+}
+
+/** A TLS handshake takes longer than the period, so a generator that opened more when behind would never catch up. */
+function isPoolBusy(): boolean {
+  return protocol === "tls" && keepAlive && openCount >= Number(connectionLimit) && idleConnections.length === 0;
 }
 
 /** Returns the longest-idle connection, or opens a new one. */

@@ -34,8 +34,10 @@ function followRollout(session: Session, id: string): Promise<ClusterState> {
   return waitUntilQuiet(session, (state) => {
     const step = describeRolloutStep(state, id);
     if (step === undefined) return undefined;
-    if (!reported.has(step)) session.info(step);
-    reported.add(step);
+    // Nodes validate and roll back in parallel, so only the first list of them is news.
+    const key = step.startsWith("installing") ? step : step.replace(/ on .*/, "");
+    if (!reported.has(key)) session.info(step);
+    reported.add(key);
     return `the rollout is still ${step}; for its outcome, run: crm file history`;
   });
 }
