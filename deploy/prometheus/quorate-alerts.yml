@@ -105,7 +105,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.path }} on {{ $labels.node }} is {{ $labels.state }}"
-          description: "Run `crm file status`."
+          description: "Run `crm file list`."
 
       - alert: QuorateCertificateExpiring
         expr: min by (job, path) (quorate_certificate_expiry_seconds) - time() < 14 * 86400
@@ -113,7 +113,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A certificate in {{ $labels.path }} expires in less than 14 days"
-          description: "Renew it, and distribute it with `crm file`."
+          description: "Renew it, and distribute it with `crm file push`."
 
       - alert: QuorateCertificateExpiryImminent
         expr: min by (job, path) (quorate_certificate_expiry_seconds) - time() < 2 * 86400
@@ -121,4 +121,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A certificate in {{ $labels.path }} has expired or will within 2 days"
-          description: "Renew it, and distribute it with `crm file`."
+          description: "Renew it, and distribute it with `crm file push`."

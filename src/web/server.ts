@@ -2,7 +2,7 @@
 import type { Server as TlsServer } from "node:tls";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import { Analyst } from "./analysis.js";
-import { isLoopback, limitConnections } from "./connections.js";
+import { isLoopback, limitConnections, limitPipelining } from "./connections.js";
 import { isAuthorized, readKeyPair, readToken, watchCredential } from "./credentials.js";
 import { addDashboard } from "./dashboard-files.js";
 import { Feed, type FeedOptions } from "./feed.js";
@@ -14,6 +14,8 @@ import { Streams } from "./stream.js";
 /** For the TLS handshake, and again for receiving a request. */
 const REQUEST_TIMEOUT_MS = 10_000;
 const IDLE_TIMEOUT_MS = 30_000;
+/** When the accept queue overflows, a health check has to wait for seconds until its SYN is retransmitted. */
+const BACKLOG = 4096;
 const METHODS = ["GET", "HEAD", "OPTIONS"];
 
 const HEADERS = {
@@ -40,6 +42,7 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
   const { host, port, version, log } = options;
   const app = createApp(options);
   const closeConnections = limitConnections(app.server);
+  limitPipelining(app.server);
   guardRequests(app, options, closeConnections);
   const feed = new Feed(options);
   // Overviews have a thread of their own, so that simulations cannot hold up the dashboard.
@@ -57,7 +60,7 @@ export async function startServer(options: ServerOptions): Promise<() => void> {
     if (statusCode === 429) reply.header("retry-after", "1");
     reply.code(statusCode).send({ error: statusCode === 500 ? "internal error; see the log" : error.message });
   });
-  await app.listen({ host, port });
+  await app.listen({ host, port, backlog: BACKLOG });
   void feed.run();
   return () => {
     app.server.close();
@@ -74,8 +77,6 @@ function createApp({ tls, log }: ServerOptions): FastifyInstance {
     requestTimeout: REQUEST_TIMEOUT_MS,
     connectionTimeout: IDLE_TIMEOUT_MS,
     keepAliveTimeout: IDLE_TIMEOUT_MS,
-    // Also bounds the requests that one connection can pipeline.
-    maxRequestsPerSocket: 100,
     exposeHeadRoutes: true,
     routerOptions: { maxParamLength: 256, ignoreTrailingSlash: true },
   };

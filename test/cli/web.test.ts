@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
@@ -154,6 +155,19 @@ test("values that the daemon shows to root are not served, and exit reasons only
     assert.doesNotMatch(text, /LEAK/);
     assert.equal(text.includes("cannot log in"), args.length > 0);
   }
+});
+
+test("a client that pipelines many requests is disconnected", async (context) => {
+  const { port, get } = await serve(context);
+  const socket = connect(port, "127.0.0.1").on("error", () => undefined);
+  let received = "";
+  socket.on("data", (chunk) => {
+    received += chunk;
+  });
+  socket.write("GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(100));
+  await new Promise((resolve) => socket.once("close", resolve));
+  assert.ok(received.split("200 OK").length < 50);
+  assert.equal((await get("/health")).status, 200);
 });
 
 test("invalid options are usage errors", () => {
