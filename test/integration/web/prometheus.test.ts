@@ -29,8 +29,8 @@ function scrape(state: ClusterState | undefined): Promise<string> {
   return renderMetrics(state && buildStatusModel(projectState(state, PUBLIC_PROJECTION), NOW));
 }
 
-/** A healthy cluster with a managed certificate, and extra attributes on lb2. promtool's clock starts at 0. */
-function site(attributes = {}, expires = 90 * DAY_MS, overrides: Partial<ClusterState> = {}): ClusterState {
+/** A healthy cluster with a managed certificate, and extra attributes on lb2. */
+function site(attributes = {}, validMs = 90 * DAY_MS, overrides: Partial<ClusterState> = {}): ClusterState {
   const { revision, status, ...state } = clusterState({ state: overrides });
   const settings = { owner: "root", group: "root", mode: 0o600, secret: true, resources: ["haproxy"] };
   const file = {
@@ -51,7 +51,7 @@ function site(attributes = {}, expires = 90 * DAY_MS, overrides: Partial<Cluster
   ]);
   return {
     ...state,
-    revision: { ...revision, files: { ...NO_FILES, current: [{ ...file, expires }] } },
+    revision: { ...revision, files: { ...NO_FILES, current: [{ ...file, expires: NOW + validMs }] } },
     status: { ...status, nodes: Object.fromEntries(nodes) },
   };
 }
@@ -84,7 +84,8 @@ function ruleTest(metrics: string, alerts: string, minutes = 45) {
     input_series: ["lb1", "lb2"].flatMap((instance) =>
       samples.map(([, name, labels = "", value]) => ({
         series: `${name}{job="web",instance="${instance}",${labels}}`,
-        values: `${value}+0x${minutes}`,
+        // promtool's clock starts at 0.
+        values: `${Number(value) - (name?.endsWith("_expiry_seconds") ? NOW / 1000 : 0)}+0x${minutes}`,
       })),
     ),
     promql_expr_test: [
