@@ -135,7 +135,10 @@ export function unregisterFiles(files: ManagedFiles, paths: readonly string[]): 
 }
 
 export function notManaged(path: string): Refusal {
-  return { code: "no-such-object", message: `${quoteInput(path)} is not a managed file: see \`crm file help\`` };
+  return {
+    code: "no-such-object",
+    message: `${quoteInput(path)} is not a managed file: root can register it with \`crm file add\``,
+  };
 }
 
 function rolloutInProgress(files: readonly ManagedFile[]): Refusal {
