@@ -298,14 +298,16 @@ function isDurable(context: StepContext): boolean {
 
 /**
  * Puts a written revision into effect. A change of only the membership configuration does not abort the transition:
- * placement depends on quorum, not on the vote counts.
+ * placement depends on quorum, not on the vote counts. The exception is a witness that replaces two_node, because
+ * leased addresses can then start.
  */
 export function activateRevision(context: StepContext, revision: Revision): void {
-  const { configuration, secrets } = context.dc.revision;
+  const { configuration, secrets, layoutBefore } = context.dc.revision;
+  const enablesLeases = layoutBefore?.quorum.twoNode && revision.layout?.quorum.witness && !revision.layoutBefore;
   setConfigDcState(context, { writing: false });
   setCommittedRevision(context, revision);
   journalRevision(context, revision);
-  if (revision.configuration === configuration && revision.secrets === secrets) return;
+  if (revision.configuration === configuration && revision.secrets === secrets && !enablesLeases) return;
   driveFencer(context, { kind: "changed" });
   clearOperationBackoff(context);
   abortTransition(
