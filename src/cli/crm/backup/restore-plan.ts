@@ -150,7 +150,7 @@ function planMembership(
   const skip = (warning: string) => ({ edits: [], warnings: [warning] });
   if (witness && !target.quorum.witness) {
     return skip(
-      "the witness needs the key of this cluster, and failover may not work without it; to add it, run: " +
+      "the witness needs the key of this cluster, and leased addresses may not start or fail over without it; to add it, run: " +
         `crm cluster init qdevice --qnetd-hostname ${address} --qdevice-port ${port} ` +
         `--qdevice-algo ${witness.algorithm} --qdevice-tie-breaker ${set.witness_tie_breaker}`,
     );

@@ -132,7 +132,8 @@ function parseSavedConfig({ nodeConfig }: Backup): QuorateConfig {
 async function requireRestorable({ revision: { configuration, secrets, layout } }: Backup): Promise<void> {
   const issues = [
     ...validateConfiguration(configuration, { nodes: nodesById(layout) }),
-    ...(await findAgentIssues(configuration)),
+    // The old cluster may have been forced to accept parameters that their agent does not declare.
+    ...(await findAgentIssues(configuration)).filter(({ path }) => !path.includes("params")),
   ];
   const { missing } = referencedSecrets(configuration, secrets);
   const errors = [...issues.filter(isError).map(formatIssue), ...(missing ? [`the secret ${missing} is missing`] : [])];
