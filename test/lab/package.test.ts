@@ -9,9 +9,10 @@ import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** A mock systemctl that logs its arguments, reports every unit as active, and can start the daemon. */
+/** A mock systemctl that logs its arguments, reports every unit but the former exporter as active, and can start the daemon. */
 const SYSTEMCTL = `#!/bin/sh
 echo "$*" >>/run/systemctl.log
+[ "$3" != quorate-metrics.service ] || exit 3
 [ "$1" != start ] || setsid -f $(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/quorated.service) >/dev/null 2>&1
 `;
 /**
@@ -112,17 +113,15 @@ async function testLifecycle(machine: Machine, manager: PackageManager): Promise
   await sh("crm cluster start");
   const daemon = await runningDaemon(machine);
   assert.notEqual(daemon, "");
+  await sh("crm --force configure property stonith-enabled=false");
   await sh("crm --wait configure primitive site ocf:quorate:Dummy");
-  assert.match(await sh("crm_resource --locate --resource site"), new RegExp(machine.name));
+  assert.match(await sh("crm_resource --locate --resource site"), new RegExp(machine.name), await sh("crm status"));
   await testCompletion(machine);
   await testWebServer(machine);
 
-  await sh(
-    "mkdir -p /run/systemd/system; cat >/usr/local/bin/systemctl; chmod 755 /usr/local/bin/systemctl",
-    SYSTEMCTL,
-  );
-  await sh(`PATH=/usr/local/bin:$PATH ${manager.upgrade}`);
-  const calls = (await sh("cat /run/systemctl.log; rm -r /run/systemd /usr/local/bin/systemctl")).trim().split("\n");
+  await sh("mkdir -p /run/systemd/system; cat >/usr/sbin/systemctl; chmod 755 /usr/sbin/systemctl", SYSTEMCTL);
+  await sh(`PATH=/usr/sbin:$PATH ${manager.upgrade}`);
+  const calls = (await sh("cat /run/systemctl.log; rm -r /run/systemd /usr/sbin/systemctl")).trim().split("\n");
   assert.ok(calls.includes("start quorated.service"), calls.join("; "));
   assert.ok(!calls.some((line) => /kill|stop/.test(line)), calls.join("; "));
   assert.match(await sh("cat /run/quorate/quorated.log"), /exiting: announced restart/);
