@@ -10,7 +10,7 @@ import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
 import { buildStatusModel } from "../status/model.js";
-import { simulateNodeLosses } from "../status/overview/node-loss.js";
+import { keepsQuorum, simulateNodeLosses } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview.js";
 import { shellLine } from "../status/shell-line.js";
 import { formatChange } from "../status/text/journal-entries.js";
@@ -38,7 +38,7 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
   const unrecovered = takeovers.flatMap(([resource, takeover]) =>
     "reason" in takeover ? { resource, ...takeover } : [],
   );
-  return { ...simulateFailure(input, subject), unrecovered, actions: nodeActions(subject, model).map(toCommand) };
+  return { ...simulateFailure(input, subject, keepsQuorum(subject, state)), unrecovered, actions: nodeActions(subject, model).map(toCommand) };
 }
 
 function toCommand({ description, args }: Action) {
@@ -53,10 +53,10 @@ function explain(input: ScheduleInput, resource: string) {
   return { resource, command: `crm explain ${resource}`, paragraphs };
 }
 
-function simulateFailure(input: ScheduleInput, node: string) {
+function simulateFailure(input: ScheduleInput, node: string, quorate: boolean) {
   const editor = new StatusEditor(input);
   editor.setMembership(node, "lost");
-  const run = runScheduler(editor.result());
+  const run = runScheduler({ ...editor.result(), quorate });
   return {
     node,
     command: `crm simulate --fail ${node}`,

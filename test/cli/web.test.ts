@@ -170,6 +170,12 @@ test("a client that pipelines many requests is disconnected", async (context) =>
   assert.equal((await get("/health")).status, 200);
 });
 
+test("a simulated failure that costs the quorum stops the resources on other nodes", async (context) => {
+  const { get } = await serve(context, clusterState({ nodes: { lb3: { ...member([]), state: "left" } } }));
+  const { steps } = JSON.parse((await get("/api/v1/nodes/lb2/failure-simulation")).body);
+  assert.ok(steps.includes("stop vip on lb1"), steps.join());
+});
+
 test("invalid options are usage errors", () => {
   for (const [args, message] of [
     ["--listen lb1:http", /invalid listen address 'lb1:http': use \[ADDRESS:\]PORT/],

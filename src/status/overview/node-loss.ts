@@ -57,7 +57,7 @@ function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeo
   return new Map(affected.map((primitive) => [primitive.id, takeover(primitive)]));
 }
 
-function keepsQuorum(lost: NodeName, { status, layout: config, witness, quorate }: ClusterState): boolean {
+export function keepsQuorum(lost: NodeName, { status, layout: config, witness, quorate }: ClusterState): boolean {
   const members = Object.keys(status.nodes).filter((name) => name !== lost && status.nodes[name]?.state === "member");
   const witnessVotes = witness?.contact === "silent" ? 0 : maxWitnessVotes(config);
   return quorate && members.length > 0 && evaluateQuorum({ members, config, allSeen: true, witnessVotes }).quorate;

@@ -5,7 +5,8 @@ import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "
 import { shellLine } from "../../status/shell-line.js";
 import type { Explanation, FailureSimulation } from "../schemas.js";
 import { type Answer, useDocument } from "./api.js";
-import { capitalize, describeNodes, formatDuration, formatTime } from "./format.js";
+import { describeConsequences } from "./consequences.js";
+import { capitalize, describeNodes, formatTime } from "./format.js";
 import { NodeFacts } from "./nodes.js";
 import { type Selection, serverId } from "./selection.js";
 import { Command, Status } from "./widgets.js";
@@ -121,32 +122,20 @@ function NodeDetails({ node, version }: { node: NodeRow; version: string | undef
   );
 }
 
-function Consequences({ simulation: { outages, unrecovered, steps } }: { simulation: FailureSimulation }) {
-  // The scheduler assumes that fencing and starts succeed. `unrecovered` takes precedence over its estimates.
-  const estimates = unrecovered.length > 0 ? [] : outages;
+function Consequences({ simulation }: { simulation: FailureSimulation }) {
   return (
     <>
-      {unrecovered.length + outages.length === 0 && <Status tone="good" text="No service would be interrupted." />}
-      {unrecovered.map(({ resource, reason }) => (
-        <Status key={resource} tone="bad" text={`${resource} would not be recovered: ${reason}.`} />
+      {describeConsequences(simulation).map((label) => (
+        <Status key={label.text} {...label} />
       ))}
-      {estimates.map(({ resource, duration }) => (
-        <Status key={resource} {...describeOutage(resource, duration)} />
-      ))}
-      {steps.length > 0 && <h4>The cluster would try to</h4>}
-      <ul class="points">
-        {steps.map((step) => (
+      {simulation.steps.length > 0 && <h4>The cluster would try to</h4>}
+      <ul class="points steps">
+        {simulation.steps.map((step) => (
           <li key={step}>{step}</li>
         ))}
       </ul>
     </>
   );
-}
-
-function describeOutage(resource: string, duration: FailureSimulation["outages"][number]["duration"]): Label {
-  if (duration === "indefinite") return { tone: "bad", text: `${resource} would stay down.` };
-  const start = duration === "unknown" ? "its start" : `about ${formatDuration(duration)} to start`;
-  return { tone: "good", text: `${resource} would recover after detection, fencing or lease expiry, and ${start}.` };
 }
 
 function ServerDetails({ row: { resource, backend, server, state, weight = 1, reports } }: { row: ServerRow }) {

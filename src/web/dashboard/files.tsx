@@ -1,6 +1,6 @@
 /** The managed files, and the expiry of the certificates among them. */
 
-import { formatTime } from "./format.js";
+import { formatShortTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 
@@ -19,7 +19,7 @@ export function Files({ overview: { files }, select, isStale }: SectionProps) {
             </Cell>
             <Cell column="Certificate">{certificate && <Status {...certificate} />}</Cell>
             <Cell column="Version">{version}</Cell>
-            <Cell column="Changed">{formatTime(time)}</Cell>
+            <Cell column="Changed">{formatShortTime(time)}</Cell>
           </tr>
         ))}
       </Table>

@@ -3,6 +3,15 @@ import type { ResourceRow } from "../../status/overview/types.js";
 /** Times are absolute and in the browser's time zone. A relative time would be wrong if the clocks differ. */
 const TIME = new Intl.DateTimeFormat(undefined, { timeStyle: "medium", hourCycle: "h23" });
 const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
+const MINUTE = new Intl.DateTimeFormat(undefined, { timeStyle: "short", hourCycle: "h23" });
+const DAY = new Intl.DateTimeFormat(undefined, { month: "short", day: "numeric" });
+
+/** For tables: the time today, the day and minute within this year, and otherwise the date. */
+export function formatShortTime(time: number): string {
+  const [date, now] = [new Date(time), new Date()];
+  if (date.toDateString() === now.toDateString()) return TIME.format(time);
+  return date.getFullYear() === now.getFullYear() ? `${DAY.format(time)} ${MINUTE.format(time)}` : DATE.format(time);
+}
 
 /** Includes the date unless it is today. */
 export function formatTime(time: number): string {

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { Incident, IncidentPhase } from "../../status/incidents/incident.js";
 import type { Tone } from "../../status/overview/types.js";
-import { capitalize, formatDuration, formatTime } from "./format.js";
+import { capitalize, formatDuration, formatShortTime } from "./format.js";
 import { Icon, Section } from "./widgets.js";
 
 export function Incidents({ incidents, isStale }: { incidents: readonly Incident[]; isStale: boolean }) {
@@ -46,7 +46,7 @@ function Item({
       <button type="button" class="incident" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         <Icon tone={toneOf(incident)} />
         <span class="title">{title}</span>
-        <time dateTime={new Date(time).toISOString()}>{formatTime(time)}</time>
+        <time dateTime={new Date(time).toISOString()}>{formatShortTime(time)}</time>
         <span class="result">{[describeOutcome(incident), result].filter(Boolean).join(" · ")}</span>
       </button>
       {isOpen && (

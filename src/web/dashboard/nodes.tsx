@@ -1,6 +1,6 @@
 /** The nodes, and the links to them. */
 import type { NodeRow, Overview } from "../../status/overview/types.js";
-import { formatTime } from "./format.js";
+import { formatShortTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, Section, Status, Table } from "./widgets.js";
 
@@ -68,7 +68,7 @@ export function Links({ overview: { links }, isStale }: { overview: Overview; is
               <Status tone={up ? "good" : "bad"} text={up ? "up" : "down"} />
             </Cell>
             <Cell column="Address">{address}</Cell>
-            <Cell column="Since">{since > 0 && formatTime(since)}</Cell>
+            <Cell column="Since">{since > 0 && formatShortTime(since)}</Cell>
           </tr>
         ))}
       </Table>

@@ -1,7 +1,7 @@
 /** The resource table and its filter. */
 import { useState } from "preact/hooks";
 import type { ResourceRow } from "../../status/overview/types.js";
-import { describeNodes, formatTime } from "./format.js";
+import { describeNodes, formatShortTime, formatTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 
@@ -66,7 +66,7 @@ function Row({ row, onSelect }: { row: ResourceRow; onSelect: () => void }) {
         </Cell>
         <Cell column="Node">{describeNodes(row) || undefined}</Cell>
         <Cell column="Address">{address}</Cell>
-        <Cell column="Since">{since !== undefined && formatTime(since)}</Cell>
+        <Cell column="Since">{since !== undefined && formatShortTime(since)}</Cell>
         <Cell column="Failures">
           {failures > 0 && <Status tone="warning" text={failures >= INFINITY ? "INFINITY" : String(failures)} />}
         </Cell>
