@@ -65,7 +65,10 @@ async function takePictures(demo: DemoEnvironment): Promise<void> {
   await cluster.crm("backend", "drain", "servers/web2");
   demo.killProxy(await demo.activeNode());
   await page.getByText(/Last failure at/).waitFor();
-  await page.getByText(/Recovered in .*proxy started/).first().waitFor();
+  await page
+    .getByText(/Recovered in .*proxy started/)
+    .first()
+    .waitFor();
   await capture(page, "failing", []);
   await page.setViewportSize(PHONE);
   await capture(page, "phone", []);

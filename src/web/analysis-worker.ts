@@ -38,7 +38,11 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
   const unrecovered = takeovers.flatMap(([resource, takeover]) =>
     "reason" in takeover ? { resource, ...takeover } : [],
   );
-  return { ...simulateFailure(input, subject, keepsQuorum(subject, state)), unrecovered, actions: nodeActions(subject, model).map(toCommand) };
+  return {
+    ...simulateFailure(input, subject, keepsQuorum(subject, state)),
+    unrecovered,
+    actions: nodeActions(subject, model).map(toCommand),
+  };
 }
 
 function toCommand({ description, args }: Action) {

@@ -203,7 +203,7 @@ function Question({ title, answer: { data, error }, children }: QuestionProps) {
       {!error && !data && <p class="muted">Asking the scheduler…</p>}
       {children}
       {data && <p>The same answer on the command line</p>}
-{data && <Command line={data.command} />}
+      {data && <Command line={data.command} />}
     </section>
   );
 }
