@@ -136,6 +136,8 @@ module.exports = {
     // TypeScript 7 has no JavaScript API for dependency-cruiser to parse with.
     parser: "swc",
     doNotFollow: { path: "node_modules|proto/generated" },
+    // dependency-cruiser cannot parse JSX with swc. The page's own tsconfig.json keeps Node.js modules out of it.
+    exclude: { path: "\\.tsx$" },
     enhancedResolveOptions: { exportsFields: ["exports"], conditionNames: ["import", "require", "node", "default"] },
   },
 };

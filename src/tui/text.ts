@@ -48,7 +48,7 @@ const UNSAFE = new RegExp(
 );
 
 /** Makes text from agents and peers inert. In the result, each UTF-16 code unit takes one column. */
-export function sanitize(text: string): string {
+function sanitize(text: string): string {
   return text.replaceAll("\t", " ").replace(UNSAFE, "?");
 }
 

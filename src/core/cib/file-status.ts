@@ -45,7 +45,7 @@ export function fileReport(attributes: Values | undefined): FileReport | undefin
   }
 }
 
-export function hasInstalled(report: FileReport | undefined, { path, rollout }: ManagedFile): boolean {
+function hasInstalled(report: FileReport | undefined, { path, rollout }: ManagedFile): boolean {
   return getOwn(report?.installed ?? {}, path) === rollout;
 }
 

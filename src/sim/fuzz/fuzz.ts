@@ -80,7 +80,7 @@ export function fuzz<State>(
 }
 
 /** Runs the plan in a new world, with good and bad rollouts beginning just before its faults. */
-export function fuzzRollouts<State>(options: FuzzOptions, core: NodeCore<State>, plan = fuzzPlan(options)): FuzzResult {
+function fuzzRollouts<State>(options: FuzzOptions, core: NodeCore<State>, plan = fuzzPlan(options)): FuzzResult {
   return runPlan(options, core, plan, true);
 }
 

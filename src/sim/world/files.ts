@@ -26,7 +26,7 @@ export function fileData(text: string): FileData {
   return { content: btoa(text), hash: md5(text).repeat(2) };
 }
 
-export function textOf({ content }: FileData): string {
+function textOf({ content }: FileData): string {
   return atob(content);
 }
 

@@ -14,7 +14,7 @@ import type { StatusModel } from "../model.js";
 import { takeoverProblems } from "../readiness.js";
 
 /** The nodes that would run a resource, or the reason why none would. */
-export type Takeover = { readonly nodes: readonly NodeName[] } | { readonly reason: string };
+type Takeover = { readonly nodes: readonly NodeName[] } | { readonly reason: string };
 
 /** By lost node, the outcome for each primitive that is active on it. Fence devices are left out. */
 export type NodeLosses = ReadonlyMap<NodeName, ReadonlyMap<ResourceId, Takeover>>;

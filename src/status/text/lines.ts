@@ -36,7 +36,7 @@ export function styled(text: string, style: Style): Span {
   return { text, style };
 }
 
-export const BLANK: Line = [];
+const BLANK: Line = [];
 
 export function plainText(content: Line): string {
   return content.map((span) => printable(span.text)).join("");

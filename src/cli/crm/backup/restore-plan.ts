@@ -94,7 +94,7 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
 }
 
 /** Overrides the properties in every set, so that no rule can select another value. */
-export function withProperties(configuration: Configuration, values: Values): Configuration {
+function withProperties(configuration: Configuration, values: Values): Configuration {
   const { properties, propertySets } = configuration;
   if (!propertySets?.length) return { ...configuration, properties: { ...properties, ...values } };
   const sets = propertySets.map((set) => ({ ...set, values: { ...set.values, ...values } }));

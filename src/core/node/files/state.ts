@@ -38,7 +38,7 @@ export interface LocalFiles {
   readonly sent: { readonly report: string; readonly view: ViewId } | undefined;
 }
 
-export type FileJob =
+type FileJob =
   | { readonly kind: "inspect"; readonly correlationId: number; readonly files: readonly ManagedFile[] }
   | { readonly kind: "validate"; readonly correlationId: number; readonly rollout: string }
   /** The three steps of an installation. */
