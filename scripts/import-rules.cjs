@@ -112,7 +112,9 @@ module.exports = {
       ),
     ]),
     forbid("protobuf-only-in-wire", { path: "^src/", pathNot: "^src/wire/" }, { path: "^proto/" }),
-    forbid("no-io", { path: "^src/(core|formats)/" }, { dependencyTypes: ["core"] }),
+    forbid("no-io", { path: "^src/core/" }, { dependencyTypes: ["core"] }),
+    // Hashes and the parsers of certificates and keys are pure functions.
+    forbid("no-io-in-formats", { path: "^src/formats/" }, { dependencyTypes: ["core"], pathNot: "^crypto$" }),
     ...layers("core-layers", "src/core", CORE),
     ...layers("node-layers", "src/core/node", NODE, [NODE_STATE]),
     forbid("node-state-composes-slices", { path: NODE_STATE }, { path: "^src/core/node/", pathNot: SUBSYSTEM_STATE }),
