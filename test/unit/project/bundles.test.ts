@@ -47,6 +47,7 @@ class Project {
     for (const path of ["bin", "scripts", "package.json"]) cpSync(join(root, path), this.at(path), { recursive: true });
     symlinkSync(join(root, "node_modules"), this.at("node_modules"));
     this.write("proto/generated/messages.js", wordModule("message"));
+    for (const file of ["main.tsx", "style.css", "index.html", "icon.svg"]) this.write(`src/web/dashboard/${file}`, "");
     for (const [file, text] of [...idleModules(), ...Object.entries(MODULES)]) this.write(`dist/src/${file}`, text);
   }
 
