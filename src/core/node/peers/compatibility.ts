@@ -7,11 +7,12 @@
  *
  * Never: a node stores, acknowledges or builds on a revision that it has decoded only in part.
  */
-import { BASE_FEATURE_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
+import { BASE_FEATURE_LEVEL, MANAGED_FILES_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
+import type { Request } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
@@ -23,6 +24,22 @@ export function findFeatureObstacle(context: StepContext, draft: object): string
   const olderMembers = membersBelowLevel(context, feature.level);
   if (olderMembers.length === 0) return undefined;
   return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${olderMembers.join(", ")} first`;
+}
+
+/** The kinds of request that were added after level 1, and the level from which a DC understands them. */
+const REQUEST_LEVELS: Readonly<Partial<Record<Request["kind"], number>>> = {
+  reload: MANAGED_FILES_LEVEL,
+  "roll-out-files": MANAGED_FILES_LEVEL,
+  "unregister-files": MANAGED_FILES_LEVEL,
+  "restore-backup": MANAGED_FILES_LEVEL,
+};
+
+/** Why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */
+export function findRequestObstacle(context: StepContext, dc: NodeName, { kind }: Request): string | undefined {
+  const required = REQUEST_LEVELS[kind] ?? BASE_FEATURE_LEVEL;
+  const level = context.state.peerInfo[dc]?.featureLevel;
+  if (level === undefined || level >= required) return undefined;
+  return `the DC does not support ${kind} (feature level ${required}): upgrade Quorate on ${dc} first`;
 }
 
 /** The DC's other members whose feature level is lower than `level`. */

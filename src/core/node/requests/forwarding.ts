@@ -4,6 +4,7 @@ import { actingView } from "../../membership/membership.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "../context/step-context.js";
+import { findRequestObstacle } from "../peers/compatibility.js";
 import { setRequestsState } from "./writer.js";
 
 export function forwardToDc(
@@ -14,6 +15,11 @@ export function forwardToDc(
   if (!view) {
     const message = "this node has not joined the cluster yet: try again when `crm status` shows a DC";
     context.reply(id, { kind: "refused", code: "not-connected", message });
+    return;
+  }
+  const obstacle = findRequestObstacle(context, view.id.node, request);
+  if (obstacle) {
+    context.reply(id, { kind: "refused", code: "invalid", message: obstacle });
     return;
   }
   setRequestsState(context, { forwardedRequests: [...context.state.forwardedRequests, id] });

@@ -106,6 +106,18 @@ it("an older DC refuses a request that it cannot decode completely", () => {
   assert.equal(attributesOn("b"), undefined);
 });
 
+it("a restore is not forwarded to a DC whose feature level is too low", () => {
+  const { world, run } = startCluster(withLowerFeatureLevel("a"));
+  const before = world.stateOf("b");
+  assert.equal(before?.dc, "a");
+  const { configuration, version } = before.revision;
+  assert.match(
+    run(() => world.request("b", "restore", { kind: "restore-backup", configuration, secrets: {}, comment: "" })),
+    /^restore: .*does not support restore-backup.*upgrade Quorate on a/m,
+  );
+  assert.deepEqual(world.stateOf("b")?.revision.version, version);
+});
+
 it("a revision requires the highest level among the features that it uses", () => {
   const features = [ZONES, { level: 3, name: "files", path: ["files"] }];
   const configuration = { nodes: { a: {}, b: { attributes: { zone: "" } } } };
