@@ -58,7 +58,9 @@ build_deb() {
   (cd "$root" && find usr -type f -exec md5sum {} + | sort -k 2) >"$root/DEBIAN/md5sums"
   sed -e "s/@VERSION@/$version/; s/@NODE@/$node_version/; s/@ARCHITECTURE@/$architecture/; s/@LIBRARIES@/$libraries/" \
     -e "s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f 1)/" deploy/debian/control >"$root/DEBIAN/control"
-  dpkg-deb --root-owner-group ${fast:+-Zgzip -z1} --build "$root" "$file" >/dev/null
+  dpkg-deb --root-owner-group ${fast:+-Zgzip -z1} --build "$root" "$work/package.deb" >/dev/null
+  # Compression is slow. An interrupted build must not leave a truncated package, or destroy the previous one.
+  mv "$work/package.deb" "$file"
   echo "$file"
 }
 
