@@ -24,7 +24,7 @@ const PAST_TENSE: Readonly<Record<string, string>> = {
 export function summarize(group: EntryGroup, phases: readonly IncidentPhase[], findEntry: FindEntry): Summary {
   const actions = finalActions(timedActions(group));
   const outcome = findOutcome(group, phases, actions);
-  const result = [...describeFencing(group, phases), ...describeActions(actions), ...describeEnd(group)];
+  const result = [...describeFencing(group, phases), ...describeFailedMonitor(group), ...describeActions(actions), ...describeEnd(group)];
   const restart = group.entries.find(({ event }) => event.kind === "awaited" && event.announced);
   if (restart?.event.kind === "awaited" && phases.every(({ kind }) => kind === "detection"))
     return { title: `${restart.event.peer} announced a restart of its daemon`, result: "", severity: "info", outcome };
@@ -59,6 +59,16 @@ function describeFailure(event: EventOf<"operation">): string {
   const { resource, node, outcome, rc, exitReason } = event;
   const reason = exitReason || (outcome === "timed-out" ? "timed out" : describeExitCode(rc));
   return `${resource} ${operationName(event)} failed on ${node} (${reason})`;
+}
+
+/** A resource may fail while the cluster handles something else. Monitors have no phase that would show it. */
+function describeFailedMonitor({ kind, entries }: EntryGroup): string[] {
+  if (kind === "resource-failure") return [];
+  return entries
+    .flatMap(({ event }) => (event.kind === "operation" && event.operation === "monitor" ? event : []))
+    .filter((event) => isFailedOperation(event))
+    .slice(0, 1)
+    .map(describeFailure);
 }
 
 /** The action that decides each resource's fate: its last one, except for the stop that ends a move or a failure. */

@@ -96,6 +96,16 @@ test("a resource failure includes its recovery", () => {
   ]);
 });
 
+test("a monitor that fails as part of another incident is named in its summary", () => {
+  const journal = journalAfter([FENCE, ...DB], ["kill-resource db on gamma", "run until=idle"]);
+  const start = journal.find(({ event }) => event.kind === "decided" && event.summary.length > 0);
+  assert.ok(start);
+  const adopted = journal.map((entry) => (entry.event.kind === "operation" ? { ...entry, cause: start.id } : entry));
+  const incidents = findIncidents(adopted);
+  assert.ok(incidents.every(({ kind }) => kind !== "resource-failure"));
+  assert.match(incidents.map(outline).join("\n"), /db monitor failed on gamma \(not running\)/);
+});
+
 test("a loss of quorum is unresolved until the minority has rejoined", () => {
   const configuration = ["primitive vip ocf:test:Dummy meta requires=lease", "location l vip 100: beta"];
   const steps = ["partition beta | alpha gamma", "run for=5s"];
