@@ -3,7 +3,7 @@
  * destroyed when the shell exits.
  *
  * In the shell, `on MACHINE COMMAND...` runs a command on a machine, and `power on|off|reboot|status NODE` controls the
- * power switch. `quorated`, `quorate-witness`, `crm` and `crm_mon` run this checkout.
+ * power switch. `quorated`, `quorate-witness`, `quorate-web`, `crm` and `crm_mon` run this checkout.
  *
  * With `--systemd`, the nodes boot Debian with systemd, install the package and form a cluster with a fence device.
  * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb.
@@ -113,7 +113,7 @@ function writeCommands(directory: string): void {
   const bin = join(directory, "bin");
   mkdirSync(bin);
   const scripts: Record<string, string> = { on: ON_SCRIPT, power: POWER_SCRIPT };
-  for (const program of ["quorated", "quorate-witness", "crm", "crm_mon"] as const) {
+  for (const program of ["quorated", "quorate-witness", "quorate-web", "crm", "crm_mon"] as const) {
     const line = programArgv(program).map((word) => `'${word}'`);
     scripts[program] = `#!/bin/sh\nexec ${line.join(" ")} "$@"\n`;
   }
