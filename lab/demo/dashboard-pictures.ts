@@ -69,7 +69,7 @@ async function takePictures(demo: DemoEnvironment): Promise<void> {
     .getByText(/Recovered in .*proxy started/)
     .first()
     .waitFor();
-  await capture(page, "failing", []);
+  await capture(page, "failing", ["light"]);
   await page.setViewportSize(PHONE);
   await capture(page, "phone", []);
   await page.setViewportSize(DESKTOP);
