@@ -1,6 +1,6 @@
 /** The dashboard in Chromium, through a real failover and the loss of its server and its daemon. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -15,6 +15,20 @@ import { shellLine } from "../../src/status/shell-line.js";
 import { inLab } from "./support/in-lab.js";
 
 const HTML = "<img src=x onerror=alert(1)>";
+const FAILING_AGENT = `#!/bin/sh
+case $1 in
+start) echo 'ocf-exit-reason:${HTML}' >&2; exit 1 ;;
+monitor) exit 7 ;;
+meta-data) echo '<resource-agent name="html"><parameters/><actions/></resource-agent>' ;;
+esac
+`;
+
+/** Installs ocf:test:html for the daemons and commands that start afterwards. */
+function installFailingAgent(ocfRoot: string): void {
+  process.env.OCF_ROOT = ocfRoot;
+  mkdirSync(join(ocfRoot, "resource.d/test"), { recursive: true });
+  writeFileSync(join(ocfRoot, "resource.d/test/html"), FAILING_AGENT, { mode: 0o755 });
+}
 
 function isFocused(page: Page, locator: Locator): Promise<boolean> {
   return locator.and(page.locator(":focus-visible")).isVisible();
@@ -60,6 +74,7 @@ function watchForProblems(page: Page): string[] {
 await inLab(import.meta.url, () => {
   test("the dashboard follows a failover", { skip: chromiumMissing() ?? haproxyMissing() }, async (context) => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-lab-test-"));
+    installFailingAgent(join(directory, "ocf"));
     const demo = await DemoEnvironment.build(directory);
     const { cluster } = demo;
     const lb1 = cluster.node("lb1");
@@ -109,9 +124,9 @@ await inLab(import.meta.url, () => {
         .waitFor();
       const active = await demo.activeNode();
       await verdict(`Up: ${demo.vip} on ${active}`);
-      const timeline = await page.getByRole("list", { name: "Timeline" }).first().innerText();
+      const timeline = await page.getByRole("list", { name: "Timeline" }).first().textContent();
       for (const phase of ["Detect loss of lb3", "Fence lb3", `Start .*vip on ${active}`])
-        assert.match(timeline, new RegExp(`${phase}\\s+[\\d.]+ m?s`));
+        assert.match(timeline ?? "", new RegExp(`${phase}\\s*[\\d.]+ m?s`));
       assert.ok(await isFocused(page, vip));
       await page.keyboard.press("Enter");
       await section("Why is it here?").getByText(`vip is running on ${active}`).waitFor();
@@ -119,7 +134,7 @@ await inLab(import.meta.url, () => {
     });
 
     await context.test("HTML in an exit reason is text, and the page fits a phone", async () => {
-      await cluster.crm("configure", "primitive", "bad", "ocf:quorate:Dummy", "params", `state=/proc/${HTML}/state`);
+      await cluster.crm("configure", "primitive", "bad", "ocf:test:html");
       await section("Resources").getByText(HTML).waitFor();
       assert.equal(await page.locator("main img").count(), 0);
       await page.setViewportSize({ width: 360, height: 740 });
