@@ -1,7 +1,6 @@
 /** The thread that runs the scheduler for overviews, explanations and failure simulations (analysis.ts). */
 import { parentPort } from "node:worker_threads";
 import { buildSchedulerInput } from "../client/scheduler-input.js";
-import { StatusEditor } from "../core/planner/status-editor.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { explainPlacement } from "../core/scheduler/explain/explain.js";
 import { outages } from "../core/scheduler/explain/outages.js";
@@ -10,7 +9,8 @@ import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
 import { buildStatusModel } from "../status/model.js";
-import { keepsQuorum, simulateNodeLosses } from "../status/overview/node-loss.js";
+import { applyNodeEvents } from "../status/node-events.js";
+import { simulateNodeLosses } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview.js";
 import { shellLine } from "../status/shell-line.js";
 import { formatChange } from "../status/text/journal-entries.js";
@@ -39,7 +39,7 @@ function analyse({ kind, subject, state, time }: AnalysisJob): object {
     "reason" in takeover ? { resource, ...takeover } : [],
   );
   return {
-    ...simulateFailure(input, subject, keepsQuorum(subject, state)),
+    ...simulateFailure(input, state, subject),
     unrecovered,
     actions: nodeActions(subject, model).map(toCommand),
   };
@@ -57,10 +57,8 @@ function explain(input: ScheduleInput, resource: string) {
   return { resource, command: `crm explain ${resource}`, paragraphs };
 }
 
-function simulateFailure(input: ScheduleInput, node: string, quorate: boolean) {
-  const editor = new StatusEditor(input);
-  editor.setMembership(node, "lost");
-  const run = runScheduler({ ...editor.result(), quorate });
+function simulateFailure(input: ScheduleInput, state: ClusterState, node: string) {
+  const run = runScheduler(applyNodeEvents(input, state, { fail: [node] }));
   return {
     node,
     command: `crm simulate --fail ${node}`,

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { clusterState } from "../unit/status/cluster-states.js";
+import { clusterState, member } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 
@@ -54,6 +54,20 @@ test("crm maintenance applies to the cluster or to one resource", async () => {
   assert.match(await runCrm("maintenance on"), /"maintenance-mode":"true"/);
   assert.match(await runCrm("maintenance off vip"), /"resource":"vip","set":\{"maintenance":"false"\}/);
   assert.match(await runCrm("maintenance on vpi"), /Resource 'vpi' not found \(did you mean "vip"\?\)\nexit 105\n$/);
+});
+
+test("crm simulate counts the votes that would remain", async (context) => {
+  assert.doesNotMatch(await runCrm("simulate --fail lb2"), /quorum/);
+  for (const events of ["--fail lb2 --fail lb3", "--down lb2 --down lb3", "--down lb2 --fail lb3"])
+    assert.match(await runCrm(`simulate ${events}`), /would lose quorum\.\n.*Stop +vip/s);
+
+  const gone = { ...member([]), state: "left" as const };
+  const state = { ...clusterState({ nodes: { lb2: gone, lb3: gone } }), quorate: false };
+  const alone = await cannedDaemon(state, () => doneResponse(""));
+  context.after(() => alone.close());
+  const { stdout } = await runTool("crm", ["simulate", "--up", "lb2"], alone.socket);
+  assert.match(stdout, /would gain quorum/);
+  assert.doesNotMatch(stdout, /Stop +vip/);
 });
 
 test("crm verify and crm simulate show the planned actions", async () => {

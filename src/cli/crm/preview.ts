@@ -41,12 +41,18 @@ export async function simulate({ options, session }: Invocation): Promise<number
   if (Object.values(nodes).every(({ length }) => length === 0)) {
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   }
-  const [{ applyModifications }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
-    import("../operations/simulation/modifications.js"),
+  const [{ applyNodeEvents }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
+    import("../../status/node-events.js"),
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),
   ]);
-  const { input, lines } = applyModifications(buildSchedulerInput(state, Date.now()), nodes);
+  const input = applyNodeEvents(buildSchedulerInput(state, Date.now()), state, nodes);
+  const lines = [
+    ...nodes.up.map((node) => `Bringing node ${node} online`),
+    ...nodes.down.map((node) => `Taking node ${node} offline`),
+    ...nodes.fail.map((node) => `Failing node ${node}`),
+    ...(input.quorate === state.quorate ? [] : [`The cluster would ${input.quorate ? "gain" : "lose"} quorum.`]),
+  ];
   session.print([...lines, ...(await formatPlannedActions(runScheduler(input)))]);
   return ExitCode.ok;
 }

@@ -24,7 +24,12 @@ const PAST_TENSE: Readonly<Record<string, string>> = {
 export function summarize(group: EntryGroup, phases: readonly IncidentPhase[], findEntry: FindEntry): Summary {
   const actions = finalActions(timedActions(group));
   const outcome = findOutcome(group, phases, actions);
-  const result = [...describeFencing(group, phases), ...describeFailedMonitor(group), ...describeActions(actions), ...describeEnd(group)];
+  const result = [
+    ...describeFencing(group, phases),
+    ...describeFailedMonitor(group),
+    ...describeActions(actions),
+    ...describeEnd(group),
+  ];
   const restart = group.entries.find(({ event }) => event.kind === "awaited" && event.announced);
   if (restart?.event.kind === "awaited" && phases.every(({ kind }) => kind === "detection"))
     return { title: `${restart.event.peer} announced a restart of its daemon`, result: "", severity: "info", outcome };

@@ -4,13 +4,13 @@ import { NEW_NODE_STATUS } from "../../core/cib/status.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { evaluateQuorum, maxWitnessVotes } from "../../core/quorum/quorum.js";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { needsFencing, type PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
 import { snapshotToInput } from "../../core/scheduler/snapshot.js";
 import { assessNodeFencing } from "../fencing-readiness.js";
 import { failureBans } from "../history.js";
 import type { StatusModel } from "../model.js";
+import { hasQuorumAfter } from "../node-events.js";
 import { takeoverProblems } from "../readiness.js";
 
 /** The nodes that would run a resource, or the reason why none would. */
@@ -40,7 +40,7 @@ function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeo
       !isFenceDevice && observation.instancesOf.get(id)?.some(({ active }) => active.some((a) => a.node === lostIndex)),
   );
   if (affected.length === 0) return new Map();
-  const quorate = keepsQuorum(lost, model.state);
+  const quorate = hasQuorumAfter(model.state, { fail: [lost] });
   const placement = placeWithout(lost, quorate, model);
   const cannotFence =
     settings.options["stonith-enabled"] &&
@@ -55,12 +55,6 @@ function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeo
     return { nodes };
   };
   return new Map(affected.map((primitive) => [primitive.id, takeover(primitive)]));
-}
-
-export function keepsQuorum(lost: NodeName, { status, layout: config, witness, quorate }: ClusterState): boolean {
-  const members = Object.keys(status.nodes).filter((name) => name !== lost && status.nodes[name]?.state === "member");
-  const witnessVotes = witness?.contact === "silent" ? 0 : maxWitnessVotes(config);
-  return quorate && members.length > 0 && evaluateQuorum({ members, config, allSeen: true, witnessVotes }).quorate;
 }
 
 /** Returns a function that lists the nodes of a primitive after the loss, or undefined if the scheduler throws. */

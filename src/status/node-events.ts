@@ -1,0 +1,34 @@
+/** Simulates nodes that fail, leave or join, for `crm simulate`, the dashboard and the verdict of `crm_mon`. */
+import type { NodeName } from "../core/model/names.js";
+import { StatusEditor } from "../core/planner/status-editor.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
+import type { ScheduleInput } from "../core/scheduler/input.js";
+
+/** Applied in the order up, down, fail. The caller has checked that the nodes exist. */
+export interface NodeEvents {
+  readonly up?: readonly NodeName[];
+  readonly down?: readonly NodeName[];
+  readonly fail?: readonly NodeName[];
+}
+
+/** Whether the remaining nodes would have quorum. The witness is assumed to vote for them unless it is silent. */
+export function hasQuorumAfter(state: ClusterState, { up = [], down = [], fail = [] }: NodeEvents): boolean {
+  const { status, layout: config, witness, quorate } = state;
+  const current = Object.keys(status.nodes).filter((name) => status.nodes[name]?.state === "member");
+  const members = [...new Set([...current, ...up])].filter((name) => !down.includes(name) && !fail.includes(name));
+  const canHaveQuorum = quorate || members.some((name) => !current.includes(name));
+  const allSeen = quorate || Object.keys(config.nodes).every((name) => current.includes(name) || up.includes(name));
+  const witnessVotes = witness?.contact === "silent" ? 0 : maxWitnessVotes(config);
+  return canHaveQuorum && members.length > 0 && evaluateQuorum({ members, config, allSeen, witnessVotes }).quorate;
+}
+
+/** Returns `input`, which was built from `state`, as it would be after the events. */
+export function applyNodeEvents(input: ScheduleInput, state: ClusterState, events: NodeEvents): ScheduleInput {
+  const editor = new StatusEditor(input);
+  for (const node of events.up ?? []) editor.setMembership(node, "up");
+  for (const node of events.down ?? []) editor.setMembership(node, "down");
+  for (const node of events.fail ?? []) editor.setMembership(node, "lost");
+  // A CIB file does not contain the votes or the quorum options.
+  return { ...editor.result(), quorate: state.recorded ? input.quorate : hasQuorumAfter(state, events) };
+}
