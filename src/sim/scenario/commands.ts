@@ -52,12 +52,14 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "node delete": (node, force) => changeMembership([{ kind: "remove-node", node }], `delete ${node}`, force === "-F"),
   "cluster add": (node, addresses = "") =>
     changeMembership([{ kind: "add-node", node, addresses: addresses.split(",") }], `add ${node}`),
-  "cluster quorum": (verb, _name, [, ...options]) => {
+  "cluster quorum": (verb, _name, [, ...words]) => {
+    const options = words.filter((word) => word !== "-F");
     const isUnset = verb === "unset";
     const [set, remove] = isUnset ? [{}, options] : [Object.fromEntries(options.map(parseAssignment)), []];
     return changeMembership(
       [{ kind: "quorum", set, remove }],
       `quorum ${isUnset ? "without " : ""}${options.join(" ")}`,
+      words.includes("-F"),
     );
   },
   "cluster rotate-key": (option) => ({
