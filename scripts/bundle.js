@@ -33,6 +33,24 @@ const sharedEntry = {
   },
 };
 
+/** Optional dependencies of blessed, for a widget that Quorate does not use. */
+const NOT_BUNDLED = ["term.js", "pty.js"];
+
+/** blessed's description of xterm, which it uses if the system has none for the terminal. */
+const TERMINAL_FILES = ["xterm", "xterm.termcap"];
+
+/** blessed loads its widgets by computed names, which esbuild resolves only with an extension. */
+const blessedFiles = {
+  name: "blessed's widgets and terminal descriptions",
+  setup({ onLoad }) {
+    onLoad({ filter: /\/blessed\/lib\/(widget|tput)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8")
+        .replace("'./widgets/' + file", "'./widgets/' + file + '.js'")
+        .replaceAll("'/../usr/", "'/"),
+    }));
+  },
+};
+
 /** Commander needs child_process only for external subcommands, which Quorate does not use. Omitting it saves 4 ms. */
 const omitChildProcess = {
   name: "commander without child_process",
@@ -80,6 +98,7 @@ const LIBRARIES = {
   "@xmldom/xmldom": "xmldom",
   re2js: "re2js",
   pino: "pino",
+  blessed: "blessed",
   "dbus-native": "dbus",
 };
 
@@ -97,6 +116,9 @@ mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
 const bundleInputs = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
 const written = outputFiles.map(({ path, contents }) => writeAtomically(`${basename(path, ".js")}.cjs`, contents));
+for (const file of TERMINAL_FILES) {
+  written.push(writeAtomically(file, readFileSync(join(ROOT, "node_modules/blessed/usr", file))));
+}
 for (const command of Object.keys(COMMANDS)) {
   const name = bundleName(command);
   const inputs = trackedInputs([name, ...Object.values(LIBRARIES)].flatMap(bundleInputs));
@@ -138,7 +160,8 @@ function bundle() {
     // A dynamic import would start the ES module loader.
     supported: { "dynamic-import": false },
     metafile: true,
-    plugins: [sharedEntry, lazyRe2, separateLibraries, omitChildProcess, moduleUrls],
+    plugins: [sharedEntry, lazyRe2, separateLibraries, omitChildProcess, blessedFiles, moduleUrls],
+    external: NOT_BUNDLED,
     logLevel: "warning",
   });
 }

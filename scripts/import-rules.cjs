@@ -50,7 +50,7 @@ const SRC = {
   daemon: { folders: ["core", "formats", "agents", "wire"], packages: ["commander", "pino", "zod"] },
   sim: { folders: ["core", "formats", "wire"], packages: ["commander"] },
   status: { folders: ["core", "formats"], packages: [] },
-  tui: { folders: ["core", "client", "status"], packages: [] },
+  tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
   web: { folders: ["core", "client", "status"], packages: ["fastify", "preact", "prom-client", "zod"] },
   cli: {
     folders: ["core", "formats", "agents", "client", "status", "tui", "web"],

@@ -1,13 +1,8 @@
-/** The terminal: raw keys in, rows out. It uses only ECMA-48 sequences and the alternate screen. */
-import { createInterface, emitKeypressEvents, type Key } from "node:readline";
+/** The terminal, through blessed: keys in, rows out. */
+import blessed from "blessed";
 import { ASCII_SYMBOLS, type Row, type Style } from "./text.js";
 
 const CSI = "\u001b[";
-/** Switches to the alternate screen, hides the cursor and disables line wrap. LEAVE undoes this. */
-const ENTER = `${CSI}?1049h${CSI}?25l${CSI}?7l`;
-const LEAVE = `${CSI}0m${CSI}?7h${CSI}?25h${CSI}?1049l`;
-/** How long to wait for the rest of a key's sequence before a lone Esc is reported. */
-const ESCAPE_TIMEOUT_MS = 100;
 
 /** SGR parameters by style. `selection` is added to every span of the selected row. */
 type Palette = Readonly<Partial<Record<Style, string>>> & { readonly selection: string };
@@ -28,7 +23,7 @@ const COLOURS: Palette = {
   good: "32",
   warning: "33",
   bad: "1;31",
-  quiet: "2",
+  quiet: "90",
   columns: "1;4;36",
   key: "1;36",
   "badge-good": "30;42",
@@ -45,44 +40,26 @@ interface Capabilities {
   readonly unicode: boolean;
 }
 
-function detectCapabilities(env: NodeJS.ProcessEnv): Capabilities {
+function detectCapabilities(env: NodeJS.ProcessEnv, colours: number): Capabilities {
   const unicode = /utf-?8/i.test(env.LC_ALL || env.LC_CTYPE || env.LANG || "");
-  const term = env.TERM ?? "";
-  if (env.NO_COLOR || /^vt\d|-m(ono)?$/.test(term)) return { palette: MONOCHROME, unicode };
-  const has256 = term.includes("256") || Boolean(env.COLORTERM);
-  return { palette: has256 ? { ...COLOURS, selection: SELECTION_256 } : COLOURS, unicode };
-}
-
-interface Run {
-  readonly text: string;
-  readonly sgr: string;
+  if (env.NO_COLOR || colours < 8) return { palette: MONOCHROME, unicode };
+  // With eight colours, grey would become black.
+  const palette = colours >= 256 ? { ...COLOURS, selection: SELECTION_256 } : { ...COLOURS, quiet: undefined };
+  return { palette, unicode };
 }
 
 function toAscii(character: string): string {
   return character === "\u00a0" ? " " : (ASCII_SYMBOLS[character] ?? "?");
 }
 
-function toRuns({ spans, selected }: Row, { palette, unicode }: Capabilities): Run[] {
-  return spans.map(({ text, style }) => {
+function formatRow({ spans, selected }: Row, { palette, unicode }: Capabilities): string {
+  const runs = spans.map(({ text, style }) => {
     // In inverse video, colours would become a patchwork of backgrounds.
     const own = style && !(selected && palette.selection === "7") ? palette[style] : undefined;
-    return {
-      text: unicode ? text : text.replace(/[^ -~]/g, toAscii),
-      sgr: ["0", ...(selected ? [palette.selection] : []), ...(own ? [own] : [])].join(";"),
-    };
+    const sgr = ["0", ...(selected ? [palette.selection] : []), ...(own ? [own] : [])].join(";");
+    return `${CSI}${sgr}m${unicode ? text : text.replace(/[^ -~]/g, toAscii)}`;
   });
-}
-
-/** Returns the output that turns one row into another of the same width. Only the changed runs are written. */
-function repaintRow(index: number, before: readonly Run[], after: readonly Run[]): string {
-  const isSame = (a: Run | undefined, b: Run | undefined) => a?.text === b?.text && a?.sgr === b?.sgr;
-  const first = after.findIndex((run, position) => !isSame(run, before[position]));
-  if (first < 0) return "";
-  const offset = before.length - after.length;
-  const last = after.findLastIndex((run, position) => position === first || !isSame(run, before[position + offset]));
-  const column = after.slice(0, first).reduce((sum, { text }) => sum + text.length, 1);
-  const runs = after.slice(first, last + 1).map(({ text, sgr }) => `${CSI}${sgr}m${text}`);
-  return `${CSI}${index + 1};${column}H${runs.join("")}`;
+  return runs.join("");
 }
 
 export interface TerminalEvents {
@@ -92,52 +69,58 @@ export interface TerminalEvents {
   readonly onHangup: () => void;
 }
 
+function openScreen(): blessed.Widgets.Screen {
+  // Serial consoles report a size of zero.
+  process.stdout.rows ||= 24;
+  process.stdout.columns ||= 80;
+  // blessed misreads the terminfo format of ncurses 6.1, which these terminals' entries use. All of them emulate xterm.
+  const has256Colours = /256color|direct/.test(process.env.TERM ?? "");
+  const screen = blessed.screen({ smartCSR: true, title: "crm_mon", ...(has256Colours && { terminal: "xterm" }) });
+  if (has256Colours) Reflect.set(screen.tput, "colors", 256);
+  // The rows are in UTF-8 or ASCII already. Not every terminal has the alternate character set that it claims.
+  Reflect.set(screen.tput, "brokenACS", true);
+  return screen;
+}
+
 export class Terminal {
-  private readonly capabilities = detectCapabilities(process.env);
-  private readonly reader = createInterface({ input: process.stdin, escapeCodeTimeout: ESCAPE_TIMEOUT_MS });
-  private painted: readonly (readonly Run[])[] = [];
+  private readonly screen = openScreen();
+  private readonly box = blessed.box({ parent: this.screen, width: "100%", height: "100%", wrap: false, tags: false });
+  private readonly capabilities = detectCapabilities(process.env, Number(Reflect.get(this.screen.tput, "colors")) || 0);
 
   constructor({ onKey, onResize, onHangup }: TerminalEvents) {
-    emitKeypressEvents(process.stdin, this.reader);
-    process.stdin.setRawMode(true).on("keypress", (text: string | undefined, key: Key) => onKey(keyName(text, key)));
-    this.reader.on("close", onHangup).on("error", onHangup);
-    process.stdout.on("error", onHangup).on("resize", () => {
-      this.invalidate();
-      onResize();
+    this.screen.on("keypress", (text: string | undefined, key: Key) => {
+      // blessed reports Enter twice, as `enter` and as `return`.
+      if (key.name !== "return") onKey(keyName(text, key));
     });
-    // An uncaught exception must be printed on the normal screen.
-    process.once("uncaughtExceptionMonitor", () => this.close());
-    process.stdout.write(ENTER);
+    this.screen.on("resize", onResize);
+    process.stdin.on("end", onHangup).on("error", onHangup);
+    process.stdout.on("error", onHangup);
   }
 
   get size(): { readonly rows: number; readonly columns: number } {
-    // Serial consoles report a size of zero.
-    return { rows: process.stdout.rows || 24, columns: process.stdout.columns || 80 };
+    return { rows: Number(this.screen.height), columns: Number(this.screen.width) };
   }
 
   /** Makes the next `paint` write every row. */
   invalidate(): void {
-    this.painted = [];
+    this.screen.realloc();
   }
 
   /** Every row must be sanitized and exactly as wide as the terminal. */
   paint(rows: readonly Row[]): void {
-    const next = rows.map((row) => toRuns(row, this.capabilities));
-    const output = next.map((runs, index) => repaintRow(index, this.painted[index] ?? [], runs)).join("");
-    this.painted = next;
-    if (output !== "") process.stdout.write(output);
+    this.box.setContent(rows.map((row) => formatRow(row, this.capabilities)).join("\n"));
+    this.screen.render();
   }
 
-  /** Restores the screen and releases the keyboard. Node.js restores the terminal's modes when it exits. */
+  /** Restores the screen and releases the keyboard. */
   close(): void {
-    process.stdout.write(LEAVE);
-    this.reader.close();
+    this.screen.destroy();
   }
 }
 
-function keyName(text: string | undefined, { name = "", ctrl, shift }: Key): string {
-  if (text?.length === 1 && text > " " && text <= "~") return text;
-  if (ctrl) return `C-${name}`;
-  if (name === "tab" && shift) return "S-tab";
-  return name === "return" ? "enter" : name;
+type Key = blessed.Widgets.Events.IKeyEventArg;
+
+/** Prefers the typed character to blessed's key name, so that `R` and `r` are different keys. */
+function keyName(text: string | undefined, key: Key): string {
+  return text?.length === 1 && text > " " && text <= "~" ? text : (key.full ?? "");
 }
