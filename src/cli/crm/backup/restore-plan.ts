@@ -1,6 +1,6 @@
 /** Adapts a backup to the cluster that it is restored into. Performs no I/O. */
 import type { Backup } from "../../../client/backup-file.js";
-import type { Configuration, Values } from "../../../core/cib/configuration.js";
+import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nodeReferences, withoutNode } from "../../../core/cib/editing/node-references.js";
 import { renameNodes } from "../../../core/cib/editing/node-renaming.js";
@@ -79,6 +79,9 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
   const membership = planMembership(saved, target, kept);
   const warnings = [
     ...dropped.flatMap((node) => nodeReferences(original, node).map((object) => `dropped with ${node}: ${object}`)),
+    ...nodesById(target)
+      .filter((node) => ![...kept.values()].includes(node))
+      .map((node) => `${node} is not in the backup; check that a fence device covers it, and review its constraints`),
     ...findStaleParams(configuration, saved, target),
     ...devices.map(
       (id) =>
@@ -93,13 +96,16 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
   return { nodes, configuration, membershipEdits: membership.edits, warnings };
 }
 
-/** Overrides the properties in every set, so that no rule can select another value. */
+/** Overrides `values` in every set, so that no rule can select others. Adds the set `id` if all sets have a rule. */
+function overrideInSets(sets: readonly AttributeSet[], values: Values, id: string): readonly AttributeSet[] {
+  const fallback = sets.some(({ rule }) => !rule) ? [] : [{ id, score: 0, values }];
+  return [...sets.map((set) => ({ ...set, values: { ...set.values, ...values } })), ...fallback];
+}
+
 function withProperties(configuration: Configuration, values: Values): Configuration {
   const { properties, propertySets } = configuration;
   if (!propertySets?.length) return { ...configuration, properties: { ...properties, ...values } };
-  const sets = propertySets.map((set) => ({ ...set, values: { ...set.values, ...values } }));
-  const fallback = sets.some(({ rule }) => !rule) ? [] : [{ id: "restore-options", score: 0, values }];
-  return { ...configuration, propertySets: [...sets, ...fallback] };
+  return { ...configuration, propertySets: overrideInSets(propertySets, values, "restore-options") };
 }
 
 function withStopped(configuration: Configuration, ids: readonly string[]): Configuration {
@@ -108,7 +114,7 @@ function withStopped(configuration: Configuration, ids: readonly string[]): Conf
     if (!ids.includes(resource.id)) return resource;
     const { meta, metaSets } = resource;
     if (!metaSets?.length) return { ...resource, meta: { ...meta, ...stopped } };
-    return { ...resource, metaSets: metaSets.map((set) => ({ ...set, values: { ...set.values, ...stopped } })) };
+    return { ...resource, metaSets: overrideInSets(metaSets, stopped, `${resource.id}-restore-meta`) };
   });
 }
 

@@ -45,6 +45,7 @@ import { createToken } from "../cluster/token.js";
 import type { Command, Invocation } from "../command.js";
 import { describeBackup } from "./backup.js";
 import { localKeyId, PASSPHRASE_FILE_OPTION, readBackup, requireRootOnLiveCluster } from "./files.js";
+import { describeOverwrite } from "./restore-changes.js";
 import { matchNodes, type NodeMap, parseNodeMap, planRestore, type RestorePlan } from "./restore-plan.js";
 
 const INSTALL_TIMEOUT_MS: Millis = 120_000;
@@ -108,6 +109,7 @@ async function restore(call: Invocation): Promise<number> {
   const plan = planRestore(backup, state.layout, { nodes, keepFencing, stopped: options.stopped === true });
   for (const [from, to] of plan.nodes)
     if (to !== from) session.info(to ? `${to} replaces ${from}` : `${from} is dropped`);
+  if (isConfigured(state)) printOverwrite(session, state, backup, plan);
   const warnings = [...plan.warnings, ...(isSameCluster ? [] : machineWarnings(backup, savedConfig, config, state))];
   for (const warning of warnings) session.warn(warning);
   if (dryRun) return ExitCode.ok;
@@ -143,10 +145,20 @@ async function requireRestorable({ revision: { configuration, secrets, layout } 
 }
 
 /** What `crm cluster init` writes does not count as a configuration. */
+function isConfigured({ revision: { configuration, files } }: ClusterState): boolean {
+  const { resources, templates, alerts, aclRoles, aclTargets } = configuration;
+  return [resources, templates, alerts, aclRoles, aclTargets, files?.current].some((each) => each?.length);
+}
+
+function printOverwrite(session: Session, state: ClusterState, backup: Backup, { configuration }: RestorePlan): void {
+  const changes = describeOverwrite(state.revision, { ...backup.revision, configuration });
+  const version = formatVersion(state.revision.version);
+  if (changes.length === 0) session.info(`revision ${version} has the same configuration, secrets and managed files`);
+  else session.terminal.printError([`Changes to revision ${version}:`, ...changes].join("\n  "));
+}
+
 function refuseConfigured(session: Session, state: ClusterState): void {
-  const { resources, templates, alerts, aclRoles, aclTargets } = state.revision.configuration;
-  if (session.options.force || ![resources, templates, alerts, aclRoles, aclTargets].some((each) => each?.length))
-    return;
+  if (session.options.force || !isConfigured(state)) return;
   throw new CommandError(
     ExitCode.alreadyExists,
     `the cluster ${clusterName(state)} is already configured; nothing was changed. To replace its configuration, ` +

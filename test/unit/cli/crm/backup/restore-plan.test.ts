@@ -26,8 +26,14 @@ function membership(names: string, subnet: number, options = {}): MembershipConf
   return { nodes, quorum: readQuorumOptions(options, nodes).options };
 }
 
-function plan(saved: MembershipConfig, target: MembershipConfig, nodes: string[] = [], keepFencing = false) {
-  const parsed = parseCrmText(CONFIGURATION, "test", { nodeIds: nodeIdsByName(saved) });
+function plan(
+  saved: MembershipConfig,
+  target: MembershipConfig,
+  nodes: string[] = [],
+  keepFencing = false,
+  text = CONFIGURATION,
+) {
+  const parsed = parseCrmText(text, "test", { nodeIds: nodeIdsByName(saved) });
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
   const revision = { ...NO_REVISION, configuration: parsed.configuration, layout: saved };
   const backup = { created: 0, version: "", node: "", cluster: "web", keyId: "", nodeConfig: "", revision };
@@ -68,6 +74,16 @@ test("fence devices are disabled, and parameters that mention old machines are r
   assert.match(notes, /crm resource start power/);
   assert.match(notes, /peer of db still mentions 198.18.0.2/);
   assert.equal(fenceDevices(plan(SAVED, SAVED, [], true).configuration).length, 1);
+});
+
+test("a fence device is disabled even if all its meta attributes depend on rules", () => {
+  const text = "primitive power stonith:fence_lab meta rule #uname eq lb1 priority=1";
+  assert.deepEqual(fenceDevices(plan(SAVED, membership("x y", 1), [], false, text).configuration), []);
+});
+
+test("a node that the backup does not know is reported", () => {
+  assert.match(plan(SAVED, membership("lb1 lb2 lb3", 0), [], true).notes, /lb3 is not in the backup.*fence device/);
+  assert.doesNotMatch(plan(SAVED, membership("x y", 1)).notes, /not in the backup/);
 });
 
 test("a dropped node loses its references, and the quorum options stay as they are", () => {

@@ -1,0 +1,37 @@
+/** Describes what a restore overwrites in a cluster that is already in use. Performs no I/O. */
+import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
+import type { Revision } from "../../../core/cib/revision.js";
+import { formatChanges } from "../configure/change-lines.js";
+
+type Content = Pick<Revision, "configuration" | "secrets" | "files">;
+
+/** Returns one line per difference. Secrets and files are named, but their values are not shown. */
+export function describeOverwrite(current: Content, restored: Content): readonly string[] {
+  return [
+    ...formatChanges(current.configuration, restored.configuration),
+    ...secretChanges(current, restored),
+    ...fileChanges(current.files?.current ?? [], restored.files?.current ?? []),
+  ];
+}
+
+/** Added and deleted secrets already appear as changed parameters. */
+function secretChanges({ secrets = {} }: Content, restored: Content): readonly string[] {
+  return Object.entries(secrets).flatMap(([id, values]) =>
+    Object.entries(values)
+      .filter(([name, value]) => (restored.secrets?.[id]?.[name] ?? value) !== value)
+      .map(([name]) => `~ secret ${name} of ${id}: gets the value from the backup`),
+  );
+}
+
+function fileChanges(current: readonly ManagedFile[], restored: readonly ManagedFile[]): readonly string[] {
+  const settings = ({ owner, group, mode, resources }: ManagedFile) => [owner, group, mode, ...resources].join();
+  const describe = (file: ManagedFile) => {
+    const existing = findFile(current, file.path);
+    if (!existing) return [`+ file ${file.path}`];
+    if (existing.hash !== file.hash)
+      return [`~ file ${file.path}: version ${existing.version} is overwritten, and cannot be rolled back to`];
+    return settings(existing) === settings(file) ? [] : [`~ file ${file.path}: its owner, mode or resources change`];
+  };
+  const removed = current.filter(({ path }) => !findFile(restored, path));
+  return [...restored.flatMap(describe), ...removed.map(({ path }) => `- file ${path}: no longer managed`)];
+}
