@@ -23,7 +23,6 @@ const COLOURS: Palette = {
   good: "32",
   warning: "33",
   bad: "1;31",
-  quiet: "90",
   columns: "1;4;36",
   key: "1;36",
   "badge-good": "30;42",
@@ -33,7 +32,7 @@ const COLOURS: Palette = {
 };
 
 /** The selected row sets both colours, so that it is legible on light and dark backgrounds. */
-const SELECTION_256 = "38;5;255;48;5;237";
+const COLOURS_256: Palette = { ...COLOURS, quiet: "38;5;245", selection: "38;5;255;48;5;237" };
 
 interface Capabilities {
   readonly palette: Palette;
@@ -43,9 +42,7 @@ interface Capabilities {
 function detectCapabilities(env: NodeJS.ProcessEnv, colours: number): Capabilities {
   const unicode = /utf-?8/i.test(env.LC_ALL || env.LC_CTYPE || env.LANG || "");
   if (env.NO_COLOR || colours < 8) return { palette: MONOCHROME, unicode };
-  // With eight colours, grey would become black.
-  const palette = colours >= 256 ? { ...COLOURS, selection: SELECTION_256 } : { ...COLOURS, quiet: undefined };
-  return { palette, unicode };
+  return { palette: colours >= 256 ? COLOURS_256 : COLOURS, unicode };
 }
 
 function toAscii(character: string): string {
