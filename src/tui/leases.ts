@@ -1,5 +1,6 @@
 /** Countdowns for leased addresses (core/lease) that a lost node may still hold, with the node that will take over. */
 
+import type { LeaseStatus } from "../core/cib/status.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { sortedNames } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -10,16 +11,21 @@ import type { StatusModel } from "../status/model.js";
 /** The placement of each instance after the outstanding leases have expired. */
 export type TakeoverPlacements = Readonly<Record<string, Placement>>;
 
-/** Runs the scheduler as if the leases had expired. Returns no placements if no lease is outstanding. */
+/** The leases whose expiry the DC awaits. Without quorum it awaits none: the other partition may be renewing them. */
+export function awaitedLeases({ status: { leases }, quorate }: ClusterState): LeaseStatus | undefined {
+  return quorate && leases?.expired === false ? leases : undefined;
+}
+
+/** Runs the scheduler as if the leases had expired. Returns no placements if no lease is awaited. */
 export function predictTakeovers(state: ClusterState): TakeoverPlacements {
-  const { leases } = state.status;
-  if (!leases || leases.expired) return {};
+  const leases = awaitedLeases(state);
+  if (!leases) return {};
   return schedule({ ...extractSchedulerInput(state, leases.until), leases: "over" }).placements;
 }
 
 export function leaseTexts({ state, view, now }: StatusModel, takeovers: TakeoverPlacements): string[] {
-  const { leases } = state.status;
-  if (!leases || leases.expired) return [];
+  const leases = awaitedLeases(state);
+  if (!leases) return [];
   const lostNodes = view.nodes
     .filter((node) => node.state === "lost" || node.state === "unseen")
     .map(({ name }) => name);

@@ -3,6 +3,7 @@
  *
  * If the daemon is unreachable, the screen stays open and reconnects every second.
  */
+import { awaitedLeases } from "./leases.js";
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
 import type { DisplayOptions } from "../status/display-options.js";
@@ -103,7 +104,7 @@ class LiveScreen {
       const status = this.model.cluster?.status;
       const isDue = status !== undefined && Math.abs(now - status.now) >= this.options.intervalMs;
       this.show(isDue ? advanceTime(this.model, now) : this.model);
-      const isCountingDown = status?.state.status.leases?.expired === false && this.model.connection.kind !== "lost";
+      const isCountingDown = status && awaitedLeases(status.state) && this.model.connection.kind !== "lost";
       const tickMs = Math.min(this.options.intervalMs, isCountingDown ? LEASE_TICK_MS : CLOCK_TICK_MS);
       await this.sleep(tickMs - (Date.now() % tickMs));
     }

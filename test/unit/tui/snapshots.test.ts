@@ -123,3 +123,8 @@ for (const [name, model] of Object.entries(MODELS)) {
     if (!process.env.REWRITE) assert.equal(screenText(model), expected.get(name));
   });
 }
+
+test("a partition without quorum shows no lease countdown, because it will not take over", () => {
+  assert.match(screenText(liveModel(LEASED)), /lease expires/);
+  assert.doesNotMatch(screenText(liveModel({ ...LEASED, quorate: false })), /lease expires/);
+});
