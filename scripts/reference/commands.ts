@@ -1,4 +1,5 @@
 /** The reference pages for `crm` and for the other programs. */
+import { effectiveOption } from "../../src/cli/crm/command-line/parser.js";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { type Command, commandName } from "../../src/cli/crm/command.js";
@@ -38,7 +39,7 @@ function commandBlocks(level: string | undefined, name: string, command: Command
   const fullName = commandName(level, name);
   const [summary = "", syntax] = command.summary.split(" Syntax: ");
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
-  const options = (command.options ?? []).map((option) => [code(option.flags), prose(option.summary)]);
+  const options = (command.options ?? []).map((option) => effectiveOption(option, command.arguments !== "")).map((option) => [code(option.flags), prose(option.summary)]);
   const examples = EXAMPLES[[level, name].filter(Boolean).join(" ")];
   return [
     `### ${fullName}`,

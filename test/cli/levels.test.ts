@@ -58,7 +58,7 @@ test("crm maintenance applies to the cluster or to one resource", async () => {
 
 test("crm simulate counts the votes that would remain", async (context) => {
   assert.doesNotMatch(await runCrm("simulate --fail lb2"), /quorum/);
-  for (const events of ["--fail lb2 --fail lb3", "--down lb2 --down lb3", "--down lb2 --fail lb3"])
+  for (const events of ["--fail lb2 lb3", "--fail lb2 --fail lb3", "--down lb2 --down lb3", "--down lb2 --fail lb3"])
     assert.match(await runCrm(`simulate ${events}`), /would lose quorum\.\n.*Stop +vip/s);
 
   const gone = { ...member([]), state: "left" as const };

@@ -12,7 +12,7 @@ export interface Command {
 }
 
 export interface CommandOption {
-  /** For example `--for <lifetime>`. An option such as `--log <file...>` may be repeated. */
+  /** For example `--for <lifetime>`. An option such as `--log <file...>` may be repeated (see `effectiveOption`). */
   readonly flags: string;
   readonly summary: string;
 }

@@ -251,18 +251,27 @@ function commandParser(name: string, command: Command): Parser {
   const parser = createParser(name).description(command.summary).allowExcessArguments(false);
   if (command.arguments) parser.arguments(command.arguments);
   const commandOptions = command.options ?? [];
-  addOptions(parser, [...commandOptions, ...commonOptionsFor(commandOptions)]);
+  addOptions(parser, [...commandOptions, ...commonOptionsFor(commandOptions)], command.arguments !== "");
   return parser;
 }
 
-function addOptions(parser: Parser, options: readonly CommandOption[]): void {
-  for (const { flags, summary } of options) {
-    if (flags.endsWith("...>")) parser.option(flags.replace("...", ""), `${summary} May be repeated.`, collectRepeated);
+function addOptions(parser: Parser, options: readonly CommandOption[], hasArguments = true): void {
+  for (const option of options) {
+    const { flags, summary } = effectiveOption(option, hasArguments);
+    if (option.flags.endsWith("...>")) parser.option(flags, summary, collectRepeated);
     else parser.option(flags, summary);
   }
 }
 
-/** Collects a repeated option. Each occurrence takes one value, because the next word may be an argument. */
+/**
+ * The option as it is parsed and documented. `--fail <node...>` takes several values at once, unless the command has
+ * arguments: the next word may then be one, so the option must be repeated.
+ */
+export function effectiveOption({ flags, summary }: CommandOption, hasArguments: boolean): CommandOption {
+  if (!flags.endsWith("...>")) return { flags, summary };
+  return { flags: hasArguments ? flags.replace("...", "") : flags, summary: `${summary} May be repeated.` };
+}
+
 function collectRepeated(value: string, previousValues: readonly string[] = []): readonly string[] {
   return [...previousValues, value];
 }

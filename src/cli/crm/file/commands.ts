@@ -14,7 +14,7 @@ export const FILE: Commands = {
     arguments: "<path...>",
     summary: "Start managing files, or change their settings, and roll out this node's content.",
     options: [
-      { flags: "--resource <rsc...>", summary: "A resource that validates the files and is reloaded. Repeatable." },
+      { flags: "--resource <rsc...>", summary: "A resource that validates the files and is reloaded." },
       FROM_OPTION,
       { flags: "--owner <user[:group]>", summary: "The owner on all nodes (default: as on this node, or root)." },
       { flags: "--mode <mode>", summary: "The permissions in octal (default: as on this node)." },

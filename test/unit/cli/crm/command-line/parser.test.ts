@@ -152,3 +152,14 @@ test("help topics", () => {
   assert.deepEqual(findHelpTopic(["node", "fen"]), { kind: "command", level: "node", name: "fence", rest: [] });
   assert.throws(() => findHelpTopic(["xyz"]), /unknown command 'xyz'/);
 });
+
+test("a list option takes several values at once, unless they could be the command's arguments", () => {
+  const parse = (usage: string, line: string) => {
+    const options = [{ flags: "--fail <node...>", summary: "" }];
+    const command = { arguments: usage, summary: "", options, run: async () => 0 };
+    const { args, commandOptions } = parseCommandLine("crm test", command, line.split(" "));
+    return [commandOptions.fail, args];
+  };
+  assert.deepEqual(parse("", "--fail a b --force --fail c"), [["a", "b", "c"], []]);
+  assert.deepEqual(parse("[file]", "--fail a b --fail c"), [["a", "c"], ["b"]]);
+});
