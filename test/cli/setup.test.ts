@@ -61,7 +61,9 @@ test("the plan is applied only when it is confirmed", async () => {
 });
 
 test("a second run changes nothing, and other options keep the administrator's changes", async () => {
-  assert.match((await crm(`${SETUP} --yes`)).stdout, /serves 198.18.0.100, and haproxy runs on lb1, lb2, lb3/);
+  const first = await crm(`${SETUP} --yes`);
+  assert.match(first.stdout, /serves 198.18.0.100, and haproxy runs on lb1, lb2, lb3/);
+  assert.match(first.stdout, /: crm file add \/etc\/haproxy\/haproxy.cfg --resource lb-proxy\n/);
   await crm("resource meta lb-vip set resource-stickiness 7");
   await expectNoChange(SETUP, 0, /already up to date/);
   assert.match(

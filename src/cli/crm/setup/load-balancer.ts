@@ -82,6 +82,8 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
   const vip = vips[0]?.id ?? "";
   const [holder] = nodesOf(vip);
   const standby = proxyNodes.find((node) => node !== holder);
+  const conf = proxy.params.conf ?? defaultConfig(proxy.agent.type);
+  const isManaged = state.revision.files?.current.some(({ path }) => path === conf);
   session.print([
     `${holder} serves ${vips.flatMap(addressesOf).join(", ")}, and ${proxy.agent.type} runs on ${proxyNodes.join(", ")}.`,
     "",
@@ -93,7 +95,8 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
       ...(standby && !state.revision.configuration.properties.timing
         ? ["Fail over faster: crm cluster timing fast"]
         : []),
-      `After editing the proxy's configuration: crm cluster copy ${proxy.params.conf ?? defaultConfig(proxy.agent.type)}`,
+      ...(isManaged ? [] : [`Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.id}`]),
+      `Roll out an edited configuration: crm file push ${conf}`,
     ]),
   ]);
 }
