@@ -1,12 +1,12 @@
 /** The reference pages for `crm` and for the other programs. */
-import { effectiveOption } from "../../src/cli/crm/command-line/parser.js";
+
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { type Command, commandName } from "../../src/cli/crm/command.js";
 import { LEVELS, TOP_COMMANDS } from "../../src/cli/crm/command-line/command-table.js";
 import { EXAMPLES } from "../../src/cli/crm/command-line/examples.js";
 import { loadLevel, SUPPORTED_LEVELS } from "../../src/cli/crm/command-line/levels.js";
-import { globalHelp } from "../../src/cli/crm/command-line/parser.js";
+import { effectiveOption, globalHelp } from "../../src/cli/crm/command-line/parser.js";
 import { unsupportedCommandError } from "../../src/cli/crm/command-line/unsupported.js";
 import { code, codeBlock, headingLink, prose, table } from "./markdown.js";
 
@@ -39,7 +39,9 @@ function commandBlocks(level: string | undefined, name: string, command: Command
   const fullName = commandName(level, name);
   const [summary = "", syntax] = command.summary.split(" Syntax: ");
   const aliases = (level === undefined ? TOP_COMMANDS : LEVELS[level])?.[name] ?? [];
-  const options = (command.options ?? []).map((option) => effectiveOption(option, command.arguments !== "")).map((option) => [code(option.flags), prose(option.summary)]);
+  const options = (command.options ?? [])
+    .map((option) => effectiveOption(option, command.arguments !== ""))
+    .map((option) => [code(option.flags), prose(option.summary)]);
   const examples = EXAMPLES[[level, name].filter(Boolean).join(" ")];
   return [
     `### ${fullName}`,

@@ -10,6 +10,13 @@ export function usesAvailabilityMode({ state }: StatusModel): boolean {
   return isAvailabilityMode(state.revision.configuration, state.layout);
 }
 
+/** Whether the local partition may run resources. If not, its status says nothing about the nodes that do. */
+export function mayRunResources(model: StatusModel): boolean {
+  return (
+    model.state.quorate || usesAvailabilityMode(model) || model.view.settings.options["no-quorum-policy"] === "ignore"
+  );
+}
+
 export function twoNodeWarnings(model: StatusModel): string[] {
   return usesAvailabilityMode(model) ? availabilityWarnings(model) : quorumWarnings(model);
 }

@@ -3,13 +3,14 @@
  *
  * If the daemon is unreachable, the screen stays open and reconnects every second.
  */
-import { awaitedLeases } from "./leases.js";
+
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import type { CrmCommand } from "./actions.js";
 import { renderFrame } from "./frame.js";
 import { pressKey } from "./keys.js";
+import { awaitedLeases } from "./leases.js";
 import {
   advanceTime,
   applyJournal,

@@ -1,7 +1,7 @@
 /** Health checks for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
 import type { ActiveView, InstanceView, ResourceView } from "../core/scheduler/current.js";
 import type { StatusModel } from "../status/model.js";
-import { usesAvailabilityMode } from "../status/two-node.js";
+import { mayRunResources, usesAvailabilityMode } from "../status/two-node.js";
 
 /** `primary` is a promoted instance of a promotable clone, or a started instance of any other resource. */
 export const CHECKED_ROLES = ["primary", "replica", "any"] as const;
@@ -15,8 +15,7 @@ export interface CheckedResource {
 
 /** Passes if the local node is an online member of a partition that may run resources. */
 export function checkNode(model: StatusModel): string | undefined {
-  const mayRun = hasQuorum(model) || model.view.settings.options["no-quorum-policy"] === "ignore";
-  return checkMembership(model) ?? (mayRun ? undefined : "no quorum");
+  return checkMembership(model) ?? (mayRunResources(model) ? undefined : "no quorum");
 }
 
 export function checkResource(model: StatusModel, resource: CheckedResource, role: CheckedRole): string | undefined {

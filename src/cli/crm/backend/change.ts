@@ -11,7 +11,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { PendingChanges } from "../../operations/pending-changes.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
-import { findServers, readProxies } from "./selection.js";
+import { findServers, NO_QUORUM_HINT, readProxies } from "./selection.js";
 import { waitForServers } from "./wait.js";
 
 /** How often a change is checked and submitted again after a concurrent one. */
@@ -47,6 +47,7 @@ async function commitChange(call: Invocation, names: readonly string[], change: 
   const { session, options, line } = call;
   const state = await session.state();
   const proxies = readProxies(state, options);
+  if (proxies.isIsolated && !session.options.force) throw new CommandError(ExitCode.noQuorum, NO_QUORUM_HINT);
   const before = [...new Set(names)].flatMap((name) => findServers(proxies, name, session.options.force));
   const targets = before.map((server) => ({ ...server, override: change(server) }));
   const after = [...proxies.servers.filter((server) => !before.includes(server)), ...targets];

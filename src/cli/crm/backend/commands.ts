@@ -10,7 +10,7 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { formatTable } from "../columns.js";
 import { type Commands, type Invocation, wantsJson } from "../command.js";
 import { changeServers } from "./change.js";
-import { NO_REPORT_HINT, readProxies } from "./selection.js";
+import { NO_QUORUM_HINT, NO_REPORT_HINT, readProxies } from "./selection.js";
 
 const RESOURCE_OPTION = { flags: "--resource <rsc>", summary: "Only this HAProxy resource. The default is all." };
 
@@ -68,11 +68,12 @@ async function setWeight(call: Invocation): Promise<number> {
 
 async function list({ args: [backend], options, session }: Invocation): Promise<number> {
   const isJson = wantsJson(options);
-  const { servers, unreported } = readProxies(await session.state(), options, backend);
+  const { servers, unreported, isIsolated } = readProxies(await session.state(), options, backend);
   if (isJson) session.print([JSON.stringify(servers, undefined, 2)]);
   else if (servers.length > 0)
     session.print(formatTable([["RESOURCE", "SERVER", "STATE", "HEALTH", "WEIGHT", "SESSIONS"], ...servers.map(row)]));
-  for (const id of unreported) session.warn(`${id} reports no servers: ${NO_REPORT_HINT}`);
+  if (isIsolated) session.warn(NO_QUORUM_HINT);
+  else for (const id of unreported) session.warn(`${id} reports no servers: ${NO_REPORT_HINT}`);
   for (const server of servers.filter(({ health }) => health === "missing")) {
     const name = serverName(server);
     session.warn(`${name} is no longer in the configuration of ${server.resource}; run: crm backend enable ${name}`);

@@ -5,6 +5,7 @@ import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
+import { mayRunResources } from "../../../status/two-node.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
@@ -12,21 +13,27 @@ import type { Invocation } from "../command.js";
 export const NO_REPORT_HINT =
   "it must be running and have a monitor, and needs one restart if an earlier version of Quorate started it";
 
+export const NO_QUORUM_HINT =
+  "this node has no quorum, so it cannot see the proxies that serve; use a node that has quorum";
+
 export interface Proxies {
   readonly servers: readonly BackendServer[];
   /** The resources of which no instance reports a server. */
   readonly unreported: readonly ResourceId[];
+  /** The local partition may not run resources, so the reports of the nodes that do are missing. */
+  readonly isIsolated: boolean;
 }
 
 /** The servers of the resources that `--resource` selects. Throws CommandError if `backend` is not one of theirs. */
 export function readProxies(state: ClusterState, options: Invocation["options"], backend?: string): Proxies {
   const ids = selectResources(state, options.resource);
-  const all = backendServers(buildStatusModel(state, Date.now())).filter(({ resource }) => ids.includes(resource));
+  const model = buildStatusModel(state, Date.now());
+  const all = backendServers(model).filter(({ resource }) => ids.includes(resource));
   const unreported = ids.filter((id) => !all.some(({ resource, reports }) => resource === id && reports.length > 0));
   const servers = all.filter((server) => backend === undefined || server.backend === backend);
   if (backend !== undefined && servers.length === 0 && all.length > 0)
     throw noSuchObject(`unknown backend '${backend}'; the backends are: ${distinct(all.map((each) => each.backend))}`);
-  return { servers, unreported };
+  return { servers, unreported, isIsolated: !mayRunResources(model) };
 }
 
 function selectResources(state: ClusterState, name: unknown): readonly ResourceId[] {

@@ -3,11 +3,13 @@ import { isDeepStrictEqual } from "node:util";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
+import { mayRunResources } from "../../../status/two-node.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { findActiveNodes } from "../../operations/resource-location.js";
 import type { Session } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
+import { NO_QUORUM_HINT } from "./selection.js";
 
 /** Prints each change of progress. Throws CommandError (exit code 124) on timeout; the change stays in force. */
 export async function waitForServers(
@@ -17,8 +19,11 @@ export async function waitForServers(
 ): Promise<void> {
   let printed = "";
   const describeWork = (state: ClusterState) => {
-    const servers = backendServers(buildStatusModel(state, Date.now()));
-    const progress = targets.flatMap((target) => remainingWork(target, servers, state) ?? []).join("; ");
+    const model = buildStatusModel(state, Date.now());
+    const servers = backendServers(model);
+    const progress = mayRunResources(model)
+      ? targets.flatMap((target) => remainingWork(target, servers, state) ?? []).join("; ")
+      : NO_QUORUM_HINT;
     if (progress && progress !== printed) session.info(progress);
     printed = progress;
     return progress || describeActivity(state);

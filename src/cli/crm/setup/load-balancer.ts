@@ -95,7 +95,9 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
       ...(standby && !state.revision.configuration.properties.timing
         ? ["Fail over faster: crm cluster timing fast"]
         : []),
-      ...(isManaged ? [] : [`Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.id}`]),
+      ...(isManaged
+        ? []
+        : [`Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.id}`]),
       `Roll out an edited configuration: crm file push ${conf}`,
     ]),
   ]);
