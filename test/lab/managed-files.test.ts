@@ -7,6 +7,7 @@ import { stringify } from "yaml";
 import { activeNode, Cluster } from "../../lab/cluster/cluster.js";
 import type { LabNode } from "../../lab/cluster/node.js";
 import { startLoad } from "../../lab/measure/load.js";
+import { ExitCode } from "../../src/cli/common/exit-codes.js";
 import { fileProblems, fileRows } from "../../src/status/files.js";
 import { makeCertificate } from "../unit/daemon/files/certificate.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
@@ -53,6 +54,7 @@ await inLab(import.meta.url, () => {
     writeFileSync(standby.machine.pathInside(CONF), CONFIGURATION);
     writeFileSync(standby.machine.pathInside(PEM), first.certificate + first.key);
     await crm(0, "file", "add", CONF, PEM, "--resource", "proxy");
+    assert.match(await crm(ExitCode.unsafe, "cluster", "copy", CONF), /run: crm file push /);
     assert.equal(statSync(active.machine.pathInside(PEM)).mode & 0o007, 0);
     assert.match(await crm(0, "status"), /certificate \/run\/proxy\/tls\/site.pem expires on /);
     await crm(0, "resource", "start", "proxies");

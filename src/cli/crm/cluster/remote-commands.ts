@@ -2,7 +2,9 @@
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
+import { findFile } from "../../../core/cib/managed-files.js";
 import type { NodeName } from "../../../core/model/names.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -61,7 +63,10 @@ async function copy({ args, session }: Invocation): Promise<number> {
   const [name = "", ...nodeNames] = args;
   const file = resolve(name);
   const content = readLocalFile(file);
-  if (!session.options.force) await validateFileWithAgents(file, session);
+  if (!session.options.force) {
+    const state = await session.liveState().catch(() => undefined);
+    if (state) await checkCopy(file, state, session);
+  }
   const mode = (statSync(file).mode & 0o7777).toString(8);
   // Staged in a new private directory, where no other user can plant a link.
   const installCommand = `cat >new && chmod ${mode} new && mv -fT new ${shellQuote(file)}`;
@@ -75,10 +80,12 @@ async function copy({ args, session }: Invocation): Promise<number> {
   });
 }
 
-/** Runs validate-all for every OCF resource that has `file` as a parameter value. */
-async function validateFileWithAgents(file: string, session: Session): Promise<void> {
-  const state = await session.liveState().catch(() => undefined);
-  for (const resource of state ? allResources(state.revision.configuration) : []) {
+/** Refuses a managed file, and runs validate-all for every OCF resource that has `file` as a parameter value. */
+async function checkCopy(file: string, { revision }: ClusterState, session: Session): Promise<void> {
+  // The copies would count as drift, and no resource would be reloaded.
+  if (findFile(revision.files?.current ?? [], file))
+    throw new CommandError(ExitCode.unsafe, `${file} is a managed file; to distribute it, run: crm file push ${file}`);
+  for (const resource of allResources(revision.configuration)) {
     if (resource.kind !== "primitive" || resource.agent.class !== "ocf") continue;
     if (!Object.values(resource.params).includes(file)) continue;
     await validateWithAgent(resource.agent, resource.params, session).catch((error: Error) => {
