@@ -1,4 +1,6 @@
 /** The state of the managed files on each node, and their problems: drift, outdated nodes and expiring certificates. */
+import { primitivesOf } from "../core/cib/configuration.js";
+import { registrationRemedy } from "../core/cib/file-changes.js";
 import { type FileState, fileState, rolloutProgress } from "../core/cib/file-status.js";
 import { type ManagedFile, NO_FILES } from "../core/cib/managed-files.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
@@ -13,9 +15,9 @@ export interface FileRow extends Omit<ManagedFile, "content" | "hash" | "size" |
 }
 
 export interface FileProblem {
-  readonly kind: "drifted" | "outdated" | "expiring" | "expired";
+  readonly kind: "drifted" | "outdated" | "expiring" | "expired" | "orphaned";
   readonly path: string;
-  /** Absent for a certificate, which is the same on all nodes. */
+  /** Absent if the problem is the same on all nodes. */
   readonly node?: NodeName;
   readonly text: string;
   readonly remedy: string;
@@ -35,7 +37,7 @@ export function fileRows({ revision: { files = NO_FILES }, status, layout }: Clu
 export function fileProblems(state: ClusterState, now: number): FileProblem[] {
   const changing = state.revision.files?.rollout?.files.map(({ path }) => path) ?? [];
   const rows = fileRows(state).filter(({ path }) => !changing.includes(path));
-  return rows.flatMap((row) => [...expiryProblems(row, now), ...nodeProblems(row)]);
+  return rows.flatMap((row) => [...expiryProblems(row, now), ...orphanProblems(row, state), ...nodeProblems(row)]);
 }
 
 /** For example `installing on lb2`. Undefined if the rollout has finished. */
@@ -60,6 +62,18 @@ function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] 
   const [kind, verb] = expires < now ? (["expired", "expired"] as const) : (["expiring", "expires"] as const);
   const remedy = `renew it, and run \`crm file push ${path}\``;
   return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
+}
+
+/** Rollouts of such a file are refused, which should be known before a certificate is due. */
+function orphanProblems({ path, resources }: FileRow, { revision }: ClusterState): FileProblem[] {
+  const primitives = revision.configuration.resources.flatMap(primitivesOf);
+  const missing = resources.filter((id) => !primitives.some((each) => each.id === id));
+  return missing.map((id) => ({
+    kind: "orphaned",
+    path,
+    text: `${path} is registered for ${id}, which no longer exists`,
+    remedy: registrationRemedy(path),
+  }));
 }
 
 function nodeProblems({ path, nodes }: FileRow): FileProblem[] {

@@ -1,7 +1,8 @@
-/** The changes of the managed files in a revision: beginning and ending a rollout, and unregistering paths. */
+/** The changes of the managed files in a revision: beginning and ending a rollout, unregistering, and renames. */
+import { deepEqual } from "../model/deep-equal.js";
 import type { ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
-import { allResources, type Configuration, primitivesOf } from "./configuration.js";
+import { allResources, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import {
   FILE_LIMITS,
   type FileSettings,
@@ -9,7 +10,9 @@ import {
   findFile,
   type ManagedFile,
   type ManagedFiles,
+  mapFiles,
   type RolloutResult,
+  resourcesOf,
   withFiles,
 } from "./managed-files.js";
 import { quoteInput } from "./validation/issue.js";
@@ -62,7 +65,7 @@ function buildCandidate(
   const current = findFile(files.current, path);
   const requested = update.settings ?? current;
   if (!requested) return notManaged(path);
-  // Stored settings too: after a resource was renamed, the rollout would succeed without reloading it.
+  // Stored settings too: after a resource was deleted, the rollout would succeed without any validation.
   const settings = checkSettings(configuration, path, requested);
   if ("code" in settings) return settings;
   if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
@@ -94,13 +97,38 @@ function checkSettings(configuration: Configuration, path: string, settings: Fil
   for (const id of new Set(settings.resources)) {
     const primitive = findReloadTarget(configuration, id);
     if (typeof primitive !== "string")
-      return {
-        ...primitive,
-        message: `${path}: ${primitive.message}; register the file for the resource that uses it`,
-      };
+      return { ...primitive, message: `${path}: ${primitive.message}; ${registrationRemedy(path)}` };
     resources.add(primitive);
   }
   return { ...settings, resources: [...resources] };
+}
+
+/** What to do about a file that is registered for the wrong resource, or for one that no longer exists. */
+export function registrationRemedy(path: string): string {
+  return `name its resource with \`crm file add ${path} --resource RSC\`, or run \`crm file remove ${path}\``;
+}
+
+/**
+ * Registers the files of renamed primitives under the new ids. Clients send whole configurations, so a rename is
+ * inferred: a primitive is gone, and exactly one new primitive has its agent and parameters. The files of a deleted
+ * primitive keep its id, and apply again if it is recreated.
+ */
+export function followRenames(files: ManagedFiles, before: Configuration, after: Configuration): ManagedFiles {
+  const used = resourcesOf([...files.current, ...(files.rollout?.files ?? [])]);
+  const added = primitivesOnlyIn(after, before);
+  const renames = new Map<ResourceId, ResourceId>();
+  for (const { id, agent, params } of primitivesOnlyIn(before, after).filter((each) => used.includes(each.id))) {
+    const [match, ...others] = added.filter((each) => deepEqual([each.agent, each.params], [agent, params]));
+    if (match && others.length === 0) renames.set(id, match.id);
+  }
+  if (renames.size === 0) return files;
+  const rename = (id: ResourceId) => renames.get(id) ?? id;
+  return mapFiles(files, (file) => ({ ...file, resources: [...new Set(file.resources.map(rename))] }));
+}
+
+function primitivesOnlyIn(configuration: Configuration, other: Configuration): readonly Primitive[] {
+  const ids = new Set(other.resources.flatMap(primitivesOf).map(({ id }) => id));
+  return configuration.resources.flatMap(primitivesOf).filter(({ id }) => !ids.has(id));
 }
 
 /** The primitive that `id` names, directly or as its clone. A group is refused: its address, say, cannot reload. */

@@ -37,3 +37,12 @@ test("drift and a node that cannot catch up are reported, without the hash", () 
   );
   assert.doesNotMatch(JSON.stringify(json), /c0ffee/);
 });
+
+test("a file whose resource was deleted is reported", () => {
+  const state = stateWithFile();
+  const configuration = { ...state.revision.configuration, resources: [] };
+  assert.deepEqual(
+    fileProblems({ ...state, revision: { ...state.revision, configuration } }, 0).map(({ text }) => text),
+    ["/etc/site.pem is registered for haproxy, which no longer exists"],
+  );
+});

@@ -2,8 +2,9 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import { applyEdit } from "../../cib/editing/edits.js";
+import { followRenames } from "../../cib/file-changes.js";
 import { type ManagedFiles, NO_FILES } from "../../cib/managed-files.js";
-import { compareVersions, formatVersion } from "../../cib/revision.js";
+import { compareVersions, formatVersion, type Revision } from "../../cib/revision.js";
 import { changeSecret, referencedSecrets, withSecretValues } from "../../cib/secret-values.js";
 import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
@@ -66,6 +67,10 @@ export function updateSecret(
   return writeConfiguration(context, queued, changed.configuration, request.comment, changed.message, changed.secrets);
 }
 
+function filesAfterChange({ files, configuration }: Revision, changed: Configuration): ManagedFiles | undefined {
+  return files && followRenames(files, configuration, changed);
+}
+
 function writeConfiguration(
   context: StepContext,
   queued: QueuedRequest,
@@ -73,7 +78,7 @@ function writeConfiguration(
   comment: string,
   message: string,
   secrets = context.dc.revision.secrets,
-  files?: ManagedFiles,
+  files = filesAfterChange(context.dc.revision, configuration),
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
