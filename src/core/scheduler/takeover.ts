@@ -27,22 +27,26 @@ export interface TakeoverPlan {
   readonly expiresAt: number;
 }
 
-/** Bans that express the administrator's intent, as opposed to the current state of the cluster. */
-const CONFIGURED_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclusive-discovery", "target-role"];
+/** Bans that express where the administrator wants a resource, as opposed to the current state of the cluster. */
+const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclusive-discovery"];
 
-/** Omits fence devices and whatever the cluster does not manage. Throws if the scheduler cannot read the input. */
-export function planTakeover(snapshot: ClusterSnapshot, name: NodeName): TakeoverPlan {
+/** `now` omits resources that are stopped, unmanaged or in maintenance. `eventually` includes them. */
+export type TakeoverScope = "now" | "eventually";
+
+/** Omits fence devices. Throws if the scheduler cannot read the input. */
+export function planTakeover(snapshot: ClusterSnapshot, name: NodeName, scope: TakeoverScope = "now"): TakeoverPlan {
   assertWithinLimits(snapshot);
   const input = snapshotToInput(snapshot);
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
   const expiresAt = settings.nextRuleChange ?? Infinity;
   const node = settings.nodesByName.get(name);
-  if (!node || at(model.observation.nodes, node.index).maintenance) return { targets: {}, expiresAt };
-  const allowed = allowedResources(model, node.index);
+  const isNow = scope === "now";
+  if (!node || (isNow && at(model.observation.nodes, node.index).maintenance)) return { targets: {}, expiresAt };
+  const allowed = allowedResources(model, node.index, isNow ? [...LOCATION_BANS, "target-role"] : LOCATION_BANS);
   const dependencies = directDependencies(model);
   const targets = settings.primitives
-    .filter((each) => allowed.has(each) && each.managed && !each.isFenceDevice)
+    .filter((each) => allowed.has(each) && (each.managed || !isNow) && !each.isFenceDevice)
     .map((each) => [
       each.id,
       {
@@ -54,13 +58,11 @@ export function planTakeover(snapshot: ClusterSnapshot, name: NodeName): Takeove
   return { targets: Object.fromEntries(targets), expiresAt };
 }
 
-function allowedResources(model: Model, node: number): ReadonlySet<PrimitiveSettings> {
+function allowedResources(model: Model, node: number, bans: readonly Source["kind"][]): ReadonlySet<PrimitiveSettings> {
   const { instances } = model.observation;
   const isBanned = (instance: number) =>
     at(model.instances, instance).undiscovered.has(node) ||
-    model
-      .termsOf(instance, node, false)
-      .some((term) => term.score <= -INFINITY && CONFIGURED_BANS.includes(term.source.kind));
+    model.termsOf(instance, node, false).some((term) => term.score <= -INFINITY && bans.includes(term.source.kind));
   const local = instances.filter((each) => (each.node ?? node) === node).map(({ index }) => index);
   const allowed = new Set(local.filter((instance) => !isBanned(instance)));
   for (let previousSize = -1; previousSize !== allowed.size; ) {

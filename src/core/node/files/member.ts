@@ -88,7 +88,8 @@ function validate(context: StepContext, { id, files }: Rollout): void {
     setVerdict(context, { id, state: "invalid", reason: failure?.error ?? "" });
     return;
   }
-  const { targets } = computePlan(context);
+  // A resource that is stopped or in maintenance will start with these files later.
+  const { targets } = computePlan(context, "eventually");
   const operations = resourcesOf(files).flatMap((resource) => getOwn(targets, resource)?.spec ?? []);
   const correlationId = runTask(context, { kind: "validate", files, operations });
   update(context, { job: { kind: "validate", correlationId, rollout: id } });

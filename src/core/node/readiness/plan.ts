@@ -6,7 +6,7 @@ import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
-import { planTakeover, type TakeoverPlan } from "../../scheduler/takeover.js";
+import { planTakeover, type TakeoverPlan, type TakeoverScope } from "../../scheduler/takeover.js";
 import { newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { getCheck, setChecks } from "./checks.js";
@@ -54,7 +54,7 @@ function carryOver(
   return previous?.revision === plan.revision ? check : { ...check, due: Math.min(check.due, due) };
 }
 
-export function computePlan({ state, self, now }: StepContext): TakeoverPlan {
+export function computePlan({ state, self, now }: StepContext, scope?: TakeoverScope): TakeoverPlan {
   const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
   const snapshot = {
     configuration: withSecretValues(newestRevision(state)),
@@ -65,7 +65,7 @@ export function computePlan({ state, self, now }: StepContext): TakeoverPlan {
     now: now.wall,
   };
   try {
-    return planTakeover(snapshot, self);
+    return planTakeover(snapshot, self, scope);
   } catch {
     // The DC's scheduler run hits the same error and reports it.
     return NOTHING_TO_CHECK;
