@@ -3,7 +3,7 @@
  *
  * The content of a file decides its effect. With the word `invalid` it fails validation, with `unloadable` a start or
  * reload, and with `unhealthy` the monitors of a resource that has loaded it. `unloadable-once` fails only the first
- * reload on each machine, after loading the file.
+ * reload on each machine, after loading the file. `malformed` fails validation only if a resource's agent is asked.
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { FileData, ManagedFile } from "../../core/cib/managed-files.js";
@@ -90,7 +90,10 @@ export class Files {
 
   #result(task: FileTask): FileTaskResult {
     if (task.kind === "write") return {};
-    if (task.kind === "validate") return task.files.some(isInvalid) ? { error: "simulated: syntax error" } : {};
+    if (task.kind === "validate") {
+      const isRefused = task.operations.length > 0 && task.files.some((file) => textOf(file).includes("malformed"));
+      return isRefused || task.files.some(isInvalid) ? { error: "simulated: syntax error" } : {};
+    }
     const drifted = task.files.filter(({ path, hash }) => fileData(this.onDisk.get(path)?.text ?? "").hash !== hash);
     return {
       record: this.#record,
