@@ -13,9 +13,9 @@ const { error } = spawnSync("systemd-analyze", ["--version"]);
 
 test("systemd-analyze accepts the unit files", { skip: error && "systemd-analyze is not installed" }, () => {
   assert.ok(units.length > 0);
-  const { stderr } = spawnSync("systemd-analyze", ["verify", ...units], { encoding: "utf8" });
+  const { stderr } = spawnSync("systemd-analyze", ["verify", "--man=no", ...units], { encoding: "utf8" });
   const errors = stderr
     .split("\n")
-    .filter((line) => line !== "" && !/Command quorate(d|-witness|-metrics) is not exec/.test(line));
+    .filter((line) => line !== "" && !/Command quorate(d|-witness|-web) is not exec/.test(line));
   assert.deepEqual(errors, []);
 });
