@@ -124,6 +124,11 @@ await inLab(import.meta.url, () => {
     assert.match(refusal, /on lb1.*\/run\/proxy\/maps is a symbolic link/);
     assert.ok(!existsSync(standby.machine.pathInside("/run/proxy/maps")));
 
+    const simultaneous = ["a", "b"].map((name) =>
+      crm(0, "file", "add", `/run/proxy/${name}.map`, "--from", CONF, "--resource", "proxy"),
+    );
+    assert.match((await Promise.all(simultaneous)).join(""), /waiting for the rollout of \/run\/proxy\/[ab]\.map/);
+
     const report = join(lab().settings.directory, "report");
     await crm(0, "report", "--directory", report);
     const logs = cluster.nodes.map(({ logFile }) => logFile);

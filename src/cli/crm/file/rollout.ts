@@ -4,16 +4,21 @@ import type { FileUpdate } from "../../../core/cib/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { describeRolloutStep, fileProblems, fileRows } from "../../../status/files.js";
 import { printable } from "../../../status/text/lines.js";
-import { ExitCode } from "../../common/exit-codes.js";
+import { RequestError } from "../../common/command-error.js";
+import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
+import { clusterState } from "./paths.js";
+
+const MAX_ATTEMPTS = 10;
 
 /** Returns 0 if the rollout was committed, 78 if validation rejected it, and 1 if it was rolled back. */
 export async function rollOut({ line, session }: Invocation, files: readonly FileUpdate[]): Promise<number> {
   const id = randomUUID().slice(0, 18);
   const paths = files.map(({ path }) => path);
-  await session.request({ kind: "roll-out-files", id, files, comment: session.options.comment ?? line });
+  const request = { kind: "roll-out-files", id, files, comment: session.options.comment ?? line } as const;
+  await afterOtherRollouts(session, paths, () => session.request(request));
   session.info(`rolling out ${paths.join(" ")}`);
   const state = await followRollout(session, id);
   const result = state.revision.files?.results.find((each) => each.id === id);
@@ -27,6 +32,35 @@ export async function rollOut({ line, session }: Invocation, files: readonly Fil
   for (const { kind, path, text } of fileProblems(state, Date.now()))
     if (kind === "outdated" && paths.includes(path)) session.warn(printable(text));
   return isRejected ? ExitCode.invalidConfiguration : ExitCode.error;
+}
+
+/**
+ * Calls `begin` again after each rollout of other files that makes it fail, because a renewal hook is not repeated. A
+ * rollout of one of `paths` stays an error: the caller would overwrite a change that it has not seen.
+ */
+async function afterOtherRollouts(
+  session: Session,
+  paths: readonly string[],
+  begin: () => Promise<unknown>,
+): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await begin();
+      return;
+    } catch (error) {
+      const isConflict = error instanceof RequestError && error.exitCode === refusalExitCode("conflict");
+      if (!isConflict || attempt === MAX_ATTEMPTS) throw error;
+      const { files } = (await clusterState(session)).revision;
+      // The other rollout may have ended since the refusal.
+      const otherPaths = files?.rollout?.files.map(({ path }) => path) ?? files?.results.at(-1)?.paths;
+      if (!otherPaths || otherPaths.some((path) => paths.includes(path))) throw error;
+      const subject = `the rollout of ${otherPaths.join(" ")}`;
+      session.info(`waiting for ${subject}`);
+      await waitUntilQuiet(session, ({ revision }) =>
+        revision.files?.rollout ? `${subject} is still in progress; nothing was changed` : undefined,
+      );
+    }
+  }
 }
 
 function followRollout(session: Session, id: string): Promise<ClusterState> {
