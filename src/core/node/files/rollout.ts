@@ -91,7 +91,10 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
   }
   if (measureWait(context, id, `settling after ${done.length}`) < SETTLE_TIMEOUT_MS && !isSettled(context))
     return undefined;
-  const remaining = memberNames(context.dc.view).filter((node) => !done.includes(node));
+  // A node that has shut down stays in the view for a moment. It catches up when it returns.
+  const remaining = memberNames(context.dc.view).filter(
+    (node) => context.state.status.nodes[node]?.state === "member" && !done.includes(node),
+  );
   if (remaining.length === 0) return { outcome: "committed", reason: "" };
   const [next] = standbysFirst(currentSchedulerInput(context), resourcesOf(rollout.files), remaining);
   if (next) instructNode(context, rollout, next.node);
