@@ -65,7 +65,7 @@ export interface BackendServer {
   readonly weight?: number;
   /** The sum over all nodes, if every one has counted them. */
   readonly sessions?: number;
-  /** What `crm backend` has set. Empty if the server follows haproxy.cfg. */
+  /** The overrides from `crm backend`. Empty if the server follows haproxy.cfg. */
   readonly override: ServerOverride;
   /** The nodes on which the override is not in force yet. */
   readonly pendingOn: readonly NodeName[];

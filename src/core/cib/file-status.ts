@@ -58,7 +58,7 @@ export interface FileState {
    * - `offline`: it is not a member, and will catch up when it returns.
    */
   readonly state: "current" | "candidate" | "drifted" | "outdated" | "offline";
-  /** What has drifted, or why the node cannot catch up. Otherwise empty. */
+  /** A description of the drift, or the reason why the node cannot catch up. Otherwise empty. */
   readonly detail: string;
 }
 

@@ -32,7 +32,7 @@ export interface FileData {
 export interface ManagedFile extends FileSettings, FileData {
   /** Absolute and normalised. */
   readonly path: string;
-  /** Of the decoded content, in bytes. */
+  /** The size of the decoded content, in bytes. */
   readonly size: number;
   /** Counts the contents that the path has had, from 1. */
   readonly version: number;

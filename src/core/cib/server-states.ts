@@ -14,7 +14,7 @@ export const SERVER_STATES = "server_states";
 
 export const MAX_WEIGHT = 256;
 
-/** What the cluster changes about a server, compared with haproxy.cfg. */
+/** The settings of a server that override haproxy.cfg. */
 export interface ServerOverride {
   readonly state?: "drain" | "maint";
   readonly weight?: number;

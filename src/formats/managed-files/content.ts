@@ -1,4 +1,4 @@
-/** What the content of a managed file says about itself: its hash, private keys and certificates (RFC 7468). */
+/** Hashes the content of a managed file, and finds its private keys and certificates (RFC 7468). */
 import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
 import type { FileData } from "../../core/cib/managed-files.js";
 

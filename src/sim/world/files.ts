@@ -37,7 +37,7 @@ export class Files {
   #record: Values = {};
   readonly #failed = new Set<string>();
   readonly #preserved = new Map<string, StoredFile | undefined>();
-  /** What each resource read at its last start or reload. */
+  /** The file contents that each resource loaded at its last start or reload. */
   readonly #loaded = new Map<ResourceId, ReadonlyMap<string, StoredFile>>();
 
   constructor(private readonly queue: EventQueue) {}

@@ -13,7 +13,7 @@ export function settingsOf(file: FileSettings): FileSettings {
   return pick(file, "owner", "group", "mode", "secret", "resources");
 }
 
-/** Those of the file at `path`. A new file belongs to root, and is no more readable than its sources. */
+/** The settings of the file at `path`. A new file belongs to root, and is no more readable than its sources. */
 export async function defaultSettings(path: string, sources: readonly string[]): Promise<FileSettings> {
   const { code, stdout } = await runProcess("stat", ["--dereference", "--format", "%U:%G:%a", "--", path]);
   const [owner = "", group = "", mode = ""] = stdout.toString().trim().split(":");

@@ -16,7 +16,7 @@ export interface FilesSlice {
 }
 
 export interface LocalFiles {
-  /** What the host has stored (record.ts). Undefined until it has been read. */
+  /** The record of installed versions on disk (record.ts). Undefined until it has been read. */
   readonly record: Values | undefined;
   readonly job: FileJob | undefined;
   /** The last inspection: the files that were compared with the disk, and the differences by path. */
