@@ -3,7 +3,7 @@
  * nothing outlives the program.
  *
  * Addresses are in 198.18.0.0/24 (the benchmarking range): cluster nodes from .11, web servers from .21, clients from
- * .51, and floating addresses from .100.
+ * .51, and floating addresses from .100. Further links, and machines behind a router, use subnet N, 198.18.N.0/24.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -15,14 +15,11 @@ import { LabWatchdog } from "./devices/watchdog.js";
 import { AddressWatch } from "./measure/address-watch.js";
 import { Prober, type ProberSettings } from "./measure/prober.js";
 import { insideLab } from "./namespaces/isolation.js";
-import { Machine } from "./namespaces/machine.js";
+import { Machine, type MachineSettings } from "./namespaces/machine.js";
 import { LabNetwork } from "./namespaces/network.js";
 import { WebServer } from "./services/web-server.js";
 
-const SUBNET = "198.18.0";
-/** One subnet per link. */
-const SUBNETS = [SUBNET, "198.18.1", "198.18.2", "198.18.3"];
-
+const ROUTER_HOST = 1;
 const FIRST_HOST = { node: 11, web: 21, client: 51, floating: 100 } as const;
 export type AddressKind = keyof typeof FIRST_HOST;
 
@@ -67,18 +64,37 @@ export class Lab {
   }
 
   nextAddress(kind: AddressKind): string {
-    return `${SUBNET}.${FIRST_HOST[kind] + this.allocatedHosts[kind]++}`;
+    return addressIn(0, FIRST_HOST[kind] + this.allocatedHosts[kind]++);
   }
 
-  /** Adds a machine that is powered off. `links` is the number of interfaces (1 to 4), each on its own switch. */
-  addMachine(name: string, kind: AddressKind, links = 1): Machine {
+  /**
+   * Adds a machine that is powered off. `links` is either the number of its interfaces, in the subnets from 0 upwards,
+   * or the subnet of its only interface, which then has a default route through the router (see `startRouter`).
+   */
+  addMachine(name: string, kind: AddressKind, links: number | { readonly subnet: number } = 1): Machine {
+    const host = FIRST_HOST[kind] + this.allocatedHosts[kind]++;
+    if (typeof links === "number") {
+      return this.createMachine({ name, addresses: Array.from({ length: links }, (_, link) => addressIn(link, host)) });
+    }
+    const { subnet } = links;
+    return this.createMachine({ name, addresses: [addressIn(subnet, host)], gateway: addressIn(subnet, ROUTER_HOST) });
+  }
+
+  /** Starts a machine that forwards IPv4 between the subnets. Its link `i` has the address .1 in `subnets[i]`. */
+  async startRouter(name: string, subnets: readonly number[]): Promise<Machine> {
+    const machine = this.createMachine({ name, addresses: subnets.map((subnet) => addressIn(subnet, ROUTER_HOST)) });
+    machine.boot = async () => void (await machine.runOrFail(["sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward"]));
+    await machine.powerOn();
+    return machine;
+  }
+
+  private createMachine(identity: Pick<MachineSettings, "name" | "addresses" | "gateway">): Machine {
+    const { name } = identity;
     if (this.machines.has(name)) throw new LabError(`machine ${name} already exists`);
     const disk = join(this.settings.directory, name);
-    const host = FIRST_HOST[kind] + this.allocatedHosts[kind]++;
-    const addresses = SUBNETS.slice(0, links).map((subnet) => `${subnet}.${host}`);
     const { bootDelayMs } = this.settings;
     const onError = (error: Error) => this.errors.push(error);
-    const settings = { name, addresses, disk, onError, ...(bootDelayMs !== undefined && { bootDelayMs }) };
+    const settings = { ...identity, disk, onError, ...(bootDelayMs !== undefined && { bootDelayMs }) };
     const machine = new Machine(this.network, settings);
     this.machines.set(name, machine);
     return machine;
@@ -104,8 +120,8 @@ export class Lab {
     return server;
   }
 
-  async startClient(name: string): Promise<Machine> {
-    const machine = this.addMachine(name, "client");
+  async startClient(name: string, links?: { readonly subnet: number }): Promise<Machine> {
+    const machine = this.addMachine(name, "client", links);
     await machine.powerOn();
     return machine;
   }
@@ -136,4 +152,8 @@ export class Lab {
     for (const close of this.closers.reverse()) await close();
     await Promise.all([...this.machines.values()].map((machine) => machine.cutPower()));
   }
+}
+
+function addressIn(subnet: number, host: number): string {
+  return `198.18.${subnet}.${host}`;
 }

@@ -23,6 +23,8 @@ export interface ClusterSettings {
   readonly tokenMs?: Millis;
   /** Links per node, 1 to 4; default 1. */
   readonly links?: number;
+  /** Puts node `i` in `subnets[i]`, behind the lab's router, instead of using `links`. */
+  readonly subnets?: readonly number[];
   readonly linkMode?: "passive" | "active";
   readonly twoNode?: boolean;
   readonly waitForAll?: boolean;
@@ -47,7 +49,10 @@ export class Cluster extends RunningCluster<LabNode> {
   /** Creates the nodes and powers them on. Does not wait for the cluster to form. */
   static async start(lab: Lab, settings: ClusterSettings = {}): Promise<Cluster> {
     const names = Array.from({ length: settings.size ?? 3 }, (_, index) => `${settings.prefix ?? "lb"}${index + 1}`);
-    const machines = names.map((name) => lab.addMachine(name, "node", settings.links));
+    const machines = names.map((name, index) => {
+      const subnet = settings.subnets?.[index];
+      return lab.addMachine(name, "node", subnet === undefined ? settings.links : { subnet });
+    });
     const members = machines.map(({ name, addresses }, index) => ({ name, id: index + 1, addresses }));
     const key = randomBytes(32).toString("hex");
     const { watchdogMs } = settings;

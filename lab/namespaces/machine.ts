@@ -28,7 +28,8 @@ for file in /proc/sysrq-trigger /proc/sys/kernel/sysrq; do
   [ ! -e "$file" ] || mount --bind /dev/null "$file" || exit 1
 done
 mount -t sysfs sysfs /sys && mount -t tmpfs -o mode=755 tmpfs /run && hostname "$1" || exit 1
-shift
+gateway=$2
+shift 2
 echo "$pid"
 read -r attached
 ip link set lo up || exit 1
@@ -37,6 +38,7 @@ for address; do
   ip address add "$address/24" dev "eth$link" && ip link set "eth$link" up || exit 1
   link=$((link + 1))
 done
+[ -z "$gateway" ] || ip route add default via "$gateway" || exit 1
 `;
 
 /** The command that a machine runs as PID 1, once its interfaces are up. */
@@ -54,8 +56,10 @@ const IDLE_INIT: Init = { script: "echo up; exec </dev/null >/dev/null; sleep in
 export interface MachineSettings {
   /** The host name and switch port: lower-case letters, digits and dashes, at most 15 characters. */
   readonly name: string;
-  /** One address per link, in 198.18.0.0/24, 198.18.1.0/24 and so on. */
+  /** One address per link. An address in 198.18.N.0/24 connects its link to switch N. */
   readonly addresses: readonly string[];
+  /** The next hop of the default route; none by default. */
+  readonly gateway?: string;
   readonly disk: string;
   /** The delay between reboot(2) and the next boot; default 1000. */
   readonly bootDelayMs?: Millis;
@@ -215,7 +219,8 @@ export class Machine {
     const namespaces = ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "--kill-child"];
     const script = INIT_SCRIPT + this.init.script;
     const consoleLog = openSync(this.consoleLog, "a");
-    const unshare = spawn("unshare", [...namespaces, "sh", "-c", script, "init", this.name, ...this.addresses], {
+    const args = [this.name, this.settings.gateway ?? "", ...this.addresses];
+    const unshare = spawn("unshare", [...namespaces, "sh", "-c", script, "init", ...args], {
       env: { ...process.env, ...this.env },
       stdio: ["pipe", "pipe", consoleLog],
     });
@@ -233,7 +238,8 @@ export class Machine {
     const lines = createInterface({ input: stdout })[Symbol.asyncIterator]();
     const initPid = Number(await this.nextLine(lines));
     for (const [link, address] of this.addresses.entries()) {
-      await this.network.attach({ port: this.port(link), link, initPid, mac: macAddress(address) });
+      const subnet = Number(address.split(".")[2]);
+      await this.network.attach({ port: this.port(link), link, subnet, initPid, mac: macAddress(address) });
     }
     this.init.prepare?.(initPid);
     stdin.write("attached\n");

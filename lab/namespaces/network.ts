@@ -1,5 +1,5 @@
 /**
- * The lab's network: one bridge per link, with a port for each machine, and these faults:
+ * The lab's network: one bridge per subnet, with a port for each machine, and these faults:
  *
  * - `unplug`: the machine loses carrier.
  * - `isolate`: the switch silently drops all frames from and to the machine.
@@ -25,8 +25,10 @@ const RULES = `table bridge lab {
 export interface Attachment {
   /** The port name, at most 15 characters. */
   readonly port: string;
-  /** The number of the switch, starting at 0. */
+  /** The number of the machine's interface, starting at 0. */
   readonly link: number;
+  /** The number of the switch: N for 198.18.N.0/24. */
+  readonly subnet: number;
   /** A process in the network namespace that receives the peer interface, `eth<link>`. */
   readonly initPid: number;
   readonly mac: string;
@@ -35,7 +37,7 @@ export interface Attachment {
 export class LabNetwork {
   private readonly ports = new Set<string>();
   private readonly unplugged = new Set<string>();
-  /** The bridges by link, created on first use. */
+  /** The bridges by subnet, created on first use. */
   private readonly switches = new Map<number, Promise<void>>();
 
   static async create(): Promise<LabNetwork> {
@@ -46,12 +48,12 @@ export class LabNetwork {
     return network;
   }
 
-  async attach({ port, link, initPid, mac }: Attachment): Promise<void> {
-    await this.ensureSwitch(link);
+  async attach({ port, link, subnet, initPid, mac }: Attachment): Promise<void> {
+    await this.ensureSwitch(subnet);
     await changePortIfExists(port, "delete", "dev", port);
     await ip([
       `link add name ${port} type veth peer name eth${link} address ${mac} netns ${initPid}`,
-      `link set dev ${port} master ${switchName(link)} ${this.unplugged.has(port) ? "down" : "up"}`,
+      `link set dev ${port} master ${switchName(subnet)} ${this.unplugged.has(port) ? "down" : "up"}`,
     ]);
     this.ports.add(port);
   }
@@ -101,24 +103,25 @@ export class LabNetwork {
     for (const port of [...this.unplugged]) await this.plug(port);
   }
 
-  private ensureSwitch(link: number): Promise<void> {
-    const created = this.switches.get(link) ?? makeSwitch(link);
-    this.switches.set(link, created);
+  private ensureSwitch(subnet: number): Promise<void> {
+    const created = this.switches.get(subnet) ?? makeSwitch(subnet);
+    this.switches.set(subnet, created);
     return created;
   }
 }
 
 /** Without a MAC address of its own, a bridge would borrow that of a port, and lose it with that port. */
-async function makeSwitch(link: number): Promise<void> {
-  const name = switchName(link);
+async function makeSwitch(subnet: number): Promise<void> {
+  const name = switchName(subnet);
+  const mac = `02:00:00:00:00:${subnet.toString(16).padStart(2, "0")}`;
   await ip([
-    `link add name ${name} address 02:00:00:00:00:0${link} type bridge forward_delay 0 stp_state 0 mcast_snooping 0`,
+    `link add name ${name} address ${mac} type bridge forward_delay 0 stp_state 0 mcast_snooping 0`,
     `link set dev ${name} up`,
   ]);
 }
 
-export function switchName(link: number): string {
-  return link === 0 ? "lab-switch" : `lab-switch${link}`;
+export function switchName(subnet: number): string {
+  return subnet === 0 ? "lab-switch" : `lab-switch${subnet}`;
 }
 
 /** Tolerates a missing port, because its machine may be rebooting concurrently. */
