@@ -40,6 +40,7 @@ test_packages=(
   "iputils-ping ping"
   "iptables iptables"
   "conntrackd conntrackd"
+  "bird2 bird"
   "redis-server redis-server"
   "mariadb-server mariadbd"
   "postgresql /usr/lib/postgresql"
