@@ -12,14 +12,14 @@ import { LabError } from "../common/command.js";
 import { createCommand, parseOrExit } from "../common/command-line.js";
 import { Lab } from "../lab.js";
 import { insideLab, onShutdownRequest, runIsolated } from "../namespaces/isolation.js";
-import { runSetup, SETUPS, whyUnavailable } from "./setups.js";
-import type { Setup } from "./site.js";
+import type { Example } from "./example.js";
+import { SETUPS, whyUnavailable } from "./setups.js";
 
 const DIRECTORY_VARIABLE = "QUORATE_EXAMPLE_DIRECTORY";
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
-async function launch(setup: Setup): Promise<number> {
+async function launch(setup: Example): Promise<number> {
   const reason = whyUnavailable(setup);
   if (reason) {
     console.error(`cannot run this example: ${reason}`);
@@ -33,11 +33,11 @@ async function launch(setup: Setup): Promise<number> {
   return code;
 }
 
-async function runExample(setup: Setup): Promise<number> {
+async function runExample(setup: Example): Promise<number> {
   console.log(setup.title);
   const lab = await Lab.open({ directory: process.env[DIRECTORY_VARIABLE] ?? "" });
   try {
-    const problems = await runSetup(lab, setup, (line) => console.log(line));
+    const problems = await setup.run(lab, (line) => console.log(line));
     return problems.length === 0 ? 0 : 1;
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -48,7 +48,7 @@ async function runExample(setup: Setup): Promise<number> {
   }
 }
 
-function parseSetup(args: readonly string[]): Setup {
+function parseSetup(args: readonly string[]): Example {
   const list = SETUPS.map(({ name, title }) => `  ${name.padEnd(28)}${title}`);
   const command = createCommand("npm run example --", "Run one of the setups in examples/ in a lab.")
     .argument("<name>", "the example to run", findSetup)
@@ -57,7 +57,7 @@ function parseSetup(args: readonly string[]): Setup {
   return command.parse(args, { from: "user" }).processedArgs[0];
 }
 
-function findSetup(name: string): Setup {
+function findSetup(name: string): Example {
   const setup = SETUPS.find((each) => each.name === name);
   if (setup) return setup;
   throw new InvalidArgumentError(`Expected one of: ${SETUPS.map((each) => each.name).join(", ")}.`);

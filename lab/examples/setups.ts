@@ -3,6 +3,7 @@
 import { labToolsMissing } from "../common/tools.js";
 import type { Lab } from "../lab.js";
 import { whyLabUnavailable } from "../namespaces/isolation.js";
+import type { Example } from "./example.js";
 import { haproxyAsCrmLines } from "./haproxy-as-crm-lines.js";
 import { haproxyMysql } from "./haproxy-mysql.js";
 import { haproxyTwoInstances } from "./haproxy-two-instances.js";
@@ -12,23 +13,23 @@ import { postgresql } from "./postgresql.js";
 import type { Setup } from "./site.js";
 import { Site } from "./site.js";
 
-export const SETUPS: readonly Setup[] = [
-  haproxyAsCrmLines,
-  haproxyWithoutFailback,
-  haproxyMysql,
-  haproxyTwoInstances,
-  nginxTwoAddresses,
-  postgresql,
+export const SETUPS: readonly Example[] = [
+  ...[haproxyAsCrmLines, haproxyWithoutFailback, haproxyMysql, haproxyTwoInstances, nginxTwoAddresses, postgresql].map(
+    onOneSubnet,
+  ),
 ];
 
 /** Returns why the setup cannot run on this host, or undefined if it can. */
-export function whyUnavailable({ name, needsRoot }: Setup): string | undefined {
+export function whyUnavailable({ name, needsRoot }: Example): string | undefined {
   const reason = labToolsMissing() ?? whyLabUnavailable();
   return reason ?? (needsRoot && process.getuid?.() !== 0 ? `${name} must be run as root` : undefined);
 }
 
-/** Runs the setup and resolves with its failed checks. */
-export async function runSetup(lab: Lab, setup: Setup, log: (line: string) => void): Promise<readonly string[]> {
+function onOneSubnet(setup: Setup): Example {
+  return { ...setup, run: (lab, log) => runSetup(lab, setup, log) };
+}
+
+async function runSetup(lab: Lab, setup: Setup, log: (line: string) => void): Promise<readonly string[]> {
   const site = await Site.build(lab, setup, log);
   await setup.run(site);
   const exits = site.cluster.unexpectedExits.map(

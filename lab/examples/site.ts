@@ -17,6 +17,7 @@ import { formatMs, formatOutage } from "../measure/outage.js";
 import type { Prober } from "../measure/prober.js";
 import type { Machine } from "../namespaces/machine.js";
 import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
+import type { Example } from "./example.js";
 
 const REQUESTS_PER_SECOND = 200;
 const TIMEOUT_MS = 60_000;
@@ -28,10 +29,7 @@ const POST_RECOVERY_MS = 1000;
 const STALL_WARNING_MS = 100;
 
 /** One setup in examples/: its files and the steps that exercise it. */
-export interface Setup {
-  /** The name of its folder in examples/. */
-  readonly name: string;
-  readonly title: string;
+export interface Setup extends Omit<Example, "run"> {
   /** The number of nodes; default 2. */
   readonly nodes?: number;
   /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
@@ -48,8 +46,6 @@ export interface Setup {
   readonly boot?: (machine: Machine) => Promise<void>;
   /** Runs when the cluster has formed, before its configuration is loaded. */
   readonly beforeLoad?: (site: Site) => Promise<void>;
-  /** Set if a program switches to another user, which is impossible in a lab without root. */
-  readonly needsRoot?: true;
   readonly run: (site: Site) => Promise<void>;
 }
 

@@ -1,0 +1,12 @@
+import type { Lab } from "../lab.js";
+
+/** One of the folders in examples/, as `npm run example` runs it. */
+export interface Example {
+  /** The name of the folder. */
+  readonly name: string;
+  readonly title: string;
+  /** Set if a program switches to another user, which is impossible in a lab without root. */
+  readonly needsRoot?: true;
+  /** Builds the example's machines in the lab and injects its faults. Resolves with the failed checks. */
+  readonly run: (lab: Lab, log: (line: string) => void) => Promise<readonly string[]>;
+}
