@@ -4144,6 +4144,7 @@ export namespace quorate {
         quorum?: (quorate.QuorumStatus.$Properties|null);
         leases?: (quorate.LeaseStatus.$Properties|null);
         schedulerError?: (string|null);
+        tickets?: (quorate.Tickets.$Properties|null);
         static encode(message: quorate.ClusterStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ClusterStatus & quorate.ClusterStatus.$Shape;
     }
@@ -4157,6 +4158,7 @@ export namespace quorate {
             quorum?: (quorate.QuorumStatus.$Properties|null);
             leases?: (quorate.LeaseStatus.$Properties|null);
             schedulerError?: (string|null);
+            tickets?: (quorate.Tickets.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -4167,8 +4169,103 @@ export namespace quorate {
           quorum?: quorate.QuorumStatus.$Shape|null;
           leases?: quorate.LeaseStatus.$Shape|null;
           schedulerError?: string|null;
+          tickets?: quorate.Tickets.$Shape|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface ITickets extends quorate.Tickets.$Properties {
+    }
+
+    class Tickets {
+        constructor(properties?: quorate.Tickets.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.TicketStatusEntry.$Properties[];
+        static encode(message: quorate.Tickets.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Tickets & quorate.Tickets.$Shape;
+    }
+
+    namespace Tickets {
+        interface $Properties {
+            items?: (quorate.TicketStatusEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Tickets.$Properties;
+    }
+
+    interface ITicketStatusEntry extends quorate.TicketStatusEntry.$Properties {
+    }
+
+    class TicketStatusEntry {
+        constructor(properties?: quorate.TicketStatusEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value?: (quorate.TicketStatus.$Properties|null);
+        static encode(message: quorate.TicketStatusEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TicketStatusEntry & quorate.TicketStatusEntry.$Shape;
+    }
+
+    namespace TicketStatusEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.TicketStatus.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TicketStatusEntry.$Properties;
+    }
+
+    interface ITicketStatus extends quorate.TicketStatus.$Properties {
+    }
+
+    class TicketStatus {
+        constructor(properties?: quorate.TicketStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        granted: boolean;
+        standby: boolean;
+        lastGranted?: (number|null);
+        attributes: quorate.StringEntry.$Properties[];
+        grantId?: (string|null);
+        arbitration?: (quorate.TicketArbitration.$Properties|null);
+        static encode(message: quorate.TicketStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TicketStatus & quorate.TicketStatus.$Shape;
+    }
+
+    namespace TicketStatus {
+        interface $Properties {
+            granted?: (boolean|null);
+            standby?: (boolean|null);
+            lastGranted?: (number|null);
+            attributes?: (quorate.StringEntry.$Properties[]|null);
+            grantId?: (string|null);
+            arbitration?: (quorate.TicketArbitration.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TicketStatus.$Properties;
+    }
+
+    interface ITicketArbitration extends quorate.TicketArbitration.$Properties {
+    }
+
+    class TicketArbitration {
+        constructor(properties?: quorate.TicketArbitration.$Properties);
+        $unknowns?: Uint8Array[];
+        holder?: (string|null);
+        phase: string;
+        until?: (number|null);
+        problem?: (string|null);
+        static encode(message: quorate.TicketArbitration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TicketArbitration & quorate.TicketArbitration.$Shape;
+    }
+
+    namespace TicketArbitration {
+        interface $Properties {
+            holder?: (string|null);
+            phase?: (string|null);
+            until?: (number|null);
+            problem?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TicketArbitration.$Properties;
     }
 
     interface ISchedulerHealth extends quorate.SchedulerHealth.$Properties {
@@ -6952,6 +7049,7 @@ export namespace quorate {
         lastSeen: quorate.LastSeen.$Properties[];
         incomingMigrations: quorate.IncomingMigration.$Properties[];
         confirmedFencings: string[];
+        revokedGrants?: (quorate.NameList.$Properties|null);
         static encode(message: quorate.MemberReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MemberReport & quorate.MemberReport.$Shape;
     }
@@ -6970,6 +7068,7 @@ export namespace quorate {
             lastSeen?: (quorate.LastSeen.$Properties[]|null);
             incomingMigrations?: (quorate.IncomingMigration.$Properties[]|null);
             confirmedFencings?: (string[]|null);
+            revokedGrants?: (quorate.NameList.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.MemberReport.$Properties;
@@ -7188,7 +7287,8 @@ export namespace quorate {
         watchdog?: (quorate.WatchdogChange.$Properties|null);
         leases?: (quorate.LeasesChange.$Properties|null);
         scheduler?: (quorate.SchedulerHealth.$Properties|null);
-        kind?: ("operation"|"clearOperations"|"attributes"|"node"|"fencing"|"oneShotRequests"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
+        ticket?: (quorate.TicketChange.$Properties|null);
+        kind?: ("operation"|"clearOperations"|"attributes"|"node"|"fencing"|"oneShotRequests"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler"|"ticket");
         static encode(message: quorate.StatusChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StatusChange & quorate.StatusChange.$Shape;
     }
@@ -7206,7 +7306,8 @@ export namespace quorate {
             watchdog?: (quorate.WatchdogChange.$Properties|null);
             leases?: (quorate.LeasesChange.$Properties|null);
             scheduler?: (quorate.SchedulerHealth.$Properties|null);
-            kind?: ("operation"|"clearOperations"|"attributes"|"node"|"fencing"|"oneShotRequests"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler");
+            ticket?: (quorate.TicketChange.$Properties|null);
+            kind?: ("operation"|"clearOperations"|"attributes"|"node"|"fencing"|"oneShotRequests"|"requestApplied"|"quorum"|"watchdog"|"leases"|"scheduler"|"ticket");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -7221,10 +7322,32 @@ export namespace quorate {
           watchdog?: quorate.WatchdogChange.$Shape|null;
           leases?: quorate.LeasesChange.$Shape|null;
           scheduler?: quorate.SchedulerHealth.$Shape|null;
+          ticket?: quorate.TicketChange.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "clearOperations"; operation?: null; clearOperations: quorate.ClearOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "attributes"; operation?: null; clearOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "node"; operation?: null; clearOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "fencing"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "oneShotRequests"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests: quorate.OneShotRequestsChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "requestApplied"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "quorum"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null }|{ kind?: "watchdog"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null }|{ kind?: "leases"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null }|{ kind?: "scheduler"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape })
+          ({ kind?: undefined; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "operation"; operation: quorate.OperationChange.$Shape; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "clearOperations"; operation?: null; clearOperations: quorate.ClearOperationsChange.$Shape; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "attributes"; operation?: null; clearOperations?: null; attributes: quorate.AttributesRequest.$Shape; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "node"; operation?: null; clearOperations?: null; attributes?: null; node: quorate.NodeChange.$Shape; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "fencing"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing: quorate.FencingChange.$Shape; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "oneShotRequests"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests: quorate.OneShotRequestsChange.$Shape; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "requestApplied"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied: quorate.RequestAppliedChange.$Shape; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "quorum"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum: quorate.QuorumChange.$Shape; watchdog?: null; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "watchdog"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog: quorate.WatchdogChange.$Shape; leases?: null; scheduler?: null; ticket?: null }|{ kind?: "leases"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases: quorate.LeasesChange.$Shape; scheduler?: null; ticket?: null }|{ kind?: "scheduler"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler: quorate.SchedulerHealth.$Shape; ticket?: null }|{ kind?: "ticket"; operation?: null; clearOperations?: null; attributes?: null; node?: null; fencing?: null; oneShotRequests?: null; requestApplied?: null; quorum?: null; watchdog?: null; leases?: null; scheduler?: null; ticket: quorate.TicketChange.$Shape })
         );
+    }
+
+    interface ITicketChange extends quorate.TicketChange.$Properties {
+    }
+
+    class TicketChange {
+        constructor(properties?: quorate.TicketChange.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        status?: (quorate.TicketStatus.$Properties|null);
+        static encode(message: quorate.TicketChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TicketChange & quorate.TicketChange.$Shape;
+    }
+
+    namespace TicketChange {
+        interface $Properties {
+            name?: (string|null);
+            status?: (quorate.TicketStatus.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.TicketChange.$Properties;
     }
 
     interface ILeasesChange extends quorate.LeasesChange.$Properties {

@@ -17764,6 +17764,7 @@ export const quorate = $root.quorate = (() => {
         ClusterStatus.prototype.quorum = null;
         ClusterStatus.prototype.leases = null;
         ClusterStatus.prototype.schedulerError = null;
+        ClusterStatus.prototype.tickets = null;
 
         let $oneOfFields;
 
@@ -17791,6 +17792,12 @@ export const quorate = $root.quorate = (() => {
             set: $util.oneOfSetter($oneOfFields)
         });
 
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterStatus.prototype, "_tickets", {
+            get: $util.oneOfGetter($oneOfFields = ["tickets"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
         ClusterStatus.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
@@ -17813,6 +17820,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.LeaseStatus.encode(message.leases, writer.uint32(42).fork(), _depth + 1).ldelim();
             if (message.schedulerError != null && $Object.hasOwnProperty.call(message, "schedulerError"))
                 writer.uint32(82).string(message.schedulerError);
+            if (message.tickets != null && $Object.hasOwnProperty.call(message, "tickets"))
+                $root.quorate.Tickets.encode(message.tickets, writer.uint32(90).fork(), _depth + 1).ldelim();
             if (message.requestIds != null && $Object.hasOwnProperty.call(message, "requestIds"))
                 $root.quorate.RequestIds.encode(message.requestIds, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -17900,6 +17909,13 @@ export const quorate = $root.quorate = (() => {
                         message._schedulerError = "schedulerError";
                         continue;
                     }
+                case 11: {
+                        if (wireType !== 2)
+                            break;
+                        message.tickets = $root.quorate.Tickets.decode(reader, reader.size(), $undefined, _depth + 1, message.tickets);
+                        message._tickets = "tickets";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -17918,6 +17934,469 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ClusterStatus;
+    })();
+
+    quorate.Tickets = (function() {
+
+        const Tickets = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Tickets.prototype.items = $util.emptyArray;
+
+        Tickets.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.TicketStatusEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Tickets.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.Tickets();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.TicketStatusEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Tickets;
+    })();
+
+    quorate.TicketStatusEntry = (function() {
+
+        const TicketStatusEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketStatusEntry.prototype.name = "";
+        TicketStatusEntry.prototype.value = null;
+
+        TicketStatusEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                $root.quorate.TicketStatus.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketStatusEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketStatusEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = $root.quorate.TicketStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketStatusEntry;
+    })();
+
+    quorate.TicketStatus = (function() {
+
+        const TicketStatus = function (properties) {
+            this.attributes = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketStatus.prototype.granted = false;
+        TicketStatus.prototype.standby = false;
+        TicketStatus.prototype.lastGranted = null;
+        TicketStatus.prototype.attributes = $util.emptyArray;
+        TicketStatus.prototype.grantId = null;
+        TicketStatus.prototype.arbitration = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketStatus.prototype, "_lastGranted", {
+            get: $util.oneOfGetter($oneOfFields = ["lastGranted"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketStatus.prototype, "_grantId", {
+            get: $util.oneOfGetter($oneOfFields = ["grantId"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketStatus.prototype, "_arbitration", {
+            get: $util.oneOfGetter($oneOfFields = ["arbitration"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        TicketStatus.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.granted != null && $Object.hasOwnProperty.call(message, "granted") && message.granted !== false)
+                writer.uint32(8).bool(message.granted);
+            if (message.standby != null && $Object.hasOwnProperty.call(message, "standby") && message.standby !== false)
+                writer.uint32(16).bool(message.standby);
+            if (message.lastGranted != null && $Object.hasOwnProperty.call(message, "lastGranted"))
+                writer.uint32(25).double(message.lastGranted);
+            if (message.attributes != null && message.attributes.length)
+                for (let i = 0; i < message.attributes.length; ++i)
+                    $root.quorate.StringEntry.encode(message.attributes[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.grantId != null && $Object.hasOwnProperty.call(message, "grantId"))
+                writer.uint32(42).string(message.grantId);
+            if (message.arbitration != null && $Object.hasOwnProperty.call(message, "arbitration"))
+                $root.quorate.TicketArbitration.encode(message.arbitration, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketStatus.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketStatus();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.granted = value;
+                        else
+                            delete message.granted;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.standby = value;
+                        else
+                            delete message.standby;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        message.lastGranted = reader.double();
+                        message._lastGranted = "lastGranted";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.attributes && message.attributes.length))
+                            message.attributes = [];
+                        message.attributes.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.grantId = reader.stringVerify();
+                        message._grantId = "grantId";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 2)
+                            break;
+                        message.arbitration = $root.quorate.TicketArbitration.decode(reader, reader.size(), $undefined, _depth + 1, message.arbitration);
+                        message._arbitration = "arbitration";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketStatus;
+    })();
+
+    quorate.TicketArbitration = (function() {
+
+        const TicketArbitration = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketArbitration.prototype.holder = null;
+        TicketArbitration.prototype.phase = "";
+        TicketArbitration.prototype.until = null;
+        TicketArbitration.prototype.problem = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketArbitration.prototype, "_holder", {
+            get: $util.oneOfGetter($oneOfFields = ["holder"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketArbitration.prototype, "_until", {
+            get: $util.oneOfGetter($oneOfFields = ["until"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketArbitration.prototype, "_problem", {
+            get: $util.oneOfGetter($oneOfFields = ["problem"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        TicketArbitration.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.holder != null && $Object.hasOwnProperty.call(message, "holder"))
+                writer.uint32(10).string(message.holder);
+            if (message.phase != null && $Object.hasOwnProperty.call(message, "phase") && message.phase !== "")
+                writer.uint32(18).string(message.phase);
+            if (message.until != null && $Object.hasOwnProperty.call(message, "until"))
+                writer.uint32(25).double(message.until);
+            if (message.problem != null && $Object.hasOwnProperty.call(message, "problem"))
+                writer.uint32(34).string(message.problem);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketArbitration.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketArbitration();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.holder = reader.stringVerify();
+                        message._holder = "holder";
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.phase = value;
+                        else
+                            delete message.phase;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 1)
+                            break;
+                        message.until = reader.double();
+                        message._until = "until";
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.problem = reader.stringVerify();
+                        message._problem = "problem";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketArbitration;
     })();
 
     quorate.SchedulerHealth = (function() {
@@ -29682,12 +30161,19 @@ export const quorate = $root.quorate = (() => {
         MemberReport.prototype.lastSeen = $util.emptyArray;
         MemberReport.prototype.incomingMigrations = $util.emptyArray;
         MemberReport.prototype.confirmedFencings = $util.emptyArray;
+        MemberReport.prototype.revokedGrants = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(MemberReport.prototype, "_statusView", {
             get: $util.oneOfGetter($oneOfFields = ["statusView"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(MemberReport.prototype, "_revokedGrants", {
+            get: $util.oneOfGetter($oneOfFields = ["revokedGrants"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -29728,6 +30214,8 @@ export const quorate = $root.quorate = (() => {
             if (message.confirmedFencings != null && message.confirmedFencings.length)
                 for (let i = 0; i < message.confirmedFencings.length; ++i)
                     writer.uint32(162).string(message.confirmedFencings[i]);
+            if (message.revokedGrants != null && $Object.hasOwnProperty.call(message, "revokedGrants"))
+                $root.quorate.NameList.encode(message.revokedGrants, writer.uint32(322).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -29853,6 +30341,13 @@ export const quorate = $root.quorate = (() => {
                         if (!(message.confirmedFencings && message.confirmedFencings.length))
                             message.confirmedFencings = [];
                         message.confirmedFencings.push(reader.stringVerify());
+                        continue;
+                    }
+                case 40: {
+                        if (wireType !== 2)
+                            break;
+                        message.revokedGrants = $root.quorate.NameList.decode(reader, reader.size(), $undefined, _depth + 1, message.revokedGrants);
+                        message._revokedGrants = "revokedGrants";
                         continue;
                     }
                 }
@@ -30688,11 +31183,12 @@ export const quorate = $root.quorate = (() => {
         StatusChange.prototype.watchdog = null;
         StatusChange.prototype.leases = null;
         StatusChange.prototype.scheduler = null;
+        StatusChange.prototype.ticket = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(StatusChange.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["operation", "clearOperations", "attributes", "node", "fencing", "oneShotRequests", "requestApplied", "quorum", "watchdog", "leases", "scheduler"]),
+            get: $util.oneOfGetter($oneOfFields = ["operation", "clearOperations", "attributes", "node", "fencing", "oneShotRequests", "requestApplied", "quorum", "watchdog", "leases", "scheduler", "ticket"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -30723,6 +31219,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.LeasesChange.encode(message.leases, writer.uint32(74).fork(), _depth + 1).ldelim();
             if (message.scheduler != null && $Object.hasOwnProperty.call(message, "scheduler"))
                 $root.quorate.SchedulerHealth.encode(message.scheduler, writer.uint32(122).fork(), _depth + 1).ldelim();
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
+                $root.quorate.TicketChange.encode(message.ticket, writer.uint32(130).fork(), _depth + 1).ldelim();
             if (message.requestApplied != null && $Object.hasOwnProperty.call(message, "requestApplied"))
                 $root.quorate.RequestAppliedChange.encode(message.requestApplied, writer.uint32(242).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -30835,6 +31333,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "scheduler";
                         continue;
                     }
+                case 16: {
+                        if (wireType !== 2)
+                            break;
+                        message.ticket = $root.quorate.TicketChange.decode(reader, reader.size(), $undefined, _depth + 1, message.ticket);
+                        message.kind = "ticket";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -30853,6 +31358,106 @@ export const quorate = $root.quorate = (() => {
         };
 
         return StatusChange;
+    })();
+
+    quorate.TicketChange = (function() {
+
+        const TicketChange = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketChange.prototype.name = "";
+        TicketChange.prototype.status = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketChange.prototype, "_status", {
+            get: $util.oneOfGetter($oneOfFields = ["status"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        TicketChange.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                $root.quorate.TicketStatus.encode(message.status, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketChange.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketChange();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.status = $root.quorate.TicketStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
+                        message._status = "status";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketChange;
     })();
 
     quorate.LeasesChange = (function() {

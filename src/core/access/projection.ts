@@ -94,7 +94,7 @@ function projectRevision(revision: Revision, projection: Projection): Revision {
 
 function projectStatus({ status, revision }: ClusterState, projection: Projection): ClusterStatus {
   return {
-    ...pick(status, "oneShotRequests", "quorum", "leases"),
+    ...pick(status, "oneShotRequests", "quorum", "leases", "tickets"),
     ...(status.schedulerError !== undefined && { schedulerError: projection.output(status.schedulerError) }),
     nodes: mapValues(status.nodes, (node) => projectNode(node, revision.configuration, projection)),
     fencing: status.fencing.map((record) => projectFencing(record, projection)),

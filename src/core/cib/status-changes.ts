@@ -21,6 +21,7 @@ import {
   operationKey,
   type QuorumStatus,
 } from "./status.js";
+import type { TicketStatus } from "./tickets.js";
 
 /** The number of fencing records that are kept. */
 export const MAX_FENCING_RECORDS = 100;
@@ -65,6 +66,11 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
     case "leases": {
       const { leases: _previous, ...rest } = status;
       return change.status ? { ...rest, leases: change.status } : rest;
+    }
+    case "ticket": {
+      const { tickets: { [change.name]: _previous, ...others } = {}, ...rest } = status;
+      const tickets = change.status ? { ...others, [change.name]: change.status } : others;
+      return Object.keys(tickets).length > 0 ? { ...rest, tickets } : rest;
     }
     case "watchdog":
       return changeNode(status, change.node, (node) => ({ ...node, watchdogMs: change.watchdogMs }));
@@ -124,6 +130,7 @@ export type StatusChange =
   | { readonly kind: "quorum"; readonly status: QuorumStatus }
   | { readonly kind: "scheduler"; readonly error?: string }
   | { readonly kind: "leases"; readonly status?: LeaseStatus }
+  | { readonly kind: "ticket"; readonly name: string; readonly status?: TicketStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
 
 /** The changes that remove these attributes and operation records from a node's status. */

@@ -11,6 +11,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { ViewId } from "../model/view-id.js";
 import type { AgentName, Values } from "./configuration.js";
+import type { Tickets } from "./tickets.js";
 
 export interface ClusterStatus {
   /** Has an entry for every configured node. */
@@ -25,6 +26,8 @@ export interface ClusterStatus {
   readonly quorum?: QuorumStatus;
   /** Address leases that nodes outside the view may hold. Absent if there can be none. */
   readonly leases?: LeaseStatus;
+  /** Absent if no ticket has a record. */
+  readonly tickets?: Tickets;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
   readonly schedulerError?: string;
 }

@@ -23,6 +23,7 @@ type Subsystem =
   | "links"
   | "alert"
   | "node"
+  | "ticket"
   | "witness";
 
 /** `SUBSYSTEM.EVENT`, as in `transition.started`. */

@@ -179,6 +179,8 @@ export interface MemberReport {
   /** The last quorate view whose status the member replicated, if any, and the number of the last applied change. */
   readonly statusView?: ViewId;
   readonly statusNumber: number;
+  /** The ticket grants that this node knows to be revoked (cib/tickets.ts). */
+  readonly revokedGrants?: readonly string[];
 }
 
 export interface LastSeen {

@@ -2,8 +2,10 @@
  * The scheduler's input: the configuration, the status and the time. It is plain data, so it can be sent to a worker,
  * saved and replayed. Both a snapshot of a live cluster (snapshot.ts) and a Pacemaker CIB are converted to this form.
  */
+
 import type { AgentName, Configuration, Values } from "../cib/configuration.js";
 import type { OneShotRequest } from "../cib/status.js";
+import type { TicketState } from "../cib/tickets.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
@@ -141,12 +143,4 @@ export interface OperationHistory {
   /** Such as `3.19.0`. Only records from a CIB have it. */
   readonly featureSet?: string;
   readonly onNode?: NodeName;
-}
-
-export interface TicketState {
-  readonly granted: boolean;
-  readonly standby: boolean;
-  /** Seconds since the epoch. */
-  readonly lastGranted?: number;
-  readonly attributes: Values;
 }

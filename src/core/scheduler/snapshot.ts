@@ -74,7 +74,7 @@ export function snapshotToInput({
       const state = toNodeState(name, String(nodeIds[name] ?? name), node);
       return [{ ...state, histories: withShutdownLocks(state.histories, node, configuration) }];
     }),
-    tickets: {},
+    tickets: status.tickets ?? {},
     oneShotRequests: status.oneShotRequests,
     quorate,
     ...(dc === undefined ? {} : { dc }),

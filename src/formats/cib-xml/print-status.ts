@@ -2,13 +2,8 @@
 
 import type { Values } from "../../core/cib/configuration.js";
 import { isPrivateAttribute } from "../../core/cib/private-attributes.js";
-import type {
-  NodeStateInput,
-  OperationHistory,
-  ResourceHistory,
-  ScheduleInput,
-  TicketState,
-} from "../../core/scheduler/input.js";
+import type { TicketState } from "../../core/cib/tickets.js";
+import type { NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "../../core/scheduler/input.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";

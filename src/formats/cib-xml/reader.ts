@@ -6,11 +6,12 @@
  */
 
 import type { Configuration, Values } from "../../core/cib/configuration.js";
+import type { TicketState } from "../../core/cib/tickets.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { NodeStateInput, ScheduleInput, TicketState } from "../../core/scheduler/input.js";
+import type { NodeStateInput, ScheduleInput } from "../../core/scheduler/input.js";
 import type { Problem, ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";

@@ -1,9 +1,11 @@
 /** Parses the status section of a CIB (Pacemaker Explained, "Status"): node states, operation history and tickets. */
+
 import type { AgentClass, Values } from "../../core/cib/configuration.js";
+import type { TicketState } from "../../core/cib/tickets.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { append } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { NodeStateInput, OperationHistory, ResourceHistory, TicketState } from "../../core/scheduler/input.js";
+import type { NodeStateInput, OperationHistory, ResourceHistory } from "../../core/scheduler/input.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { ElementConsumer } from "../xml/reader.js";

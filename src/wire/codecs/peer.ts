@@ -23,7 +23,7 @@ import {
   union,
 } from "../codec.js";
 import { request, response } from "./client-api.js";
-import { member, revisionVersion, stringMap, viewId } from "./common.js";
+import { member, nameList, revisionVersion, stringMap, viewId } from "./common.js";
 import { journalEntry, journalNote, journalSpan } from "./journal.js";
 import { witnessOptions } from "./membership-config.js";
 import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js";
@@ -36,6 +36,7 @@ import {
   oneShotRequest,
   operationRecord,
   quorumStatus,
+  ticketStatus,
 } from "./status.js";
 
 const memberReport = record<MemberReport>({
@@ -50,6 +51,7 @@ const memberReport = record<MemberReport>({
   incomingMigrations: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
   confirmedFencings: list(text),
   statusView: optional(viewId),
+  revokedGrants: optional(nameList),
   statusNumber: count,
 });
 
@@ -65,6 +67,7 @@ const statusChange = union<StatusChange>({
   watchdog: { node: text, watchdogMs: number },
   scheduler: { error: optional(text) },
   leases: { status: optional(leaseStatus) },
+  ticket: { name: text, status: optional(ticketStatus) },
 });
 
 const preflightPeer = record<PreflightPeer>({ node: name, address: text });

@@ -1,4 +1,5 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
+
 import * as enums from "#enums";
 import type {
   ClusterStatus,
@@ -10,6 +11,7 @@ import type {
   QuorumStatus,
   RestartGrace,
 } from "../../core/cib/status.js";
+import type { TicketArbitration, TicketStatus } from "../../core/cib/tickets.js";
 import {
   count,
   dictionary,
@@ -97,6 +99,22 @@ export const quorumStatus = record<QuorumStatus>({
 
 export const leaseStatus = record<LeaseStatus>({ expired: flag, until: number });
 
+export const ticketStatus = record<TicketStatus>({
+  granted: flag,
+  standby: flag,
+  lastGranted: optional(number),
+  attributes: stringMap,
+  grantId: optional(text),
+  arbitration: optional(
+    record<TicketArbitration>({
+      holder: optional(text),
+      phase: text,
+      until: optional(number),
+      problem: optional(text),
+    }),
+  ),
+});
+
 export const clusterStatus = record<ClusterStatus>({
   nodes: dictionary(nodeStatus),
   fencing: list(fencingRecord),
@@ -104,5 +122,6 @@ export const clusterStatus = record<ClusterStatus>({
   requestIds: optionalItems(list(text)),
   quorum: optional(quorumStatus),
   leases: optional(leaseStatus),
+  tickets: optionalItems(dictionary(ticketStatus)),
   schedulerError: optional(text),
 });

@@ -367,13 +367,22 @@ const quorumStatus: fc.Arbitrary<QuorumStatus> = fc.record({
 
 const leaseStatus = fc.record({ expired: fc.boolean(), until: number });
 
+const ticketStatus = withOptional(
+  { granted: fc.boolean(), standby: fc.boolean(), attributes: values },
+  {
+    lastGranted: number,
+    grantId: text,
+    arbitration: withOptional({ phase: text }, { holder: text, until: number, problem: text }),
+  },
+);
+
 const clusterStatus: fc.Arbitrary<ClusterStatus> = withOptional(
   {
     nodes: dictionary(nodeStatus),
     fencing: fc.array(fencingRecord, few),
     oneShotRequests: fc.array(oneShotRequest, few),
   },
-  { requestIds: fc.array(text, few), quorum: quorumStatus },
+  { requestIds: fc.array(text, few), quorum: quorumStatus, tickets: dictionary(ticketStatus) },
 );
 
 const changes = { set: values, remove: fc.array(text, few) };
@@ -650,6 +659,7 @@ const statusChange = oneOf<StatusChange>({
   watchdog: fc.record({ node: text, watchdogMs: number }),
   scheduler: withOptional({}, { error: text }),
   leases: withOptional({}, { status: leaseStatus }),
+  ticket: withOptional({ name: text }, { status: ticketStatus }),
 });
 
 const report = withOptional(

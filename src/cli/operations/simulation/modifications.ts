@@ -1,4 +1,5 @@
 /** Applies the events that `crm_simulate` is asked to assume before it runs the scheduler. */
+import type { TicketState } from "../../../core/cib/tickets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
@@ -7,7 +8,7 @@ import {
   type SimulatedOperation,
   StatusEditor,
 } from "../../../core/planner/status-editor.js";
-import type { ScheduleInput, TicketState } from "../../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { OperationSettings } from "../../../core/scheduler/resolve/settings.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";

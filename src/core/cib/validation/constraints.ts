@@ -66,7 +66,6 @@ export function checkConstraint(issues: Issues, constraint: Constraint, known: K
       checkSerialize(issues, path, constraint);
       break;
     case "ticket":
-      issues.unsupported(path, `rsc_ticket ${constraint.id}: tickets are not supported yet; remove the constraint`);
       checkTicket(issues, path, constraint, known);
       break;
     default:

@@ -2,6 +2,7 @@
 
 import { incomingMigrations } from "../../cib/migrations.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
+import { revokedGrants } from "../../cib/tickets.js";
 import type { View } from "../../membership/view.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
@@ -30,6 +31,7 @@ export function reportToDc(context: StepContext, view: View): void {
     lastSeen: lastSeenReports(context),
     incomingMigrations: incomingMigrations(context.self, context.state.status.nodes),
     ...(context.state.statusView ? { statusView: context.state.statusView } : {}),
+    ...(context.state.status.tickets && { revokedGrants: revokedGrants(context.state.status.tickets) }),
     statusNumber: context.state.statusSequence,
   };
   context.send([view.id.node], { kind: "report", view: view.id, report });

@@ -1,0 +1,61 @@
+/**
+ * The state of tickets in the status section (Pacemaker Explained, "Multi-Site Clusters and Tickets").
+ *
+ * A ticket without a record counts as revoked. The status is not stored on disk, so a restart of all nodes revokes
+ * every ticket.
+ */
+
+import { mapValues } from "../model/records.js";
+import type { Values } from "./configuration.js";
+
+export interface TicketState {
+  readonly granted: boolean;
+  /** The dependent resources stop as if the ticket were revoked, but are neither fenced nor frozen. */
+  readonly standby: boolean;
+  /** Seconds since 1970. */
+  readonly lastGranted?: number;
+  readonly attributes: Values;
+}
+
+export interface TicketStatus extends TicketState {
+  /** Identifies the latest grant. It is kept after a revocation, so that a join can tell which grant was revoked. */
+  readonly grantId?: string;
+  /** Present for an automatic ticket. For display only. */
+  readonly arbitration?: TicketArbitration;
+}
+
+export interface TicketArbitration {
+  /** The name of the cluster that holds the ticket. Absent if there is none or it is unknown. */
+  readonly holder?: string;
+  /** What this site is doing, as one lowercase word, such as `holding` or `waiting`. */
+  readonly phase: string;
+  /** When the phase ends, in milliseconds since 1970 by the DC's clock. */
+  readonly until?: number;
+  /** Why this site cannot acquire or renew the ticket, and the remedy. */
+  readonly problem?: string;
+}
+
+/** By ticket name. */
+export type Tickets = Readonly<Record<string, TicketStatus>>;
+
+export const REVOKED_TICKET: TicketState = { granted: false, standby: false, attributes: {} };
+
+/** Uses `hasOwn` because the name is user input and could be `constructor`. */
+export function findTicket<T>(tickets: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
+  return tickets && Object.hasOwn(tickets, name) ? tickets[name] : undefined;
+}
+
+/** The ids of the grants that a replica knows to be revoked. */
+export function revokedGrants(tickets: Tickets = {}): readonly string[] {
+  return Object.values(tickets).flatMap(({ granted, grantId }) => (granted || grantId === undefined ? [] : [grantId]));
+}
+
+/**
+ * The tickets of a new view. Only the newest quorate replica can pass on a grant, but any member can pass on its
+ * revocation, because a partition may revoke a ticket without quorum.
+ */
+export function mergeTickets(newest: Tickets, revoked: readonly string[]): Tickets {
+  return mapValues(newest, (ticket) =>
+    ticket.grantId !== undefined && revoked.includes(ticket.grantId) ? { ...ticket, granted: false } : ticket,
+  );
+}
