@@ -1,12 +1,12 @@
 // Generated from proto/*.proto by `npm run generate`. Do not edit.
 export const SecretChange: Readonly<Record<string, number>>;
 export const DeviceQuery: Readonly<Record<string, number>>;
+export const WitnessAlgorithm: Readonly<Record<string, number>>;
+export const Role: Readonly<Record<string, number>>;
+export const RefusalCode: Readonly<Record<string, number>>;
 export const RolloutStep: Readonly<Record<string, number>>;
 export const MismatchSetting: Readonly<Record<string, number>>;
 export const WitnessContact: Readonly<Record<string, number>>;
-export const Role: Readonly<Record<string, number>>;
-export const RefusalCode: Readonly<Record<string, number>>;
-export const WitnessAlgorithm: Readonly<Record<string, number>>;
 export const NodeType: Readonly<Record<string, number>>;
 export const AlertSubject: Readonly<Record<string, number>>;
 export const ResourceDiscovery: Readonly<Record<string, number>>;

@@ -966,7 +966,8 @@ export namespace quorate {
         nodeAddresses?: (quorate.NodeAddresses.$Properties|null);
         nodeVotes?: (quorate.NodeVotes.$Properties|null);
         quorum?: (quorate.PropertyEdit.$Properties|null);
-        kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum");
+        etcd?: (quorate.EtcdEdit.$Properties|null);
+        kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum"|"etcd");
         static encode(message: quorate.MembershipEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipEdit & quorate.MembershipEdit.$Shape;
     }
@@ -978,7 +979,8 @@ export namespace quorate {
             nodeAddresses?: (quorate.NodeAddresses.$Properties|null);
             nodeVotes?: (quorate.NodeVotes.$Properties|null);
             quorum?: (quorate.PropertyEdit.$Properties|null);
-            kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum");
+            etcd?: (quorate.EtcdEdit.$Properties|null);
+            kind?: ("addNode"|"removeNode"|"nodeAddresses"|"nodeVotes"|"quorum"|"etcd");
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
@@ -987,10 +989,30 @@ export namespace quorate {
           nodeAddresses?: quorate.NodeAddresses.$Shape|null;
           nodeVotes?: quorate.NodeVotes.$Shape|null;
           quorum?: quorate.PropertyEdit.$Shape|null;
+          etcd?: quorate.EtcdEdit.$Shape|null;
           $unknowns?: Uint8Array[];
         } & (
-          ({ kind?: undefined; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "addNode"; addNode: quorate.AddNode.$Shape; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "removeNode"; addNode?: null; removeNode: quorate.RemoveNode.$Shape; nodeAddresses?: null; nodeVotes?: null; quorum?: null }|{ kind?: "nodeAddresses"; addNode?: null; removeNode?: null; nodeAddresses: quorate.NodeAddresses.$Shape; nodeVotes?: null; quorum?: null }|{ kind?: "nodeVotes"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes: quorate.NodeVotes.$Shape; quorum?: null }|{ kind?: "quorum"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum: quorate.PropertyEdit.$Shape })
+          ({ kind?: undefined; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null; etcd?: null }|{ kind?: "addNode"; addNode: quorate.AddNode.$Shape; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null; etcd?: null }|{ kind?: "removeNode"; addNode?: null; removeNode: quorate.RemoveNode.$Shape; nodeAddresses?: null; nodeVotes?: null; quorum?: null; etcd?: null }|{ kind?: "nodeAddresses"; addNode?: null; removeNode?: null; nodeAddresses: quorate.NodeAddresses.$Shape; nodeVotes?: null; quorum?: null; etcd?: null }|{ kind?: "nodeVotes"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes: quorate.NodeVotes.$Shape; quorum?: null; etcd?: null }|{ kind?: "quorum"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum: quorate.PropertyEdit.$Shape; etcd?: null }|{ kind?: "etcd"; addNode?: null; removeNode?: null; nodeAddresses?: null; nodeVotes?: null; quorum?: null; etcd: quorate.EtcdEdit.$Shape })
         );
+    }
+
+    interface IEtcdEdit extends quorate.EtcdEdit.$Properties {
+    }
+
+    class EtcdEdit {
+        constructor(properties?: quorate.EtcdEdit.$Properties);
+        $unknowns?: Uint8Array[];
+        options?: (quorate.EtcdOptions.$Properties|null);
+        static encode(message: quorate.EtcdEdit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EtcdEdit & quorate.EtcdEdit.$Shape;
+    }
+
+    namespace EtcdEdit {
+        interface $Properties {
+            options?: (quorate.EtcdOptions.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.EtcdEdit.$Properties;
     }
 
     interface IAddNode extends quorate.AddNode.$Properties {
@@ -1349,6 +1371,532 @@ export namespace quorate {
           entries?: quorate.JournalEntry.$Shape[]|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface IMembershipConfig extends quorate.MembershipConfig.$Properties {
+    }
+
+    class MembershipConfig {
+        constructor(properties?: quorate.MembershipConfig.$Properties);
+        $unknowns?: Uint8Array[];
+        nodes: quorate.MembershipNodeEntry.$Properties[];
+        quorum?: (quorate.QuorumOptions.$Properties|null);
+        standing?: (quorate.QuorumStanding.$Properties|null);
+        etcd?: (quorate.EtcdOptions.$Properties|null);
+        static encode(message: quorate.MembershipConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipConfig & quorate.MembershipConfig.$Shape;
+    }
+
+    namespace MembershipConfig {
+        interface $Properties {
+            nodes?: (quorate.MembershipNodeEntry.$Properties[]|null);
+            quorum?: (quorate.QuorumOptions.$Properties|null);
+            standing?: (quorate.QuorumStanding.$Properties|null);
+            etcd?: (quorate.EtcdOptions.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          nodes?: quorate.MembershipNodeEntry.$Shape[]|null;
+          quorum?: quorate.QuorumOptions.$Shape|null;
+          standing?: quorate.QuorumStanding.$Shape|null;
+          etcd?: quorate.EtcdOptions.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IEtcdOptions extends quorate.EtcdOptions.$Properties {
+    }
+
+    class EtcdOptions {
+        constructor(properties?: quorate.EtcdOptions.$Properties);
+        $unknowns?: Uint8Array[];
+        endpoints: string[];
+        prefix: string;
+        caFile?: (string|null);
+        certFile?: (string|null);
+        keyFile?: (string|null);
+        user?: (string|null);
+        passwordFile?: (string|null);
+        clusterId: string;
+        replacesClusterId?: (string|null);
+        static encode(message: quorate.EtcdOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EtcdOptions & quorate.EtcdOptions.$Shape;
+    }
+
+    namespace EtcdOptions {
+        interface $Properties {
+            endpoints?: (string[]|null);
+            prefix?: (string|null);
+            caFile?: (string|null);
+            certFile?: (string|null);
+            keyFile?: (string|null);
+            user?: (string|null);
+            passwordFile?: (string|null);
+            clusterId?: (string|null);
+            replacesClusterId?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.EtcdOptions.$Properties;
+    }
+
+    interface IQuorumStanding extends quorate.QuorumStanding.$Properties {
+    }
+
+    class QuorumStanding {
+        constructor(properties?: quorate.QuorumStanding.$Properties);
+        $unknowns?: Uint8Array[];
+        voters?: (quorate.NameList.$Properties|null);
+        tieBreaker?: (string|null);
+        static encode(message: quorate.QuorumStanding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStanding & quorate.QuorumStanding.$Shape;
+    }
+
+    namespace QuorumStanding {
+        interface $Properties {
+            voters?: (quorate.NameList.$Properties|null);
+            tieBreaker?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.QuorumStanding.$Properties;
+    }
+
+    interface IMembershipNodeEntry extends quorate.MembershipNodeEntry.$Properties {
+    }
+
+    class MembershipNodeEntry {
+        constructor(properties?: quorate.MembershipNodeEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value?: (quorate.MembershipNode.$Properties|null);
+        static encode(message: quorate.MembershipNodeEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipNodeEntry & quorate.MembershipNodeEntry.$Shape;
+    }
+
+    namespace MembershipNodeEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (quorate.MembershipNode.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.MembershipNodeEntry.$Properties;
+    }
+
+    interface IMembershipNode extends quorate.MembershipNode.$Properties {
+    }
+
+    class MembershipNode {
+        constructor(properties?: quorate.MembershipNode.$Properties);
+        $unknowns?: Uint8Array[];
+        id: number;
+        addresses: string[];
+        votes: number;
+        static encode(message: quorate.MembershipNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipNode & quorate.MembershipNode.$Shape;
+    }
+
+    namespace MembershipNode {
+        interface $Properties {
+            id?: (number|null);
+            addresses?: (string[]|null);
+            votes?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.MembershipNode.$Properties;
+    }
+
+    interface IQuorumOptions extends quorate.QuorumOptions.$Properties {
+    }
+
+    class QuorumOptions {
+        constructor(properties?: quorate.QuorumOptions.$Properties);
+        $unknowns?: Uint8Array[];
+        expectedVotes?: (number|null);
+        twoNode: boolean;
+        waitForAll: boolean;
+        autoTieBreaker?: (quorate.TieBreaker.$Properties|null);
+        lastManStanding: boolean;
+        lastManStandingWindowMs: number;
+        witness?: (quorate.WitnessOptions.$Properties|null);
+        static encode(message: quorate.QuorumOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumOptions & quorate.QuorumOptions.$Shape;
+    }
+
+    namespace QuorumOptions {
+        interface $Properties {
+            expectedVotes?: (number|null);
+            twoNode?: (boolean|null);
+            waitForAll?: (boolean|null);
+            autoTieBreaker?: (quorate.TieBreaker.$Properties|null);
+            lastManStanding?: (boolean|null);
+            lastManStandingWindowMs?: (number|null);
+            witness?: (quorate.WitnessOptions.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          expectedVotes?: number|null;
+          twoNode?: boolean|null;
+          waitForAll?: boolean|null;
+          autoTieBreaker?: quorate.TieBreaker.$Shape|null;
+          lastManStanding?: boolean|null;
+          lastManStandingWindowMs?: number|null;
+          witness?: quorate.WitnessOptions.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface ITieBreaker extends quorate.TieBreaker.$Properties {
+    }
+
+    class TieBreaker {
+        constructor(properties?: quorate.TieBreaker.$Properties);
+        $unknowns?: Uint8Array[];
+        lowest?: (quorate.LowestNode.$Properties|null);
+        highest?: (quorate.HighestNode.$Properties|null);
+        nodes?: (quorate.ListedNodes.$Properties|null);
+        kind?: ("lowest"|"highest"|"nodes");
+        static encode(message: quorate.TieBreaker.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TieBreaker & quorate.TieBreaker.$Shape;
+    }
+
+    namespace TieBreaker {
+        interface $Properties {
+            lowest?: (quorate.LowestNode.$Properties|null);
+            highest?: (quorate.HighestNode.$Properties|null);
+            nodes?: (quorate.ListedNodes.$Properties|null);
+            kind?: ("lowest"|"highest"|"nodes");
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          lowest?: quorate.LowestNode.$Shape|null;
+          highest?: quorate.HighestNode.$Shape|null;
+          nodes?: quorate.ListedNodes.$Shape|null;
+          $unknowns?: Uint8Array[];
+        } & (
+          ({ kind?: undefined; lowest?: null; highest?: null; nodes?: null }|{ kind?: "lowest"; lowest: quorate.LowestNode.$Shape; highest?: null; nodes?: null }|{ kind?: "highest"; lowest?: null; highest: quorate.HighestNode.$Shape; nodes?: null }|{ kind?: "nodes"; lowest?: null; highest?: null; nodes: quorate.ListedNodes.$Shape })
+        );
+    }
+
+    interface ILowestNode extends quorate.LowestNode.$Properties {
+    }
+
+    class LowestNode {
+        constructor(properties?: quorate.LowestNode.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.LowestNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LowestNode & quorate.LowestNode.$Shape;
+    }
+
+    namespace LowestNode {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.LowestNode.$Properties;
+    }
+
+    interface IHighestNode extends quorate.HighestNode.$Properties {
+    }
+
+    class HighestNode {
+        constructor(properties?: quorate.HighestNode.$Properties);
+        $unknowns?: Uint8Array[];
+        static encode(message: quorate.HighestNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HighestNode & quorate.HighestNode.$Shape;
+    }
+
+    namespace HighestNode {
+        interface $Properties {
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.HighestNode.$Properties;
+    }
+
+    interface IListedNodes extends quorate.ListedNodes.$Properties {
+    }
+
+    class ListedNodes {
+        constructor(properties?: quorate.ListedNodes.$Properties);
+        $unknowns?: Uint8Array[];
+        nodes: string[];
+        static encode(message: quorate.ListedNodes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ListedNodes & quorate.ListedNodes.$Shape;
+    }
+
+    namespace ListedNodes {
+        interface $Properties {
+            nodes?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ListedNodes.$Properties;
+    }
+
+    enum WitnessAlgorithm {
+        WITNESS_ALGORITHM_UNSPECIFIED = 0,
+        WITNESS_ALGORITHM_FFSPLIT = 1,
+        WITNESS_ALGORITHM_LMS = 2
+    }
+
+    interface IWitnessOptions extends quorate.WitnessOptions.$Properties {
+    }
+
+    class WitnessOptions {
+        constructor(properties?: quorate.WitnessOptions.$Properties);
+        $unknowns?: Uint8Array[];
+        address: string;
+        port: number;
+        algorithm: quorate.WitnessAlgorithm;
+        tieBreaker?: (quorate.TieBreaker.$Properties|null);
+        static encode(message: quorate.WitnessOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessOptions & quorate.WitnessOptions.$Shape;
+    }
+
+    namespace WitnessOptions {
+        interface $Properties {
+            address?: (string|null);
+            port?: (number|null);
+            algorithm?: (quorate.WitnessAlgorithm|null);
+            tieBreaker?: (quorate.TieBreaker.$Properties|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = {
+          address?: string|null;
+          port?: number|null;
+          algorithm?: quorate.WitnessAlgorithm|null;
+          tieBreaker?: quorate.TieBreaker.$Shape|null;
+          $unknowns?: Uint8Array[];
+        };
+    }
+
+    interface IStringEntry extends quorate.StringEntry.$Properties {
+    }
+
+    class StringEntry {
+        constructor(properties?: quorate.StringEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value: string;
+        static encode(message: quorate.StringEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringEntry & quorate.StringEntry.$Shape;
+    }
+
+    namespace StringEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StringEntry.$Properties;
+    }
+
+    interface INumberEntry extends quorate.NumberEntry.$Properties {
+    }
+
+    class NumberEntry {
+        constructor(properties?: quorate.NumberEntry.$Properties);
+        $unknowns?: Uint8Array[];
+        name: string;
+        value: number;
+        static encode(message: quorate.NumberEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NumberEntry & quorate.NumberEntry.$Shape;
+    }
+
+    namespace NumberEntry {
+        interface $Properties {
+            name?: (string|null);
+            value?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NumberEntry.$Properties;
+    }
+
+    interface IViewId extends quorate.ViewId.$Properties {
+    }
+
+    class ViewId {
+        constructor(properties?: quorate.ViewId.$Properties);
+        $unknowns?: Uint8Array[];
+        epoch: number;
+        node: string;
+        incarnation: number;
+        static encode(message: quorate.ViewId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewId & quorate.ViewId.$Shape;
+    }
+
+    namespace ViewId {
+        interface $Properties {
+            epoch?: (number|null);
+            node?: (string|null);
+            incarnation?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.ViewId.$Properties;
+    }
+
+    interface IMember extends quorate.Member.$Properties {
+    }
+
+    class Member {
+        constructor(properties?: quorate.Member.$Properties);
+        $unknowns?: Uint8Array[];
+        node: string;
+        incarnation: number;
+        static encode(message: quorate.Member.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Member & quorate.Member.$Shape;
+    }
+
+    namespace Member {
+        interface $Properties {
+            node?: (string|null);
+            incarnation?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Member.$Properties;
+    }
+
+    interface IView extends quorate.View.$Properties {
+    }
+
+    class View {
+        constructor(properties?: quorate.View.$Properties);
+        $unknowns?: Uint8Array[];
+        id?: (quorate.ViewId.$Properties|null);
+        members: quorate.Member.$Properties[];
+        static encode(message: quorate.View.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.View & quorate.View.$Shape;
+    }
+
+    namespace View {
+        interface $Properties {
+            id?: (quorate.ViewId.$Properties|null);
+            members?: (quorate.Member.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.View.$Properties;
+    }
+
+    interface IRevisionVersion extends quorate.RevisionVersion.$Properties {
+    }
+
+    class RevisionVersion {
+        constructor(properties?: quorate.RevisionVersion.$Properties);
+        $unknowns?: Uint8Array[];
+        epoch: number;
+        number: number;
+        static encode(message: quorate.RevisionVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionVersion & quorate.RevisionVersion.$Shape;
+    }
+
+    namespace RevisionVersion {
+        interface $Properties {
+            epoch?: (number|null);
+            number?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.RevisionVersion.$Properties;
+    }
+
+    interface IStringMap extends quorate.StringMap.$Properties {
+    }
+
+    class StringMap {
+        constructor(properties?: quorate.StringMap.$Properties);
+        $unknowns?: Uint8Array[];
+        items: quorate.StringEntry.$Properties[];
+        static encode(message: quorate.StringMap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringMap & quorate.StringMap.$Shape;
+    }
+
+    namespace StringMap {
+        interface $Properties {
+            items?: (quorate.StringEntry.$Properties[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.StringMap.$Properties;
+    }
+
+    interface INameList extends quorate.NameList.$Properties {
+    }
+
+    class NameList {
+        constructor(properties?: quorate.NameList.$Properties);
+        $unknowns?: Uint8Array[];
+        names: string[];
+        static encode(message: quorate.NameList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NameList & quorate.NameList.$Shape;
+    }
+
+    namespace NameList {
+        interface $Properties {
+            names?: (string[]|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.NameList.$Properties;
+    }
+
+    enum Role {
+        ROLE_UNSPECIFIED = 0,
+        ROLE_STOPPED = 1,
+        ROLE_STARTED = 2,
+        ROLE_UNPROMOTED = 3,
+        ROLE_PROMOTED = 4
+    }
+
+    enum RefusalCode {
+        REFUSAL_CODE_UNSPECIFIED = 0,
+        REFUSAL_CODE_NO_SUCH_OBJECT = 1,
+        REFUSAL_CODE_NO_QUORUM = 2,
+        REFUSAL_CODE_UNSAFE = 3,
+        REFUSAL_CODE_ALREADY_EXISTS = 4,
+        REFUSAL_CODE_CONFLICT = 5,
+        REFUSAL_CODE_INVALID = 6,
+        REFUSAL_CODE_NOT_CONNECTED = 7,
+        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
+        REFUSAL_CODE_FAILED = 9,
+        REFUSAL_CODE_NOT_PERMITTED = 10,
+        REFUSAL_CODE_TRY_AGAIN = 11
+    }
+
+    interface IRefused extends quorate.Refused.$Properties {
+    }
+
+    class Refused {
+        constructor(properties?: quorate.Refused.$Properties);
+        $unknowns?: Uint8Array[];
+        code: quorate.RefusalCode;
+        message: string;
+        static encode(message: quorate.Refused.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Refused & quorate.Refused.$Shape;
+    }
+
+    namespace Refused {
+        interface $Properties {
+            code?: (quorate.RefusalCode|null);
+            message?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Refused.$Properties;
+    }
+
+    interface ITiming extends quorate.Timing.$Properties {
+    }
+
+    class Timing {
+        constructor(properties?: quorate.Timing.$Properties);
+        $unknowns?: Uint8Array[];
+        minMs: number;
+        tokenMs: number;
+        maxMs: number;
+        static encode(message: quorate.Timing.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Timing & quorate.Timing.$Shape;
+    }
+
+    namespace Timing {
+        interface $Properties {
+            minMs?: (number|null);
+            tokenMs?: (number|null);
+            maxMs?: (number|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.Timing.$Properties;
     }
 
     interface IManagedFiles extends quorate.ManagedFiles.$Properties {
@@ -1855,494 +2403,6 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.StallReport.$Properties;
-    }
-
-    interface IStringEntry extends quorate.StringEntry.$Properties {
-    }
-
-    class StringEntry {
-        constructor(properties?: quorate.StringEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value: string;
-        static encode(message: quorate.StringEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringEntry & quorate.StringEntry.$Shape;
-    }
-
-    namespace StringEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StringEntry.$Properties;
-    }
-
-    interface INumberEntry extends quorate.NumberEntry.$Properties {
-    }
-
-    class NumberEntry {
-        constructor(properties?: quorate.NumberEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value: number;
-        static encode(message: quorate.NumberEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NumberEntry & quorate.NumberEntry.$Shape;
-    }
-
-    namespace NumberEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NumberEntry.$Properties;
-    }
-
-    interface IViewId extends quorate.ViewId.$Properties {
-    }
-
-    class ViewId {
-        constructor(properties?: quorate.ViewId.$Properties);
-        $unknowns?: Uint8Array[];
-        epoch: number;
-        node: string;
-        incarnation: number;
-        static encode(message: quorate.ViewId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ViewId & quorate.ViewId.$Shape;
-    }
-
-    namespace ViewId {
-        interface $Properties {
-            epoch?: (number|null);
-            node?: (string|null);
-            incarnation?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ViewId.$Properties;
-    }
-
-    interface IMember extends quorate.Member.$Properties {
-    }
-
-    class Member {
-        constructor(properties?: quorate.Member.$Properties);
-        $unknowns?: Uint8Array[];
-        node: string;
-        incarnation: number;
-        static encode(message: quorate.Member.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Member & quorate.Member.$Shape;
-    }
-
-    namespace Member {
-        interface $Properties {
-            node?: (string|null);
-            incarnation?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Member.$Properties;
-    }
-
-    interface IView extends quorate.View.$Properties {
-    }
-
-    class View {
-        constructor(properties?: quorate.View.$Properties);
-        $unknowns?: Uint8Array[];
-        id?: (quorate.ViewId.$Properties|null);
-        members: quorate.Member.$Properties[];
-        static encode(message: quorate.View.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.View & quorate.View.$Shape;
-    }
-
-    namespace View {
-        interface $Properties {
-            id?: (quorate.ViewId.$Properties|null);
-            members?: (quorate.Member.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.View.$Properties;
-    }
-
-    interface IRevisionVersion extends quorate.RevisionVersion.$Properties {
-    }
-
-    class RevisionVersion {
-        constructor(properties?: quorate.RevisionVersion.$Properties);
-        $unknowns?: Uint8Array[];
-        epoch: number;
-        number: number;
-        static encode(message: quorate.RevisionVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.RevisionVersion & quorate.RevisionVersion.$Shape;
-    }
-
-    namespace RevisionVersion {
-        interface $Properties {
-            epoch?: (number|null);
-            number?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.RevisionVersion.$Properties;
-    }
-
-    interface IStringMap extends quorate.StringMap.$Properties {
-    }
-
-    class StringMap {
-        constructor(properties?: quorate.StringMap.$Properties);
-        $unknowns?: Uint8Array[];
-        items: quorate.StringEntry.$Properties[];
-        static encode(message: quorate.StringMap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.StringMap & quorate.StringMap.$Shape;
-    }
-
-    namespace StringMap {
-        interface $Properties {
-            items?: (quorate.StringEntry.$Properties[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.StringMap.$Properties;
-    }
-
-    interface INameList extends quorate.NameList.$Properties {
-    }
-
-    class NameList {
-        constructor(properties?: quorate.NameList.$Properties);
-        $unknowns?: Uint8Array[];
-        names: string[];
-        static encode(message: quorate.NameList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.NameList & quorate.NameList.$Shape;
-    }
-
-    namespace NameList {
-        interface $Properties {
-            names?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.NameList.$Properties;
-    }
-
-    enum Role {
-        ROLE_UNSPECIFIED = 0,
-        ROLE_STOPPED = 1,
-        ROLE_STARTED = 2,
-        ROLE_UNPROMOTED = 3,
-        ROLE_PROMOTED = 4
-    }
-
-    enum RefusalCode {
-        REFUSAL_CODE_UNSPECIFIED = 0,
-        REFUSAL_CODE_NO_SUCH_OBJECT = 1,
-        REFUSAL_CODE_NO_QUORUM = 2,
-        REFUSAL_CODE_UNSAFE = 3,
-        REFUSAL_CODE_ALREADY_EXISTS = 4,
-        REFUSAL_CODE_CONFLICT = 5,
-        REFUSAL_CODE_INVALID = 6,
-        REFUSAL_CODE_NOT_CONNECTED = 7,
-        REFUSAL_CODE_OUTCOME_UNKNOWN = 8,
-        REFUSAL_CODE_FAILED = 9,
-        REFUSAL_CODE_NOT_PERMITTED = 10,
-        REFUSAL_CODE_TRY_AGAIN = 11
-    }
-
-    interface IRefused extends quorate.Refused.$Properties {
-    }
-
-    class Refused {
-        constructor(properties?: quorate.Refused.$Properties);
-        $unknowns?: Uint8Array[];
-        code: quorate.RefusalCode;
-        message: string;
-        static encode(message: quorate.Refused.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Refused & quorate.Refused.$Shape;
-    }
-
-    namespace Refused {
-        interface $Properties {
-            code?: (quorate.RefusalCode|null);
-            message?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Refused.$Properties;
-    }
-
-    interface ITiming extends quorate.Timing.$Properties {
-    }
-
-    class Timing {
-        constructor(properties?: quorate.Timing.$Properties);
-        $unknowns?: Uint8Array[];
-        minMs: number;
-        tokenMs: number;
-        maxMs: number;
-        static encode(message: quorate.Timing.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Timing & quorate.Timing.$Shape;
-    }
-
-    namespace Timing {
-        interface $Properties {
-            minMs?: (number|null);
-            tokenMs?: (number|null);
-            maxMs?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.Timing.$Properties;
-    }
-
-    interface IMembershipConfig extends quorate.MembershipConfig.$Properties {
-    }
-
-    class MembershipConfig {
-        constructor(properties?: quorate.MembershipConfig.$Properties);
-        $unknowns?: Uint8Array[];
-        nodes: quorate.MembershipNodeEntry.$Properties[];
-        quorum?: (quorate.QuorumOptions.$Properties|null);
-        standing?: (quorate.QuorumStanding.$Properties|null);
-        static encode(message: quorate.MembershipConfig.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipConfig & quorate.MembershipConfig.$Shape;
-    }
-
-    namespace MembershipConfig {
-        interface $Properties {
-            nodes?: (quorate.MembershipNodeEntry.$Properties[]|null);
-            quorum?: (quorate.QuorumOptions.$Properties|null);
-            standing?: (quorate.QuorumStanding.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          nodes?: quorate.MembershipNodeEntry.$Shape[]|null;
-          quorum?: quorate.QuorumOptions.$Shape|null;
-          standing?: quorate.QuorumStanding.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface IQuorumStanding extends quorate.QuorumStanding.$Properties {
-    }
-
-    class QuorumStanding {
-        constructor(properties?: quorate.QuorumStanding.$Properties);
-        $unknowns?: Uint8Array[];
-        voters?: (quorate.NameList.$Properties|null);
-        tieBreaker?: (string|null);
-        static encode(message: quorate.QuorumStanding.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumStanding & quorate.QuorumStanding.$Shape;
-    }
-
-    namespace QuorumStanding {
-        interface $Properties {
-            voters?: (quorate.NameList.$Properties|null);
-            tieBreaker?: (string|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.QuorumStanding.$Properties;
-    }
-
-    interface IMembershipNodeEntry extends quorate.MembershipNodeEntry.$Properties {
-    }
-
-    class MembershipNodeEntry {
-        constructor(properties?: quorate.MembershipNodeEntry.$Properties);
-        $unknowns?: Uint8Array[];
-        name: string;
-        value?: (quorate.MembershipNode.$Properties|null);
-        static encode(message: quorate.MembershipNodeEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipNodeEntry & quorate.MembershipNodeEntry.$Shape;
-    }
-
-    namespace MembershipNodeEntry {
-        interface $Properties {
-            name?: (string|null);
-            value?: (quorate.MembershipNode.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.MembershipNodeEntry.$Properties;
-    }
-
-    interface IMembershipNode extends quorate.MembershipNode.$Properties {
-    }
-
-    class MembershipNode {
-        constructor(properties?: quorate.MembershipNode.$Properties);
-        $unknowns?: Uint8Array[];
-        id: number;
-        addresses: string[];
-        votes: number;
-        static encode(message: quorate.MembershipNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.MembershipNode & quorate.MembershipNode.$Shape;
-    }
-
-    namespace MembershipNode {
-        interface $Properties {
-            id?: (number|null);
-            addresses?: (string[]|null);
-            votes?: (number|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.MembershipNode.$Properties;
-    }
-
-    interface IQuorumOptions extends quorate.QuorumOptions.$Properties {
-    }
-
-    class QuorumOptions {
-        constructor(properties?: quorate.QuorumOptions.$Properties);
-        $unknowns?: Uint8Array[];
-        expectedVotes?: (number|null);
-        twoNode: boolean;
-        waitForAll: boolean;
-        autoTieBreaker?: (quorate.TieBreaker.$Properties|null);
-        lastManStanding: boolean;
-        lastManStandingWindowMs: number;
-        witness?: (quorate.WitnessOptions.$Properties|null);
-        static encode(message: quorate.QuorumOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.QuorumOptions & quorate.QuorumOptions.$Shape;
-    }
-
-    namespace QuorumOptions {
-        interface $Properties {
-            expectedVotes?: (number|null);
-            twoNode?: (boolean|null);
-            waitForAll?: (boolean|null);
-            autoTieBreaker?: (quorate.TieBreaker.$Properties|null);
-            lastManStanding?: (boolean|null);
-            lastManStandingWindowMs?: (number|null);
-            witness?: (quorate.WitnessOptions.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          expectedVotes?: number|null;
-          twoNode?: boolean|null;
-          waitForAll?: boolean|null;
-          autoTieBreaker?: quorate.TieBreaker.$Shape|null;
-          lastManStanding?: boolean|null;
-          lastManStandingWindowMs?: number|null;
-          witness?: quorate.WitnessOptions.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
-    }
-
-    interface ITieBreaker extends quorate.TieBreaker.$Properties {
-    }
-
-    class TieBreaker {
-        constructor(properties?: quorate.TieBreaker.$Properties);
-        $unknowns?: Uint8Array[];
-        lowest?: (quorate.LowestNode.$Properties|null);
-        highest?: (quorate.HighestNode.$Properties|null);
-        nodes?: (quorate.ListedNodes.$Properties|null);
-        kind?: ("lowest"|"highest"|"nodes");
-        static encode(message: quorate.TieBreaker.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TieBreaker & quorate.TieBreaker.$Shape;
-    }
-
-    namespace TieBreaker {
-        interface $Properties {
-            lowest?: (quorate.LowestNode.$Properties|null);
-            highest?: (quorate.HighestNode.$Properties|null);
-            nodes?: (quorate.ListedNodes.$Properties|null);
-            kind?: ("lowest"|"highest"|"nodes");
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          lowest?: quorate.LowestNode.$Shape|null;
-          highest?: quorate.HighestNode.$Shape|null;
-          nodes?: quorate.ListedNodes.$Shape|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ kind?: undefined; lowest?: null; highest?: null; nodes?: null }|{ kind?: "lowest"; lowest: quorate.LowestNode.$Shape; highest?: null; nodes?: null }|{ kind?: "highest"; lowest?: null; highest: quorate.HighestNode.$Shape; nodes?: null }|{ kind?: "nodes"; lowest?: null; highest?: null; nodes: quorate.ListedNodes.$Shape })
-        );
-    }
-
-    interface ILowestNode extends quorate.LowestNode.$Properties {
-    }
-
-    class LowestNode {
-        constructor(properties?: quorate.LowestNode.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.LowestNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.LowestNode & quorate.LowestNode.$Shape;
-    }
-
-    namespace LowestNode {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.LowestNode.$Properties;
-    }
-
-    interface IHighestNode extends quorate.HighestNode.$Properties {
-    }
-
-    class HighestNode {
-        constructor(properties?: quorate.HighestNode.$Properties);
-        $unknowns?: Uint8Array[];
-        static encode(message: quorate.HighestNode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.HighestNode & quorate.HighestNode.$Shape;
-    }
-
-    namespace HighestNode {
-        interface $Properties {
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.HighestNode.$Properties;
-    }
-
-    interface IListedNodes extends quorate.ListedNodes.$Properties {
-    }
-
-    class ListedNodes {
-        constructor(properties?: quorate.ListedNodes.$Properties);
-        $unknowns?: Uint8Array[];
-        nodes: string[];
-        static encode(message: quorate.ListedNodes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.ListedNodes & quorate.ListedNodes.$Shape;
-    }
-
-    namespace ListedNodes {
-        interface $Properties {
-            nodes?: (string[]|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = quorate.ListedNodes.$Properties;
-    }
-
-    enum WitnessAlgorithm {
-        WITNESS_ALGORITHM_UNSPECIFIED = 0,
-        WITNESS_ALGORITHM_FFSPLIT = 1,
-        WITNESS_ALGORITHM_LMS = 2
-    }
-
-    interface IWitnessOptions extends quorate.WitnessOptions.$Properties {
-    }
-
-    class WitnessOptions {
-        constructor(properties?: quorate.WitnessOptions.$Properties);
-        $unknowns?: Uint8Array[];
-        address: string;
-        port: number;
-        algorithm: quorate.WitnessAlgorithm;
-        tieBreaker?: (quorate.TieBreaker.$Properties|null);
-        static encode(message: quorate.WitnessOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.WitnessOptions & quorate.WitnessOptions.$Shape;
-    }
-
-    namespace WitnessOptions {
-        interface $Properties {
-            address?: (string|null);
-            port?: (number|null);
-            algorithm?: (quorate.WitnessAlgorithm|null);
-            tieBreaker?: (quorate.TieBreaker.$Properties|null);
-            $unknowns?: Uint8Array[];
-        }
-        type $Shape = {
-          address?: string|null;
-          port?: number|null;
-          algorithm?: quorate.WitnessAlgorithm|null;
-          tieBreaker?: quorate.TieBreaker.$Shape|null;
-          $unknowns?: Uint8Array[];
-        };
     }
 
     interface IRevision extends quorate.Revision.$Properties {

@@ -308,6 +308,7 @@ export class Daemon {
       reply: (id, response) => ipc.reply(id, response),
       askWitness: (options, query) => witness.query(options, query),
       updateWitnessKey: (update) => witness.updateKey(update),
+      askEtcd: async () => ({ kind: "failed", cause: "other", reason: "this build has no etcd client" }),
       setKeyring: (keyring) => {
         const keys = toLinkKeys(keyring);
         heartbeats.setKeys(keys);

@@ -11,9 +11,10 @@
 import { randomBytes } from "node:crypto";
 import type { AlertRun } from "../core/alerts/alert-runs.js";
 import type { Credentials, Keyring } from "../core/cib/credentials.js";
-import type { MembershipConfig, WitnessOptions } from "../core/cib/membership-config.js";
+import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../core/cib/membership-config.js";
 import type { OperationSpec } from "../core/cib/operation-spec.js";
 import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/revision.js";
+import type { EtcdRequest, EtcdResult } from "../core/etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { JournalEntry } from "../core/journal/entry.js";
 import type { Heartbeat } from "../core/membership/heartbeat.js";
@@ -66,6 +67,7 @@ export interface EffectHost {
   readonly askWitness: (witness: WitnessOptions, query: WitnessRequest) => Promise<WitnessQueryOutcome>;
   /** Resolves with whether the witness has stored the update. */
   readonly updateWitnessKey: (update: WitnessKeyUpdate) => Promise<boolean>;
+  readonly askEtcd: (etcd: EtcdOptions, request: EtcdRequest, timeoutMs: number) => Promise<EtcdResult>;
   readonly setKeyring: (keyring: Keyring) => void;
   readonly setKeepaliveInterval: (intervalMs: number) => void;
   readonly setMembership: (membership: MembershipConfig) => void;
@@ -237,6 +239,11 @@ export class Loop {
       case "query-witness":
         this.inputWhenDone(host.askWitness(effect.witness, effect.request), (outcome) => {
           return { kind: "witness-query-finished", number: effect.request.number, outcome };
+        });
+        break;
+      case "etcd-request":
+        this.inputWhenDone(host.askEtcd(effect.etcd, effect.request, effect.timeoutMs), (result) => {
+          return { kind: "etcd-finished", correlationId: effect.correlationId, result };
         });
         break;
       case "update-witness-key":

@@ -22,6 +22,9 @@ export const ANNOUNCED_RESTART_LEVEL = 2;
 /** The level from which a node understands managed files and reload requests (core/node/files). */
 export const MANAGED_FILES_LEVEL = 8;
 
+/** The level from which a node understands etcd and tickets. */
+export const MULTI_SITE_LEVEL = 9;
+
 /** The features added since level 1, in ascending order of level. */
 const FEATURES: readonly Feature[] = [
   {
@@ -48,6 +51,8 @@ const FEATURES: readonly Feature[] = [
   { level: MANAGED_FILES_LEVEL, name: "managed files", path: ["files"] },
   // An earlier agent would ignore it, and send requests to a drained server.
   { level: 8, name: "crm backend", path: ["configuration", "**", "server_states"] },
+  { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layout", "etcd"] },
+  { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layoutBefore", "etcd"] },
 ];
 
 /** The level of a build that has these features. */

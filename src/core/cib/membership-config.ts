@@ -13,7 +13,28 @@ export interface MembershipConfig {
   readonly quorum: QuorumOptions;
   /** The DC's automatic adjustments. If absent, all nodes vote and the first listed tie-breaker applies. */
   readonly standing?: QuorumStanding;
+  readonly etcd?: EtcdOptions;
 }
+
+/** The etcd that serves as the quorum device or arbitrates tickets. The files are paths on every node. */
+export interface EtcdOptions {
+  /** Client URLs, such as `https://etcd1:2379`. */
+  readonly endpoints: readonly string[];
+  /** Prepended to every key. Ends with a slash. */
+  readonly prefix: string;
+  /** If absent, the server's certificate is verified against the CAs that Node.js trusts. */
+  readonly caFile?: string;
+  readonly certFile?: string;
+  readonly keyFile?: string;
+  readonly user?: string;
+  readonly passwordFile?: string;
+  /** Tells this cluster from others of the same name. Generated at random when etcd is first configured. */
+  readonly clusterId: string;
+  /** The `clusterId` of a former cluster whose name this cluster may take over. */
+  readonly replacesClusterId?: string;
+}
+
+export const DEFAULT_ETCD_PREFIX = "/quorate/";
 
 /** Quorum settings that a quorate DC adjusts automatically, through an ordinary membership change. */
 export interface QuorumStanding {

@@ -24,6 +24,7 @@ type Subsystem =
   | "alert"
   | "node"
   | "ticket"
+  | "etcd"
   | "witness";
 
 /** `SUBSYSTEM.EVENT`, as in `transition.started`. */

@@ -19,6 +19,7 @@ import { abortTransition, completeAction } from "./controller/abort.js";
 import { dampeningDeadline } from "./controller/attribute-dampening.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { controllerDeadline } from "./controller/transition.js";
+import { etcdDeadline } from "./etcd/connection.js";
 import { leaseDeadline, updateLeases } from "./executor/address-leases.js";
 import { executionDeadline } from "./executor/operations.js";
 import { leaseExpiryDeadline } from "./fencer/lease-expiry.js";
@@ -131,6 +132,7 @@ export function nextDeadline(state: NodeState): number {
 function computeDeadline(state: NodeState, steppedAt: number): number {
   return Math.min(
     membershipDeadline(state.membership),
+    etcdDeadline(state),
     witnessDeadline(state, steppedAt),
     executionDeadline(state.execution),
     leaseDeadline(state, steppedAt),

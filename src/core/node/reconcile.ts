@@ -8,6 +8,7 @@ import { applyTiming, maintainTiming } from "./config/timing.js";
 import { isQuorate } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
+import { maintainEtcd } from "./etcd/connection.js";
 import { updateLeaseStatus } from "./fencer/lease-expiry.js";
 import { updateGracePeriods } from "./fencer/restart-grace.js";
 import { updateGate } from "./files/gate.js";
@@ -44,6 +45,7 @@ export function reconcile(context: StepContext): void {
     if (applyMembershipConfig(context)) driveMembership(context, { kind: "nodes", nodeIds: context.state.nodeIds });
     if (applyTiming(context)) driveMembership(context, { kind: "timing", timing: context.state.timing });
     updateKeyring(context);
+    maintainEtcd(context);
     driveWitnessClient(context);
     if (context.state.dc?.phase === "gathering") advanceJoin(context);
     if (context.state.dc?.phase === "ready") {

@@ -19,6 +19,7 @@ import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
 import { applyDampenedChanges } from "./controller/attribute-dampening.js";
 import { handleControllerTimers, handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
+import { observeEtcdResult } from "./etcd/connection.js";
 import { handleAddressLost } from "./executor/address-leases.js";
 import { handleRepairResult } from "./executor/address-repair.js";
 import { handleForcedResult, runForcedOperation } from "./executor/forced-operations.js";
@@ -120,6 +121,9 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       return;
     case "witness-query-finished":
       handleWitnessOutcome(context, input.number, input.outcome);
+      return;
+    case "etcd-finished":
+      observeEtcdResult(context, input.correlationId, input.result);
       return;
     case "process-exited":
       context.trace(

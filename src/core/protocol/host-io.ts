@@ -12,10 +12,11 @@ import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AddressRepair } from "../cib/address-repair.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
-import type { MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
+import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { TraceSettings } from "../cib/options/tracing.js";
 import type { Revision } from "../cib/revision.js";
+import type { EtcdRequest, EtcdResult } from "../etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry } from "../journal/entry.js";
 import type { Heartbeat } from "../membership/heartbeat.js";
@@ -63,6 +64,7 @@ export type NodeInput =
   | { readonly kind: "watchdog-opened"; readonly error?: string }
   /** Completes the `query-witness` effect whose request has this `number`. */
   | { readonly kind: "witness-query-finished"; readonly number: number; readonly outcome: WitnessQueryOutcome }
+  | { readonly kind: "etcd-finished"; readonly correlationId: number; readonly result: EtcdResult }
   /** The main process of a running resource has exited, so the resource must be monitored immediately. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }
   /** An IP address of a running resource was removed from its interface. `description` is for display. */
@@ -121,6 +123,14 @@ export type NodeEffect =
   | { readonly kind: "reply"; readonly id: number; readonly response: Response }
   /** Completed once, by `witness-query-finished`. Queries may complete out of order. */
   | { readonly kind: "query-witness"; readonly witness: WitnessOptions; readonly request: WitnessRequest }
+  /** Completed by `etcd-finished`, after `timeoutMs` at the latest. Requests may be applied and completed out of order. */
+  | {
+      readonly kind: "etcd-request";
+      readonly correlationId: number;
+      readonly etcd: EtcdOptions;
+      readonly request: EtcdRequest;
+      readonly timeoutMs: Millis;
+    }
   /** Switches the links to these keys, and writes the current one to the key file. */
   | { readonly kind: "keyring"; readonly keyring: Keyring }
   /** Requests a random cluster key. Completed once, by `key-generated`. */

@@ -7,7 +7,13 @@
  */
 
 import type { Values } from "../cib/configuration.js";
-import type { MembershipConfig, MembershipNode, QuorumOptions, TieBreaker } from "../cib/membership-config.js";
+import type {
+  EtcdOptions,
+  MembershipConfig,
+  MembershipNode,
+  QuorumOptions,
+  TieBreaker,
+} from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
@@ -50,6 +56,8 @@ function applyEdit(config: MembershipConfig, edit: MembershipEdit): MembershipEd
       return changeNode(config, edit.node, { votes: edit.votes });
     case "quorum":
       return changeOptions(config, edit);
+    case "etcd":
+      return changeEtcd(config, edit.options);
     default:
       return assertNever(edit);
   }
@@ -168,6 +176,16 @@ function changeOptions(
   return editSucceeded(next, keepsWaitForAll ? ["wait_for_all stays on"] : []);
 }
 
+function changeEtcd({ etcd, ...config }: MembershipConfig, options: EtcdOptions | undefined): MembershipEditResult {
+  if (!options) return editSucceeded(config);
+  if (etcd && etcd.prefix !== options.prefix)
+    return editRefused(
+      "unsafe",
+      `the cluster's records are under the prefix ${etcd.prefix}: to change it, first run: crm cluster etcd remove`,
+    );
+  return editSucceeded({ ...config, etcd: { ...options, clusterId: etcd?.clusterId ?? options.clusterId } });
+}
+
 /** Restores the votes that last_man_standing removed. */
 function restoreAllVoters({ standing, ...config }: MembershipConfig): MembershipConfig {
   return standing?.tieBreaker === undefined ? config : { ...config, standing: { tieBreaker: standing.tieBreaker } };
@@ -203,5 +221,7 @@ export type MembershipEdit =
   | { readonly kind: "remove-node"; readonly node: NodeName }
   | { readonly kind: "node-addresses"; readonly node: NodeName; readonly addresses: readonly string[] }
   | { readonly kind: "node-votes"; readonly node: NodeName; readonly votes: number }
+  /** Replaces the etcd options, but keeps an existing `clusterId`. Without `options`, stops using etcd. */
+  | { readonly kind: "etcd"; readonly options?: EtcdOptions }
   /** Sets options by name (cib/options/quorum-options.ts). The options in `remove` return to their defaults. */
   | { readonly kind: "quorum"; readonly set: Values; readonly remove: readonly string[] };

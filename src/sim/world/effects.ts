@@ -109,6 +109,11 @@ export class Effects<State> {
           this.loop.deliver(daemon, { kind: "witness-query-finished", number: effect.request.number, outcome });
         });
         return;
+      case "etcd-request": {
+        const result = { kind: "failed", cause: "unreachable", reason: "the simulation has no etcd" } as const;
+        this.loop.deliverAfter(1, daemon, { kind: "etcd-finished", correlationId: effect.correlationId, result });
+        return;
+      }
       // Simulated links are not encrypted, so the keys only have to differ.
       case "generate-key": {
         const key = String(++this.#keysGenerated).padStart(64, "0");

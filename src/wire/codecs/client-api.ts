@@ -25,6 +25,7 @@ import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
 import { fileUpdate, managedFile, managedFiles } from "./managed-files.js";
+import { etcdOptions } from "./membership-config.js";
 import { operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import { fencingAction } from "./status.js";
@@ -48,6 +49,7 @@ const membershipEdit = union<MembershipEdit>({
   "node-addresses": { node: text, addresses: list(text) },
   "node-votes": { node: text, votes: number },
   quorum: { set: stringMap, remove: list(text) },
+  etcd: { options: optional(etcdOptions) },
 });
 
 const requestBody = union<RequestBody>({

@@ -1,6 +1,7 @@
 /** Codecs for the membership configuration (proto/membership-config.proto). */
 import * as enums from "#enums";
 import type {
+  EtcdOptions,
   MembershipConfig,
   MembershipNode,
   QuorumOptions,
@@ -20,6 +21,18 @@ export const witnessOptions = record<WitnessOptions>({
   tieBreaker,
 });
 
+export const etcdOptions = record<EtcdOptions>({
+  endpoints: list(text),
+  prefix: text,
+  caFile: optional(text),
+  certFile: optional(text),
+  keyFile: optional(text),
+  user: optional(text),
+  passwordFile: optional(text),
+  clusterId: text,
+  replacesClusterId: optional(text),
+});
+
 const quorumOptions = record<QuorumOptions>({
   expectedVotes: optional(count),
   twoNode: flag,
@@ -34,4 +47,5 @@ export const membershipConfig = record<MembershipConfig>({
   nodes: dictionary(record<MembershipNode>({ id: number, addresses: list(text), votes: count })),
   quorum: quorumOptions,
   standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
+  etcd: optional(etcdOptions),
 });

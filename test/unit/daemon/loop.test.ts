@@ -39,6 +39,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     runScheduler: (job) => Promise.resolve(runSchedulerJob(job)),
     reply: noop,
     setKeyring: () => undefined,
+    askEtcd: async () => ({ kind: "failed", cause: "unreachable", reason: "no etcd" }),
     updateWitnessKey: async () => false,
     askWitness: () => Promise.reject(new Error("unexpected witness request")),
     setKeepaliveInterval: () => undefined,

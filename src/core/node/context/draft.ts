@@ -66,6 +66,7 @@ function copyNodeState(state: NodeState): Mutable<NodeState> {
     reservedEpoch: state.reservedEpoch,
     reserveRetryAt: state.reserveRetryAt,
     writes: state.writes,
+    etcd: state.etcd,
     witness: state.witness,
     journal: state.journal,
     stalls: state.stalls,

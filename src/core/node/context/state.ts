@@ -12,6 +12,7 @@ import type { ViewId } from "../../model/view-id.js";
 import type { DiskState, NodeSettings } from "../../protocol/host-io.js";
 import { type ConfigDcSlice, type ConfigSlice, initialConfigDcState, initialConfigState } from "../config/state.js";
 import { type ControllerDcSlice, initialControllerDcState } from "../controller/state.js";
+import { type EtcdSlice, INITIAL_ETCD_STATE } from "../etcd/state.js";
 import { type ExecutorSlice, INITIAL_EXECUTOR_STATE } from "../executor/state.js";
 import { type FencerDcSlice, type FencerSlice, INITIAL_FENCER_DC_STATE, initialFencerState } from "../fencer/state.js";
 import { type FilesDcSlice, type FilesSlice, INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE } from "../files/state.js";
@@ -60,6 +61,7 @@ export interface NodeState
     JournalSlice,
     PeersSlice,
     ReplicationSlice,
+    EtcdSlice,
     QuorumSlice,
     ExecutorSlice,
     FencerSlice,
@@ -135,6 +137,7 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     ...initialJournalState(settings.self, disk, now),
     ...initialPeersState({ ...settings, tokenMs }, disk, now),
     ...replication,
+    ...INITIAL_ETCD_STATE,
     ...INITIAL_QUORUM_STATE,
     ...INITIAL_EXECUTOR_STATE,
     ...initialFencerState(settings),

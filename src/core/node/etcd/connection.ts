@@ -1,0 +1,118 @@
+/**
+ * This node's access to etcd, shared by the quorum device and the tickets. It registers the cluster's name
+ * (core/etcd/registration.ts), and checks the result of every transaction for a rollback.
+ */
+import type { EtcdOptions } from "../../cib/membership-config.js";
+import type { EtcdHeader, EtcdRequest, EtcdResult } from "../../etcd/messages.js";
+import {
+  deregistrationRequest,
+  detectRollback,
+  INITIAL_REGISTRATION,
+  isRegistered,
+  otherOwner,
+  REGISTRATION_TIMEOUT_MS,
+  recordRegistration,
+  registrationRequest,
+} from "../../etcd/registration.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import { invariant } from "../../model/invariant.js";
+import { newestRevision } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { type EtcdState, INITIAL_ETCD_STATE } from "./state.js";
+import { setEtcdState } from "./writer.js";
+
+/** The cluster recovers from a rollback by itself, but the administrator must get a chance to see it. */
+const ROLLBACK_DISPLAY_MS: Millis = 3_600_000;
+
+/**
+ * Why this node must not ask etcd for votes or tickets, or undefined if it may. An outage that begins after the
+ * registration is no obstacle: the requests just fail.
+ */
+export function findEtcdObstacle({ etcd: { options, registration }, settings }: NodeState): string | undefined {
+  if (!options) return "etcd is not configured; run: crm cluster etcd set";
+  if (isRegistered(registration, options)) return undefined;
+  if (otherOwner(registration, options) === undefined)
+    return registration.failure?.reason ?? "waiting for the first response from etcd";
+  return (
+    `another cluster has registered the name ${settings.cluster} in etcd, so this one gets no votes or tickets; ` +
+    "give each cluster its own name or, if the other one no longer exists, run: crm cluster etcd take-over"
+  );
+}
+
+/** Returns the correlation id of the `etcd-finished` input. Throws if etcd is not configured. */
+export function sendEtcdRequest(context: StepContext, request: EtcdRequest, timeoutMs: Millis): number {
+  const { options, sent, newest } = context.state.etcd;
+  invariant(options, "etcd must be configured", { node: context.self });
+  const correlationId = context.allocateCorrelationId();
+  if (request.kind === "txn") update(context, { sent: { ...sent, [correlationId]: newest } });
+  context.emit({ kind: "etcd-request", correlationId, etcd: options, request, timeoutMs });
+  return correlationId;
+}
+
+/** Must see every result before the subsystem that sent the request does. */
+export function observeEtcdResult(context: StepContext, correlationId: number, result: EtcdResult): void {
+  if (!Object.hasOwn(context.state.etcd.sent, correlationId)) return;
+  const { [correlationId]: known, ...sent } = context.state.etcd.sent;
+  update(context, { sent });
+  if (result.kind === "ok") observeHeader(context, known, result.header);
+  const { options, registration, registering } = context.state.etcd;
+  if (!options || correlationId !== registering) return;
+  const after = recordRegistration(registration, result, options, context.now.mono);
+  update(context, { registration: after, registering: undefined });
+}
+
+function observeHeader(context: StepContext, known: EtcdHeader | undefined, header: EtcdHeader): void {
+  const { newest, rollbacks, registration } = context.state.etcd;
+  const reason = detectRollback(known, header);
+  if (reason === undefined) {
+    if (!newest || header.revision > newest.revision) update(context, { newest: header });
+    return;
+  }
+  context.trace("error", "etcd.rolled-back", { revision: header.revision }, reason);
+  update(context, {
+    newest: header,
+    // The other transactions in flight would report the same rollback again.
+    sent: {},
+    rollbacks: rollbacks + 1,
+    rollback: { reason, until: context.now.mono + ROLLBACK_DISPLAY_MS },
+    registration: { ...registration, dueAt: context.now.mono },
+    registering: undefined,
+  });
+}
+
+/** Follows the configuration, and sends the registration request when it is due. */
+export function maintainEtcd(context: StepContext): void {
+  const { state, now } = context;
+  // A joint configuration may still need the votes of an etcd that is being removed.
+  const options = state.membershipConfig.etcd ?? newestRevision(state).layoutBefore?.etcd;
+  if (!deepEqual(options, state.etcd.options)) applyOptions(context, options);
+  if (!options) return;
+  const { registration, registering, rollback } = state.etcd;
+  if (rollback && now.mono >= rollback.until) update(context, { rollback: undefined });
+  if (registering !== undefined || now.mono < registration.dueAt) return;
+  const request = registrationRequest(registration, state.settings.cluster, options);
+  update(context, { registering: sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS) });
+}
+
+function applyOptions(context: StepContext, options: EtcdOptions | undefined): void {
+  const { options: before, registration, rollbacks } = context.state.etcd;
+  if (options && before?.prefix === options.prefix && before.clusterId === options.clusterId) {
+    const { dueAt } = INITIAL_REGISTRATION;
+    update(context, { options, registration: { ...registration, dueAt }, registering: undefined });
+    return;
+  }
+  const request = before && deregistrationRequest(registration, before);
+  if (request) sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS);
+  update(context, { ...INITIAL_ETCD_STATE.etcd, options, rollbacks });
+}
+
+/** Monotonic time at which `maintainEtcd` has work to do; Infinity without etcd. */
+export function etcdDeadline({ etcd: { options, registration, registering } }: NodeState): number {
+  return options && registering === undefined ? registration.dueAt : Number.POSITIVE_INFINITY;
+}
+
+function update(context: StepContext, changes: Partial<EtcdState>): void {
+  setEtcdState(context, { etcd: { ...context.state.etcd, ...changes } });
+}

@@ -1,0 +1,37 @@
+/** State of this node's use of etcd. */
+
+import type { EtcdOptions } from "../../cib/membership-config.js";
+import type { EtcdHeader } from "../../etcd/messages.js";
+import { INITIAL_REGISTRATION, type Registration } from "../../etcd/registration.js";
+
+export interface EtcdSlice {
+  readonly etcd: EtcdState;
+}
+
+export interface EtcdState {
+  /** The options in effect. Undefined if the cluster does not use etcd. */
+  readonly options: EtcdOptions | undefined;
+  readonly registration: Registration;
+  /** The correlation id of the registration request in flight. */
+  readonly registering: number | undefined;
+  /** The header with the highest revision since the last rollback. */
+  readonly newest: EtcdHeader | undefined;
+  /** The value of `newest` when each transaction in flight was sent, by correlation id. */
+  readonly sent: Readonly<Record<number, EtcdHeader | undefined>>;
+  /** The number of rollbacks that this daemon has detected. Nothing read before a change of it is still valid. */
+  readonly rollbacks: number;
+  /** The last rollback, while it is displayed. `until` is monotonic. */
+  readonly rollback: { readonly reason: string; readonly until: number } | undefined;
+}
+
+export const INITIAL_ETCD_STATE: EtcdSlice = {
+  etcd: {
+    options: undefined,
+    registration: INITIAL_REGISTRATION,
+    registering: undefined,
+    newest: undefined,
+    sent: {},
+    rollbacks: 0,
+    rollback: undefined,
+  },
+};
