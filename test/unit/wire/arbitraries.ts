@@ -233,6 +233,11 @@ const tieBreaker = oneOf<TieBreaker>({
   nodes: fc.record({ nodes: fc.array(text, few) }),
 });
 
+const etcdOptions = withOptional(
+  { endpoints: fc.array(text, few), prefix: text, clusterId: text },
+  { caFile: text, certFile: text, keyFile: text, user: text, passwordFile: text, replacesClusterId: text },
+);
+
 const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
   {
     nodes: dictionary(fc.record({ id: number, addresses: fc.array(text, few), votes: count })),
@@ -255,7 +260,7 @@ const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
       },
     ),
   },
-  { standing: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }) },
+  { etcd: etcdOptions, standing: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }) },
 );
 
 const texts = fc.array(text, few);
@@ -407,6 +412,7 @@ const membershipEdit = oneOf<MembershipEdit>({
   "node-addresses": fc.record({ node: text, addresses: fc.array(text, few) }),
   "node-votes": fc.record({ node: text, votes: number }),
   quorum: fc.record(changes),
+  etcd: withOptional({}, { options: etcdOptions }),
 });
 
 const operationSpec: fc.Arbitrary<OperationSpec> = fc.record({
