@@ -21,7 +21,7 @@
  * knows everything that could be active. Also, a node leaves only when nothing runs on it, and never runs a fence agent
  * against itself.
  */
-import { type Configuration, primitivesOf } from "../../core/cib/configuration.js";
+import { type Configuration, EMPTY_CONFIGURATION, primitivesOf } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
@@ -64,6 +64,8 @@ interface QuorumClaim {
 }
 
 export class Invariants {
+  /** The configuration in force. */
+  configuration: Configuration = EMPTY_CONFIGURATION;
   readonly #membersByView = new Map<string, string>();
   readonly #lastView = new Map<NodeName, ViewId>();
   readonly #claims = new Map<NodeName, QuorumClaim>();
@@ -307,6 +309,7 @@ export class Invariants {
 
   /** Sets the configuration in force. */
   configured(configuration: Configuration): void {
+    this.configuration = configuration;
     this.#multiInstance = multiInstanceResources(configuration);
     this.#singlyPromoted = singlyPromotedResources(configuration);
     this.#leased = leasedResources(configuration);

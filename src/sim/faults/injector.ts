@@ -222,6 +222,7 @@ export class FaultInjector<State> {
     world.network.heal();
     world.devices.heal();
     world.witness.heal();
+    world.etcd.heal();
     world.agentFaults.length = 0;
     for (const machine of world.machines) {
       machine.disk.repair();

@@ -1,4 +1,4 @@
-/** A running scenario: its world, its setup, and how much of the trace and the journal it has printed. */
+/** A running scenario: its clusters, their setup, and how much of the trace and the journal it has printed. */
 import type { Configuration } from "../../core/cib/configuration.js";
 import { entryKey, type JournalEntry } from "../../core/journal/entry.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
@@ -7,12 +7,15 @@ import { convergenceProblems } from "../checks/convergence.js";
 import { Violation } from "../checks/violation.js";
 import type { NodeCore } from "../node-core.js";
 import { foldTrace, formatLine, formatLogLine, TraceFormatter } from "../trace-log.js";
+import type { EtcdSnapshot } from "../world/etcd-store.js";
 import type { WorldOptions } from "../world/options.js";
 import { World } from "../world/world.js";
 
 export class Scenario<State> {
   #world: World<State> | undefined;
-  #initiallyOff: readonly NodeName[] = [];
+  readonly worlds: World<State>[] = [];
+  etcdSnapshot: EtcdSnapshot | undefined;
+  readonly #initiallyOff: NodeName[] = [];
   #begun = false;
   #printedLines = 0;
   readonly formatter = new TraceFormatter();
@@ -23,6 +26,7 @@ export class Scenario<State> {
     private readonly debug: boolean,
   ) {}
 
+  /** The cluster that the steps apply to. */
   get world(): World<State> {
     if (!this.#world) throw new RangeError("there is no cluster yet: begin with `cluster NODE... [token=1s]`");
     return this.#world;
@@ -34,10 +38,20 @@ export class Scenario<State> {
   }
 
   createWorld(options: WorldOptions, off: readonly NodeName[]): void {
-    if (this.#world) throw new RangeError("a scenario can have only one cluster step");
-    this.#world = new World(this.core, options);
-    this.#initiallyOff = off;
+    if (this.#begun) throw new RangeError("all cluster steps must come before the first run step");
+    const taken = options.nodes.find((node) => this.worlds.some((world) => world.options.nodes.includes(node)));
+    if (taken) throw new RangeError(`${taken} is already a node of another cluster`);
+    this.#world = new World(this.core, options, this.#world?.environment);
+    this.worlds.push(this.#world);
+    this.#initiallyOff.push(...off);
     for (const node of off) this.#world.machine(node);
+  }
+
+  /** Selects the cluster with this name. If several have the name, give one of its nodes instead. */
+  selectWorld(name: string): void {
+    const world = this.worlds.find((each) => each.name === name || each.options.nodes.includes(name));
+    if (!world) throw new RangeError(`no cluster or node is named ${name}`);
+    this.#world = world;
   }
 
   /** Puts the configuration on every disk before the nodes start. */
@@ -53,8 +67,9 @@ export class Scenario<State> {
   begin(): void {
     if (this.#begun) return;
     this.#begun = true;
-    for (const { name, powered } of this.world.machines) {
-      if (!powered && !this.#initiallyOff.includes(name)) this.world.boot(name);
+    for (const world of this.worlds) {
+      for (const { name, powered } of world.machines)
+        if (!powered && !this.#initiallyOff.includes(name)) world.boot(name);
     }
   }
 
@@ -69,7 +84,7 @@ export class Scenario<State> {
       if (!this.world.runUntilIdle(timeoutMs)) {
         throw new Violation("S5: the cluster did not become idle", { within: formatDuration(timeoutMs) });
       }
-      const problems = convergenceProblems(this.world);
+      const problems = this.worlds.flatMap((world) => convergenceProblems(world));
       if (problems.length > 0) throw new Violation("S5: the idle cluster has not converged", { problems });
     });
   }
@@ -101,7 +116,10 @@ export class Scenario<State> {
     const { world } = this;
     const since = world.now;
     run();
-    const names = [...world.options.nodes, ...(world.options.quorum.witness ? ["witness"] : [])];
+    const names = this.worlds.flatMap(({ options }) => [
+      ...options.nodes,
+      ...(options.quorum.witness ? ["witness"] : []),
+    ]);
     const width = Math.max(...names.map((name) => name.length));
     const lines = world.trace.slice(this.#printedLines);
     this.#printedLines = world.trace.length;

@@ -6,6 +6,8 @@
  *           [off=NODE,...]                    nodes that stay powered off at first
  *           [later=NODE,...]                  machines that are not members yet, and stay powered off
  *           [watchdog=5s] [no_watchdog=NODE,...]
+ *           [name=sim] [etcd=on]              several clusters share the time and etcd
+ *   site NAME                                 the next steps apply to this cluster; at first, to the last one
  *   config                                    body: crm lines; preloaded before the first run, later loaded
  *   run until=idle [within=120s] | for=5s     prints the trace
  *   repeat COUNT                              body: steps without bodies
@@ -38,6 +40,13 @@
  *   witness cut NODE... | repair [NODE...] | delay 50ms [NODE...]
  *   witness kill|crash|start|rate=1.01        its process, power and clock
  *
+ * etcd (see world/etcd.ts; NODE... is by default all nodes of the cluster)
+ *   etcd running|stopped|powered-off|no-leader
+ *   etcd ok|cut|lose-responses|hold-requests|stale-leader|authentication|certificate|permission [NODE...]
+ *   etcd delay 50ms [NODE...]
+ *   etcd full|not-full | revoke-leases | delete PREFIX | snapshot | restore [new-id]
+ *   etcd keys [PREFIX] | revision             output
+ *
  * Agents and fence devices (the op- verbs also take [on NODE] [times=1])
  *   op-fail RSC OP rc=7 [leaves=running] | op-hang RSC OP [leaves=running]
  *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s
@@ -69,6 +78,7 @@
  *   fencing NODE                              its fencing history, newest first
  *   journal NODE                              its new journal entries, and the nodes with an identical journal
  *   notifications NODE                        the clone notifications since the last such step
+ *   sites TICKET                              the sites at which dependents of the ticket really are active
  *   witness                                   the view that holds the witness's votes
  */
 
@@ -90,6 +100,7 @@ import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
 import { commandRequest } from "./commands.js";
+import { controlEtcd } from "./etcd-verbs.js";
 import { changeFile, formatFiles } from "./file-verbs.js";
 import { formatEntry } from "./journal-text.js";
 import { requireDuration, type Scenario } from "./scenario.js";
@@ -219,6 +230,12 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     const silent = named.get("event") === "none";
     return forEachNode(positional.slice(2), (node) => scenario.world.setPrecondition(node, resource, state, silent));
   },
+  etcd: (scenario, { positional }) => controlEtcd(scenario, positional),
+  site: (scenario, { positional }) => withoutOutput(() => scenario.selectWorld(requireArgument(positional, 0))),
+  sites: ({ world }, { positional }) => {
+    const sites = world.environment.siteInvariant.activeSites(requireArgument(positional, 0));
+    return sites.length > 0 ? sites.map(({ site, instances }) => `${site}: ${instances.join(", ")}`) : ["none"];
+  },
   witness: (scenario, args) => controlWitness(scenario, args),
   watchdog: (scenario, { positional }) =>
     withoutOutput(() => breakWatchdog(scenario, requireArgument(positional, 0), requireArgument(positional, 1))),
@@ -297,7 +314,9 @@ function createCluster<State>(scenario: Scenario<State>, { positional, named }: 
   const initialNodes = listed.map(([name = ""]) => name);
   const nodes = [...initialNodes, ...later];
   const options = {
-    seed: Number(named.get("seed") ?? 1),
+    seed: Number(named.get("seed") ?? 1 + scenario.worlds.length),
+    name: named.get("name"),
+    etcd: named.get("etcd") === "on",
     nodes,
     tokenMs: requireDuration(named.get("token") ?? "1s"),
     initialNodes,

@@ -110,8 +110,10 @@ export class Effects<State> {
         });
         return;
       case "etcd-request": {
-        const result = { kind: "failed", cause: "unreachable", reason: "the simulation has no etcd" } as const;
-        this.loop.deliverAfter(1, daemon, { kind: "etcd-finished", correlationId: effect.correlationId, result });
+        const { correlationId, etcd, request, timeoutMs } = effect;
+        this.world.etcd.request(daemon.node, etcd.prefix, request, timeoutMs, (result) => {
+          this.loop.deliver(daemon, { kind: "etcd-finished", correlationId, result });
+        });
         return;
       }
       // Simulated links are not encrypted, so the keys only have to differ.

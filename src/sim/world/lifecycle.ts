@@ -109,7 +109,7 @@ export class Lifecycle<State> {
   #settings(machine: Machine<State>): NodeSettings {
     const { name, disk, watchdog } = machine;
     return {
-      cluster: "sim",
+      cluster: this.world.name,
       version: "sim",
       self: name,
       layout: this.world.localMembership(name),

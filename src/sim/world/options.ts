@@ -1,10 +1,14 @@
 /** The parameters of a simulated cluster. */
-import type { MembershipConfig, QuorumOptions } from "../../core/cib/membership-config.js";
+import { DEFAULT_ETCD_PREFIX, type MembershipConfig, type QuorumOptions } from "../../core/cib/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 
 export interface WorldOptions {
   readonly seed: number;
+  /** The name of the cluster; by default `sim`. */
+  readonly name?: string;
+  /** Whether the cluster is configured to use the simulated etcd from the start. */
+  readonly etcd?: boolean;
   readonly nodes: readonly NodeName[];
   readonly tokenMs: Millis;
   readonly quorum: QuorumOptions;
@@ -33,5 +37,10 @@ export function membershipConfig(options: WorldOptions, members: readonly NodeNa
     const addresses = Array.from({ length: links }, (_, link) => `198.18.${link}.${index + 1}`);
     return [name, { id: index + 1, addresses, votes: votes[name] ?? 1 }] as const;
   });
-  return { nodes: Object.fromEntries(entries.filter(([name]) => members.includes(name))), quorum };
+  const etcd = { endpoints: ["https://198.18.9.8:2379"], prefix: DEFAULT_ETCD_PREFIX, clusterId: `id-${nodes[0]}` };
+  return {
+    nodes: Object.fromEntries(entries.filter(([name]) => members.includes(name))),
+    quorum,
+    ...(options.etcd && { etcd }),
+  };
 }

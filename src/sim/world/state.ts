@@ -6,11 +6,13 @@ import type { Millis } from "../../core/model/duration.js";
 import { compareNames, type NodeName, type ResourceId } from "../../core/model/names.js";
 import type { Cause, TraceFields } from "../../core/model/trace.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { Invariants } from "../checks/invariants.js";
-import { EventQueue } from "../event-queue.js";
+import { type GroundTruth, Invariants } from "../checks/invariants.js";
+import type { EventQueue } from "../event-queue.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
 import type { TraceLine } from "../trace-log.js";
+import { Environment } from "./environment.js";
+import type { Etcd } from "./etcd.js";
 import type { Daemon, Machine } from "./machine.js";
 import { Network } from "./network.js";
 import { membershipConfig, type WorldOptions } from "./options.js";
@@ -18,8 +20,11 @@ import { Segment } from "./segment.js";
 import { Witness } from "./witness.js";
 
 export class WorldState<State> {
-  readonly queue = new EventQueue();
-  readonly trace: TraceLine[] = [];
+  /** The name of the cluster. */
+  readonly name: string;
+  readonly queue: EventQueue;
+  readonly trace: TraceLine[];
+  readonly etcd: Etcd;
   readonly random: Random;
   readonly network: Network;
   readonly witness: Witness;
@@ -28,8 +33,6 @@ export class WorldState<State> {
   readonly membership: MembershipConfig;
   /** The number of running fence agents, and of scheduled boots and daemon restarts. */
   pendingTasks = 0;
-  /** When something other than a heartbeat or a recurring monitor last happened. */
-  protected lastActivity: Millis = 0;
   protected readonly machinesByName = new Map<NodeName, Machine<State>>();
   readonly segment = new Segment(this.machinesByName);
   readonly #allNodes: MembershipConfig;
@@ -37,21 +40,28 @@ export class WorldState<State> {
   constructor(
     readonly core: NodeCore<State>,
     readonly options: WorldOptions,
+    readonly environment = new Environment(options.seed),
   ) {
     const { seed, nodes } = options;
+    this.name = options.name ?? "sim";
+    this.queue = environment.queue;
+    this.trace = environment.trace;
+    this.etcd = environment.etcd;
     this.random = new Random(seed, "world");
     this.#allNodes = membershipConfig(options, nodes);
     this.membership = membershipConfig(options, options.initialNodes ?? nodes);
     this.network = new Network(this.queue, new Random(seed, "network"), nodes, options.links, options.tokenMs);
     this.witness = new Witness(this.queue, nodes, (event) => this.record("witness", event));
-    this.invariants = new Invariants({
+    const truth: GroundTruth = {
       nodes,
       active: (node) => this.machine(node).resources.active.keys(),
       answers: (node, resource) => this.machine(node).resources.answers(resource),
       promoted: (node) => this.machine(node).resources.promoted,
       isFrozen: (node) => this.#isPaused(node),
       revisionsOnDisk: (node) => this.machine(node).disk.revisions,
-    });
+    };
+    this.invariants = new Invariants(truth);
+    environment.siteInvariant.add({ ...truth, name: this.name, configuration: () => this.invariants.configuration });
   }
 
   get now(): Millis {
@@ -112,7 +122,7 @@ export class WorldState<State> {
 
   /** Restarts the quiet period after which the world counts as idle. */
   markActivity(): void {
-    this.lastActivity = this.queue.now;
+    this.environment.lastActivity = this.queue.now;
   }
 
   /** Appends an event to the trace. Events above the debug level count as activity. */

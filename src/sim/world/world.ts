@@ -20,6 +20,7 @@ import { Clients } from "./clients.js";
 import { DaemonLoop } from "./daemon-loop.js";
 import { Disk } from "./disk.js";
 import { Effects } from "./effects.js";
+import type { Environment } from "./environment.js";
 import { FenceDevices } from "./fence-devices.js";
 import type { GateCondition } from "./lease-gate.js";
 import { Lifecycle } from "./lifecycle.js";
@@ -48,8 +49,9 @@ export class World<State> extends WorldState<State> {
   readonly #clients: Clients<State>;
   #simultaneousEvents = 0;
 
-  constructor(core: NodeCore<State>, options: WorldOptions) {
-    super(core, options);
+  constructor(core: NodeCore<State>, options: WorldOptions, environment?: Environment) {
+    super(core, options, environment);
+    this.environment.clusters.push(this);
     this.#loop = new DaemonLoop(this, (machine, daemon, effect) => effects.execute(machine, daemon, effect));
     this.#lifecycle = new Lifecycle(this, this.#loop);
     this.#clients = new Clients(this, this.#loop);
@@ -66,6 +68,7 @@ export class World<State> extends WorldState<State> {
 
   // --- time
 
+  /** Time is shared, so the other clusters of the environment run too. */
   runFor(duration: Millis): void {
     const end = this.queue.now + duration;
     while (this.queue.next <= end) this.#runNextEvent();
@@ -81,7 +84,8 @@ export class World<State> extends WorldState<State> {
     const end = this.queue.now + timeoutMs;
     this.markActivity();
     while (this.queue.now < end) {
-      if (this.queue.now - this.lastActivity >= quietMs && !this.#isBusy()) return true;
+      const { lastActivity, clusters } = this.environment;
+      if (this.queue.now - lastActivity >= quietMs && !clusters.some((each) => each.isBusy())) return true;
       if (this.queue.next === Number.POSITIVE_INFINITY) return true;
       this.#runNextEvent();
     }
@@ -234,8 +238,14 @@ export class World<State> extends WorldState<State> {
   #createMachine(node: NodeName): Machine<State> {
     const { seed, watchdogMs, withoutWatchdog = [] } = this.options;
     const resources = new Resources(this.queue, node, this.agentFaults, {
-      becameActive: (resource) => this.invariants.becameActive(node, resource),
-      becamePromoted: (resource) => this.invariants.becamePromoted(node, resource),
+      becameActive: (resource) => {
+        this.invariants.becameActive(node, resource);
+        this.environment.siteInvariant.check(node, resource);
+      },
+      becamePromoted: (resource) => {
+        this.invariants.becamePromoted(node, resource);
+        this.environment.siteInvariant.check(node, resource);
+      },
       leaseExpired: (resource, wasActive) => this.#leaseExpired(node, resource, wasActive),
       gateClosed: (resource) => this.invariants.leaseExpired(node, resource),
       migrate: (resource, target, since) => this.#migrate(node, resource, target, since),
@@ -273,7 +283,7 @@ export class World<State> extends WorldState<State> {
       throw new Violation("livelock: virtual time does not advance", { at: before });
   }
 
-  #isBusy(): boolean {
+  isBusy(): boolean {
     if (this.pendingTasks > 0 || this.devices.busy) return true;
     for (const { resources, disk, daemon } of this.machinesByName.values()) {
       if (resources.busy || disk.busy) return true;
