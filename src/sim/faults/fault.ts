@@ -9,6 +9,7 @@ import type { Values } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { DamagedFile } from "../world/disk.js";
+import type { EtcdLinkCondition, EtcdState } from "../world/etcd.js";
 import type { DeviceBehaviour } from "../world/fence-devices.js";
 import type { HangingComponent } from "../world/gate.js";
 import type { Link, TcpCondition } from "../world/network.js";
@@ -22,7 +23,8 @@ export type Fault =
   | ClockFault
   | MembershipFault
   | ResourceFault
-  | WitnessFault;
+  | WitnessFault
+  | EtcdFault;
 
 type PowerFault =
   | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskDamage; readonly clockReset?: boolean }
@@ -116,3 +118,14 @@ type WitnessFault =
   | { readonly kind: "witness-slow"; readonly node: NodeName; readonly delayMs: Millis }
   | { readonly kind: "witness-down"; readonly silently: boolean }
   | { readonly kind: "witness-drift"; readonly rate: number };
+
+type EtcdFault =
+  | { readonly kind: "etcd-link"; readonly nodes: readonly NodeName[]; readonly condition: EtcdLinkCondition }
+  | { readonly kind: "etcd-slow"; readonly nodes: readonly NodeName[]; readonly delayMs: Millis }
+  /** Ends with the election of a leader. */
+  | { readonly kind: "etcd-down"; readonly state: EtcdState }
+  | { readonly kind: "etcd-full" }
+  | { readonly kind: "etcd-leases-revoked" }
+  | { readonly kind: "etcd-keys-deleted" }
+  /** A snapshot is taken when the fault begins, and restored when it ends. */
+  | { readonly kind: "etcd-restored"; readonly keepsClusterId: boolean };

@@ -10,6 +10,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { dcStates } from "../checks/convergence.js";
 import type { Disk } from "../world/disk.js";
+import type { EtcdSnapshot } from "../world/etcd-store.js";
 import type { Link } from "../world/network.js";
 import type { World } from "../world/world.js";
 import type { DiskDamage, Fault, NetworkFault } from "./fault.js";
@@ -22,6 +23,7 @@ interface ActiveFault {
 
 export class FaultInjector<State> {
   #networkFaults: ActiveFault[] = [];
+  readonly #etcdSnapshots = new Map<Fault, EtcdSnapshot>();
 
   constructor(private readonly world: World<State>) {}
 
@@ -94,6 +96,27 @@ export class FaultInjector<State> {
         return;
       case "witness-drift":
         world.witness.clockRate = fault.rate;
+        return;
+      case "etcd-link":
+        for (const node of fault.nodes) world.etcd.setCondition(node, fault.condition);
+        return;
+      case "etcd-slow":
+        for (const node of fault.nodes) world.etcd.setDelay(node, fault.delayMs);
+        return;
+      case "etcd-down":
+        world.etcd.setState(fault.state);
+        return;
+      case "etcd-full":
+        world.etcd.store.full = true;
+        return;
+      case "etcd-leases-revoked":
+        world.etcd.store.revokeAllLeases();
+        return;
+      case "etcd-keys-deleted":
+        world.etcd.store.deletePrefix("");
+        return;
+      case "etcd-restored":
+        this.#etcdSnapshots.set(fault, world.etcd.store.snapshot());
         return;
       case "bad-agent":
         world.agentFaults.push({ ...fault.agentFault });
@@ -200,6 +223,25 @@ export class FaultInjector<State> {
       case "witness-drift":
         world.witness.clockRate = 1;
         return;
+      case "etcd-link":
+        for (const node of fault.nodes) world.etcd.setCondition(node, "ok");
+        return;
+      case "etcd-slow":
+        for (const node of fault.nodes) world.etcd.setDelay(node);
+        return;
+      case "etcd-down":
+        world.etcd.setState("running");
+        return;
+      case "etcd-full":
+        world.etcd.store.full = false;
+        return;
+      case "etcd-restored": {
+        const snapshot = this.#etcdSnapshots.get(fault);
+        if (snapshot) world.etcd.store.restore(snapshot, fault.keepsClusterId);
+        return;
+      }
+      case "etcd-leases-revoked":
+      case "etcd-keys-deleted":
       case "votes":
       case "quorum-options":
       case "bad-agent":
@@ -223,6 +265,7 @@ export class FaultInjector<State> {
     world.devices.heal();
     world.witness.heal();
     world.etcd.heal();
+    this.#etcdSnapshots.clear();
     world.agentFaults.length = 0;
     for (const machine of world.machines) {
       machine.disk.repair();

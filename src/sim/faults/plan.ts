@@ -9,6 +9,7 @@ import type { NodeName } from "../../core/model/names.js";
 import { TIMING_PROFILES } from "../../core/model/timing.js";
 import { MIGRATABLE, PROMOTABLE } from "../fuzz/configuration.js";
 import { Random } from "../random.js";
+import { ETCD_LINK_CONDITIONS } from "../world/etcd.js";
 import type { Link } from "../world/network.js";
 import type { DeathDetection, DiskDamage, Fault } from "./fault.js";
 import { directedPairs } from "./injector.js";
@@ -35,6 +36,8 @@ export interface PlanOptions {
   readonly devices: readonly string[];
   /** Whether the cluster has a witness, which adds witness faults. */
   readonly witness: boolean;
+  /** Whether the cluster uses etcd, which adds faults of etcd and of the links to it. */
+  readonly etcd?: boolean;
   /** Whether an address is leased, which adds faults of the lease gate. */
   readonly leased?: boolean;
 }
@@ -94,8 +97,13 @@ export function describeFault({ number, at, durationMs, fault }: PlannedFault): 
  * Picks about half of the fault kinds (swarm testing: Groce et al., 2012). With all kinds enabled, some faults mask
  * others, and bugs that need two faults of one kind are rarely hit.
  */
-function pickGenerators({ witness, leased }: PlanOptions, random: Random): readonly FaultGenerator[] {
-  const all = [...GENERATORS, ...(witness ? WITNESS_GENERATORS : []), ...(leased ? GATE_GENERATORS : [])];
+function pickGenerators({ witness, leased, etcd }: PlanOptions, random: Random): readonly FaultGenerator[] {
+  const all = [
+    ...GENERATORS,
+    ...(witness ? WITNESS_GENERATORS : []),
+    ...(leased ? GATE_GENERATORS : []),
+    ...(etcd ? ETCD_GENERATORS : []),
+  ];
   const subset = all.filter(() => random.chance(0.5));
   return subset.length > 0 ? subset : all;
 }
@@ -205,6 +213,40 @@ const WITNESS_GENERATORS: readonly FaultGenerator[] = [
   [5, ({ random }) => withRandomDuration(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
   [1, ({ random }) => withRandomDuration(random, 60_000, { kind: "witness-drift", rate: random.between(0.99, 1.01) })],
   [2, ({ random }) => ({ durationMs: 0, fault: { kind: "quorum-options", set: randomWitnessOptions(random) } })],
+];
+
+const ETCD_GENERATORS: readonly FaultGenerator[] = [
+  [
+    8,
+    ({ random, nodes }) =>
+      withRandomDuration(random, 20_000, {
+        kind: "etcd-link",
+        nodes: randomSubset(nodes, random),
+        condition: random.pick(["cut", ...ETCD_LINK_CONDITIONS.filter((each) => each !== "ok")]),
+      }),
+  ],
+  [
+    2,
+    ({ random, nodes }) =>
+      withRandomDuration(random, 20_000, {
+        kind: "etcd-slow",
+        nodes: randomSubset(nodes, random),
+        delayMs: random.between(10, random.pick([100, 1000])),
+      }),
+  ],
+  [2, ({ random }) => withRandomDuration(random, 3000, { kind: "etcd-down", state: "no-leader" })],
+  [
+    3,
+    ({ random }) =>
+      withRandomDuration(random, 20_000, { kind: "etcd-down", state: random.pick(["stopped", "powered-off"]) }),
+  ],
+  [1, ({ random }) => withRandomDuration(random, 20_000, { kind: "etcd-full" })],
+  [2, () => ({ durationMs: 0, fault: { kind: "etcd-leases-revoked" } })],
+  [1, () => ({ durationMs: 0, fault: { kind: "etcd-keys-deleted" } })],
+  [
+    2,
+    ({ random }) => withRandomDuration(random, 40_000, { kind: "etcd-restored", keepsClusterId: random.chance(0.7) }),
+  ],
 ];
 
 function pickByWeight(generators: readonly FaultGenerator[], random: Random): (context: DrawContext) => TimedFault {
