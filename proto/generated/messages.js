@@ -48,12 +48,13 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.unregisterFiles = null;
         Request.prototype.getFile = null;
         Request.prototype.restoreBackup = null;
+        Request.prototype.changeTicket = null;
         Request.prototype.attempt = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness", "checkResource", "reload", "rollOutFiles", "unregisterFiles", "getFile", "restoreBackup"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness", "checkResource", "reload", "rollOutFiles", "unregisterFiles", "getFile", "restoreBackup", "changeTicket"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -130,6 +131,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.GetFile.encode(message.getFile, writer.uint32(826).fork(), _depth + 1).ldelim();
             if (message.restoreBackup != null && $Object.hasOwnProperty.call(message, "restoreBackup"))
                 $root.quorate.RestoreBackup.encode(message.restoreBackup, writer.uint32(962).fork(), _depth + 1).ldelim();
+            if (message.changeTicket != null && $Object.hasOwnProperty.call(message, "changeTicket"))
+                $root.quorate.ChangeTicket.encode(message.changeTicket, writer.uint32(1082).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -366,6 +369,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "restoreBackup";
                         continue;
                     }
+                case 135: {
+                        if (wireType !== 2)
+                            break;
+                        message.changeTicket = $root.quorate.ChangeTicket.decode(reader, reader.size(), $undefined, _depth + 1, message.changeTicket);
+                        message.kind = "changeTicket";
+                        continue;
+                    }
                 case 15: {
                         if (wireType !== 2)
                             break;
@@ -491,6 +501,132 @@ export const quorate = $root.quorate = (() => {
         };
 
         return RequestAttempt;
+    })();
+
+    quorate.ChangeTicket = (function() {
+
+        const ChangeTicket = function (properties) {
+            this.set = [];
+            this.remove = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ChangeTicket.prototype.ticket = "";
+        ChangeTicket.prototype.set = $util.emptyArray;
+        ChangeTicket.prototype.remove = $util.emptyArray;
+        ChangeTicket.prototype.cleanup = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ChangeTicket.prototype, "_cleanup", {
+            get: $util.oneOfGetter($oneOfFields = ["cleanup"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        ChangeTicket.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && message.ticket !== "")
+                writer.uint32(10).string(message.ticket);
+            if (message.set != null && message.set.length)
+                for (let i = 0; i < message.set.length; ++i)
+                    $root.quorate.StringEntry.encode(message.set[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.remove != null && message.remove.length)
+                for (let i = 0; i < message.remove.length; ++i)
+                    writer.uint32(26).string(message.remove[i]);
+            if (message.cleanup != null && $Object.hasOwnProperty.call(message, "cleanup"))
+                writer.uint32(32).bool(message.cleanup);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ChangeTicket.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.ChangeTicket();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.ticket = value;
+                        else
+                            delete message.ticket;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.set && message.set.length))
+                            message.set = [];
+                        message.set.push($root.quorate.StringEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.remove && message.remove.length))
+                            message.remove = [];
+                        message.remove.push(reader.stringVerify());
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        message.cleanup = reader.bool();
+                        message._cleanup = "cleanup";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ChangeTicket;
     })();
 
     quorate.ReloadRequest = (function() {

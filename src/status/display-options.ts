@@ -17,6 +17,7 @@ export const SECTIONS = [
   "options",
   "resources",
   "stack",
+  "tickets",
   "times",
 ] as const;
 
@@ -50,6 +51,7 @@ const DEFAULT_SECTIONS: readonly Section[] = [
   "links",
   "resources",
   "backends",
+  "tickets",
   "failures",
   "fencing-failed",
   "fencing-pending",

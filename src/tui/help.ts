@@ -12,7 +12,7 @@ export const KEY_BINDINGS: readonly (readonly [key: string, description: string]
   ["v", "switch between the tables and the text of crm_mon -1, where:"],
   ["  n  r", "group by node, show inactive resources"],
   ["  f  o  t", "show fail counts, operations, operation timing"],
-  ["  A  L  m", "show node attributes, bans, more fencing history"],
+  ["  A  L  c  m", "show node attributes, bans, tickets, more fencing history"],
   ["  D  R  b", "show the summary, more detail, counts per agent"],
   ["q  Ctrl-C", "quit"],
   ["Symbols", "● good  ▲ warning  ✗ bad  ○ inactive  lb1* promoted"],

@@ -60,8 +60,6 @@ function browse(model: LiveModel, key: string, now: number): LiveModel {
       return rebuildTables({ ...model, page: undefined, onlyProblems: !model.onlyProblems });
     case "J":
       return rebuildTables({ ...model, showsIncidents: !model.showsIncidents });
-    case "c":
-      return { ...model, notice: "tickets are not supported" };
     case "escape":
     case "enter":
       return model.page ? { ...model, page: undefined } : rebuildTables({ ...model, filter: "", onlyProblems: false });
@@ -96,6 +94,8 @@ function toggleDisplay(display: DisplayOptions, key: string): DisplayOptions | u
         : { ...withSections(display, ["operations"]), timing: true };
     case "A":
       return toggleSections(display, ["attributes"]);
+    case "c":
+      return toggleSections(display, ["tickets"]);
     case "L":
       return toggleSections(display, ["bans"]);
     case "D":

@@ -63,7 +63,3 @@ export function asCommandError(error: unknown): CommandError {
 function isFileError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && "syscall" in error && "path" in error;
 }
-
-/** The advice given for multi-site features, such as tickets. */
-export const MULTI_SITE_ADVICE =
-  "stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules";

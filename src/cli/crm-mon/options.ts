@@ -12,7 +12,7 @@ import {
   withSections,
 } from "../../status/display-options.js";
 import type { PageOptions } from "../../status/html.js";
-import { MULTI_SITE_ADVICE, usageError } from "../common/command-error.js";
+import { usageError } from "../common/command-error.js";
 import {
   HELP_OPTION,
   type ParsedOptions,
@@ -61,6 +61,7 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
       ["-o, --operations", "Show the operation history."],
       ["-t, --timing-details", "Show the operation history with timing."],
       ["-A, --show-node-attributes", "Show node attributes."],
+      ["-c, --tickets", "Show tickets, as is the default."],
       ["-L", "Show negative location constraints."],
       ["--neg-locations [prefix]", "Same as -L, optionally only for IDs with this prefix."],
       ["-m", "Same as --fence-history=2."],
@@ -90,7 +91,6 @@ export const CRM_MON_PROGRAM: ProgramSpec = {
     "Common options": [VERSION_OPTION, HELP_OPTION],
   },
   unsupported: [
-    ["-c, --tickets", MULTI_SITE_ADVICE],
     ["--html-cgi", CGI_ADVICE],
     ["--as-cgi", CGI_ADVICE],
     ["-w, --web-cgi", CGI_ADVICE],
@@ -185,6 +185,7 @@ function readDisplay(options: ParsedOptions, format: Format): DisplayOptions {
   if (options.has("failcounts")) display = withSections(display, ["failcounts"]);
   if (options.has("operations") || options.has("timing-details")) display = withSections(display, ["operations"]);
   if (options.has("show-node-attributes")) display = withSections(display, ["attributes"]);
+  if (options.has("tickets")) display = withSections(display, ["tickets"]);
   if (options.has("hide-headers")) display = withoutSections(display, SUMMARY_SECTIONS);
   if (options.has("L") || options.has("neg-locations"))
     display = { ...withSections(display, ["bans"]), banPrefix: options.get("neg-locations") ?? "" };

@@ -9,7 +9,7 @@ import {
   withoutSections,
   withSections,
 } from "../../status/display-options.js";
-import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
+import { usageError } from "../common/command-error.js";
 
 export function includeSections(options: DisplayOptions, list: string): DisplayOptions {
   let display = options;
@@ -37,7 +37,6 @@ function splitList(list: string): string[] {
 function parseSection(name: string): readonly Section[] {
   const sectionNames = [...SECTIONS, ...Object.keys(SECTION_GROUPS)].sort();
   if (name === "list") throw usageError(`the sections are: ${sectionNames.join(", ")}`);
-  if (name === "tickets") throw notSupported("the section tickets", MULTI_SITE_ADVICE);
   const group = SECTION_GROUPS[name];
   if (group) return group;
   const section = SECTIONS.find((candidate) => candidate === name);

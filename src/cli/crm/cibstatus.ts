@@ -28,7 +28,7 @@ export const CIBSTATUS: Commands = {
   },
   ticket: {
     arguments: "<ticket> <action>",
-    summary: "Simulate a ticket change: grant, revoke, standby or activate. Tickets occur only in Pacemaker CIBs.",
+    summary: "Simulate a ticket change: grant, revoke, standby or activate.",
     run: injectTicket,
   },
   quorum: { arguments: "<bool>", summary: "Simulate having or losing quorum.", run: injectQuorum },

@@ -8,7 +8,7 @@ import {
   withoutSections,
   withSections,
 } from "../../status/display-options.js";
-import { MULTI_SITE_ADVICE, notSupported, usageError } from "../common/command-error.js";
+import { usageError } from "../common/command-error.js";
 import type { StatusForm } from "../operations/render-status.js";
 import type { Command, Invocation } from "./command.js";
 import { matchWord } from "./command-line/abbreviations.js";
@@ -21,6 +21,7 @@ const KEYWORDS: ReadonlyMap<string, DisplayChange> = new Map<string, DisplayChan
   ["ops", (options) => withSections(options, ["operations"])],
   ["timing", (options) => ({ ...withSections(options, ["operations"]), timing: true })],
   ["failcounts", (options) => withSections(options, ["failcounts"])],
+  ["tickets", (options) => withSections(options, ["tickets"])],
   ["noheaders", (options) => withoutSections(options, SUMMARY_SECTIONS)],
   ["detail", (options) => ({ ...options, detail: true })],
   ["brief", (options) => ({ ...options, brief: true })],
@@ -36,7 +37,7 @@ const FORMATS: ReadonlyMap<string, StatusForm> = new Map<string, StatusForm>([
   ["xml", "xml"],
 ]);
 
-/** Equivalent to `crm_mon -nrft`. crmsh also adds tickets, which are not supported. */
+/** Equivalent to `crm_mon -ncrft`. */
 function withFullDetail(options: DisplayOptions): DisplayOptions {
   const withHistory = withSections(options, ["failcounts", "operations"]);
   return { ...withHistory, groupByNode: true, inactive: true, timing: true };
@@ -59,11 +60,7 @@ export function parseStatusArguments(args: readonly string[]): StatusArguments {
 }
 
 function parseKeyword(word: string): DisplayChange | StatusForm {
-  const meanings = new Map<string, DisplayChange | StatusForm | "tickets">([
-    ...KEYWORDS,
-    ...FORMATS,
-    ["tickets", "tickets"],
-  ]);
+  const meanings = new Map<string, DisplayChange | StatusForm>([...KEYWORDS, ...FORMATS]);
   const match = matchWord(word, meanings);
   if (match.kind === "ambiguous")
     throw usageError(`ambiguous argument '${word}': it could be ${match.candidates.join(", ")}`);
@@ -73,7 +70,6 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
       : `, known: ${[...KEYWORDS.keys(), ...FORMATS.keys()].join(" ")}`;
     throw usageError(`unknown argument '${word}'${hint}`);
   }
-  if (match.value === "tickets") throw notSupported("`crm status tickets`", MULTI_SITE_ADVICE);
   return match.value;
 }
 

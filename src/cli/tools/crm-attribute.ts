@@ -113,6 +113,7 @@ function readTarget(options: ParsedOptions, environment: Environment): Attribute
   const set = options.get("set-name");
   if (type === "crm_config") return { kind: "option", name, ...(set && { set }) };
   if (type === "rsc_defaults" || type === "op_defaults") return { kind: "default", name, section: type };
+  if (type === "tickets") throw notSupported("--type tickets", "use crm_ticket");
   if (type !== "nodes" && type !== "status") {
     throw notSupported(`--type ${type}`, "use crm_config, rsc_defaults, op_defaults, nodes or status");
   }

@@ -3,6 +3,7 @@
 import { xpathToSubject } from "../cib/acl/permission.js";
 import type { CibElement } from "../cib/acl/xpath.js";
 import type { Edit } from "../cib/editing/edits.js";
+import { changesGrant } from "../cib/tickets.js";
 import { mapValues } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
 import type { Request } from "../protocol/client-api.js";
@@ -49,6 +50,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "refresh":
     case "fail":
     case "clear-fencing-history":
+    case "change-ticket":
     case "set-status-attributes":
       return "status";
     case "fence":
@@ -81,6 +83,9 @@ export function additionalAccess(request: NonEditRequest): RequiredAccess {
       return PRIVILEGED_ATTRIBUTES.some((name) => name in request.set || request.remove.includes(name))
         ? "cib"
         : "read";
+    case "change-ticket":
+      // A revocation can fence nodes, and a grant can start a service at two sites.
+      return changesGrant(request) ? "cib" : "read";
     case "force-operation":
       return requiredAccess({ kind: "restart", resource: request.resource });
     default:

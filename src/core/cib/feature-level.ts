@@ -51,6 +51,7 @@ const FEATURES: readonly Feature[] = [
   { level: MANAGED_FILES_LEVEL, name: "managed files", path: ["files"] },
   // An earlier agent would ignore it, and send requests to a drained server.
   { level: 8, name: "crm backend", path: ["configuration", "**", "server_states"] },
+  { level: MULTI_SITE_LEVEL, name: "rsc_ticket", path: ["configuration", "constraints", "*", "ticket"] },
   { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layout", "etcd"] },
   { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layoutBefore", "etcd"] },
 ];

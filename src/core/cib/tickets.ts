@@ -5,6 +5,7 @@
  * every ticket.
  */
 
+import { parseBoolean } from "../model/boolean.js";
 import { mapValues } from "../model/records.js";
 import type { Values } from "./configuration.js";
 
@@ -43,6 +44,48 @@ export const REVOKED_TICKET: TicketState = { granted: false, standby: false, att
 /** Uses `hasOwn` because the name is user input and could be `constructor`. */
 export function findTicket<T>(tickets: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
   return tickets && Object.hasOwn(tickets, name) ? tickets[name] : undefined;
+}
+
+/** The state as the attributes of `<ticket_state>`. */
+export function ticketAttributes({ granted, standby, lastGranted, attributes }: TicketState): Values {
+  const time = lastGranted !== undefined && { "last-granted": String(lastGranted) };
+  return { granted: String(granted), standby: String(standby), ...time, ...attributes };
+}
+
+/** The inverse of `ticketAttributes`. A malformed value counts as unset. */
+export function parseTicket({
+  granted = "",
+  standby = "",
+  "last-granted": time = "",
+  ...attributes
+}: Values): TicketState {
+  return {
+    granted: parseBoolean(granted) ?? false,
+    standby: parseBoolean(standby) ?? false,
+    ...(/^\d+$/.test(time) && { lastGranted: Number(time) }),
+    attributes,
+  };
+}
+
+/** Sets and removes `ticketAttributes`, or with `cleanup` removes the whole record. */
+export interface TicketChange {
+  readonly ticket: string;
+  readonly set: Values;
+  readonly remove: readonly string[];
+  readonly cleanup?: boolean;
+}
+
+export function changesGrant({ set, remove, cleanup = false }: TicketChange): boolean {
+  return cleanup || "granted" in set || remove.includes("granted");
+}
+
+/** Returns undefined if the change removes the record. */
+export function applyTicketChange(before: TicketState | undefined, change: TicketChange): TicketState | undefined {
+  if (change.cleanup) return undefined;
+  const kept = Object.entries(ticketAttributes(before ?? REVOKED_TICKET)).filter(
+    ([name]) => !change.remove.includes(name),
+  );
+  return parseTicket({ ...Object.fromEntries(kept), ...change.set });
 }
 
 /** The ids of the grants that a replica knows to be revoked. */

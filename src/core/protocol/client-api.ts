@@ -12,6 +12,7 @@ import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion, SecretValues } from "../cib/revision.js";
 import type { SecretChange } from "../cib/secret-values.js";
 import type { ClusterStatus, FencingAction } from "../cib/status.js";
+import type { TicketChange } from "../cib/tickets.js";
 import type { JournalEntry } from "../journal/entry.js";
 import type { LinkStatus } from "../links/links.js";
 import type { FaultReport } from "../membership/faults.js";
@@ -64,6 +65,7 @@ export const REQUEST_CLASSES: Readonly<
   "unregister-files": "revision",
   move: "status",
   "set-status-attributes": "status",
+  "change-ticket": "status",
   cleanup: "idempotent",
   refresh: "idempotent",
   "clear-fencing-history": "idempotent",
@@ -190,6 +192,8 @@ export type RequestBody =
       /** Dampening: delays the change and batches it with other nodes' changes of the same attributes. */
       readonly delayMs?: Millis;
     }
+  /** Changes a ticket by hand. The response has a warning, or an empty message. */
+  | ({ readonly kind: "change-ticket" } & TicketChange)
   /** Applies all edits atomically. `force` also permits edits that would be refused as unsafe. */
   | {
       readonly kind: "change-membership";

@@ -2,7 +2,7 @@
 
 import type { Values } from "../../core/cib/configuration.js";
 import { isPrivateAttribute } from "../../core/cib/private-attributes.js";
-import type { TicketState } from "../../core/cib/tickets.js";
+import { type TicketState, ticketAttributes } from "../../core/cib/tickets.js";
 import type { NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "../../core/scheduler/input.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
@@ -36,15 +36,8 @@ function statusElement(states: readonly NodeStateInput[], tickets: ScheduleInput
   ]);
 }
 
-function printTicket(id: string, { granted, standby, lastGranted, attributes }: TicketState): XmlElement {
-  const lastGrantedAttribute = defined({ "last-granted": lastGranted?.toString() });
-  return element("ticket_state", {
-    ...attributes,
-    id,
-    granted: String(granted),
-    standby: String(standby),
-    ...lastGrantedAttribute,
-  });
+export function printTicket(id: string, ticket: TicketState): XmlElement {
+  return element("ticket_state", { id, ...ticketAttributes(ticket) });
 }
 
 function printNodeState(state: NodeStateInput): XmlElement {

@@ -1,7 +1,7 @@
 /** Parses the status section of a CIB (Pacemaker Explained, "Status"): node states, operation history and tickets. */
 
 import type { AgentClass, Values } from "../../core/cib/configuration.js";
-import type { TicketState } from "../../core/cib/tickets.js";
+import { parseTicket, type TicketState } from "../../core/cib/tickets.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { append } from "../../core/model/collections.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -136,10 +136,10 @@ export function readTickets(section: XmlElement | undefined): Readonly<Record<st
   const tickets: Record<string, TicketState> = {};
   const legacy = readPairs(childrenOf(section, "instance_attributes"));
   for (const [name, ticketAttributes] of Object.entries(legacyTickets(legacy)))
-    tickets[name] = ticketState(ticketAttributes);
+    tickets[name] = parseTicket(ticketAttributes);
   for (const { attributes } of childrenOf(section, "ticket_state")) {
     const { id, ...ticketAttributes } = attributes;
-    if (id !== undefined && id !== "__proto__") tickets[id] = ticketState(ticketAttributes);
+    if (id !== undefined && id !== "__proto__") tickets[id] = parseTicket(ticketAttributes);
   }
   return tickets;
 }
@@ -154,13 +154,4 @@ function legacyTickets(values: Values): Readonly<Record<string, Record<string, s
     (tickets[name] as Record<string, string>)[field] = value;
   }
   return tickets;
-}
-
-function ticketState({ granted, standby, "last-granted": lastGranted, ...attributes }: Values): TicketState {
-  return {
-    granted: parseBoolean(granted ?? "") ?? false,
-    standby: parseBoolean(standby ?? "") ?? false,
-    ...defined({ lastGranted: optionalInteger(lastGranted) }),
-    attributes,
-  };
 }

@@ -4,6 +4,7 @@
  */
 
 import { SECRET_CHANGES } from "../../core/cib/secret-values.js";
+import type { TicketChange } from "../../core/cib/tickets.js";
 import type { Request } from "../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { rolloutRequest } from "../checks/managed-files.js";
@@ -67,6 +68,7 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     change: { kind: "rotate-key", excludeOffline: option === "--exclude-offline" },
     comment: "rotate the cluster key",
   }),
+  "site ticket": changeTicket,
   "cluster health": () => ({ kind: "check-readiness" }),
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
   "configure property": (_first, _second, rest) => ({
@@ -78,6 +80,20 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
 
 function changeMembership(edits: readonly MembershipEdit[], comment: string, force = false): Request {
   return { kind: "change-membership", edits, force, comment };
+}
+
+const TICKET_CHANGES: Readonly<Record<string, Partial<TicketChange>>> = {
+  grant: { set: { granted: "true" } },
+  revoke: { set: { granted: "false" } },
+  standby: { set: { standby: "true" } },
+  activate: { set: { standby: "false" } },
+  delete: { cleanup: true },
+};
+
+function changeTicket(action: string, ticket = ""): Request {
+  const change = TICKET_CHANGES[action];
+  if (!change) throw new RangeError(`the ticket command must be one of: ${Object.keys(TICKET_CHANGES).join(", ")}`);
+  return { kind: "change-ticket", ticket, set: {}, remove: [], ...change };
 }
 
 function nodeAttribute(node: string, set: Readonly<Record<string, string>>): Request {

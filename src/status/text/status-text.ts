@@ -16,6 +16,7 @@ import { readinessLines } from "./readiness-lines.js";
 import { requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
 import { maintenanceLines, summaryLines } from "./summary-lines.js";
+import { ticketLines } from "./ticket-lines.js";
 
 export function statusText(model: StatusModel, options: DisplayOptions): readonly Line[] {
   return joinSections([
@@ -33,6 +34,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     readinessLines(model, options),
     fileLines(model, options),
     failedFencingLines(model, options),
+    ticketLines(model, options),
     banLines(model, options),
     fencingLines(model, options),
   ]);

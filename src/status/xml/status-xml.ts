@@ -18,9 +18,11 @@ import { nodeId } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { resourceCounts } from "../resources.js";
 import { formatDate } from "../text/date.js";
+import { ticketViews } from "../tickets.js";
 import { resultXml } from "./envelope.js";
 import { failuresXml, fencingXml, historyXml } from "./history-xml.js";
 import { resourcesXml } from "./resource-xml.js";
+import { ticketsXml } from "./ticket-xml.js";
 
 export function statusXml(model: StatusModel, options: DisplayOptions): string {
   const document = resultXml("crm_mon -1 --output-as=xml", statusElements(model, options), { code: 0, message: "OK" });
@@ -55,6 +57,7 @@ function statusElements(model: StatusModel, options: DisplayOptions): XmlElement
     ...ifShown("operations", () => historyXml(model, options)),
     ...ifShown("failures", () => failuresXml(model, options)),
     ...ifShown("fencing-succeeded", () => fencingXml(model, options)),
+    ...ifShown("tickets", () => ticketsXml(ticketViews(model.state))),
     ...ifShown("bans", () => element("bans", {}, filterBans(model, options).map(banXml))),
   ];
   return elements.filter(({ tag, children }) => children.length > 0 || REQUIRED_ELEMENTS.includes(tag));

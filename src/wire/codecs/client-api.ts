@@ -78,6 +78,7 @@ const requestBody = union<RequestBody>({
   fence: { node: text, action: optional(fencingAction), tag: optional(text) },
   "force-operation": { resource: text, operation: text, timeoutMs: optional(number), level: optional(text) },
   fail: { resource: text, node: text },
+  "change-ticket": { ticket: text, set: stringMap, remove: list(text), cleanup: optional(flag) },
   "clear-fencing-history": { node: optional(text) },
   "confirm-fenced": { node: text },
   "set-status-attributes": { node: text, set: stringMap, remove: list(text), delayMs: optional(number) },

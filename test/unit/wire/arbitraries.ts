@@ -441,6 +441,7 @@ const requestBody = oneOf<Request>({
   cleanup: withOptional({}, { resource: text, node: text, operation: text }),
   refresh: withOptional({}, { resource: text, node: text }),
   fence: withOptional({ node: text }, { action: fc.constantFrom("reboot", "off", "on"), tag: text }),
+  "change-ticket": withOptional({ ticket: text, ...changes }, { cleanup: fc.boolean() }),
   "clear-fencing-history": withOptional({}, { node: text }),
   "confirm-fenced": fc.record({ node: text }),
   "set-status-attributes": withOptional({ node: text, ...changes }, { delayMs: number }),

@@ -35,6 +35,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "crm configure location l-ban cl-api -inf: lb3",
     "crm configure location reachable g-web rule -inf: not_defined pingd or pingd lt 1",
   ],
+  "site ticket": ["crm site ticket grant web", "crm site ticket standby web"],
+  "configure rsc_ticket": ["crm configure rsc_ticket web-at-site web: g-web loss-policy=stop"],
   "configure colocation": ["crm configure colocation c-web inf: g-web cl-api"],
   "configure order": ["crm configure order o-web Mandatory: cl-api g-web"],
   "configure property": ["crm configure property no-quorum-policy=freeze", "crm configure property no-quorum-policy="],

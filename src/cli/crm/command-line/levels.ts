@@ -45,6 +45,10 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
     description: "Set up a complete service with one command.",
     load: async () => (await import("../setup/commands.js")).SETUP,
   },
+  site: {
+    description: "Manage tickets, which decide the site at which a service runs.",
+    load: async () => (await import("../site/commands.js")).SITE,
+  },
   fence: { description: "Inspect and test fencing.", load: async () => (await import("../fence.js")).FENCE },
   corosync: {
     description: "Show links and quorum in corosync's formats.",

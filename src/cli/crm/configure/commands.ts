@@ -57,6 +57,11 @@ export const CONFIGURE: Commands = {
     "Define a colocation constraint, which places RSC relative to WITH",
   ),
   order: definitionCommand("order", "ID [Mandatory|Optional|Serialize:] FIRST THEN", "Define an ordering constraint"),
+  rsc_ticket: definitionCommand(
+    "rsc_ticket",
+    "ID TICKET: RSC[:ROLE]... [loss-policy=stop|demote|fence|freeze]",
+    "Let resources run only while this site holds a ticket",
+  ),
   tag: definitionCommand("tag", "ID: RSC...", "Define a tag, which names a set of objects"),
   role: definitionCommand(
     "role",

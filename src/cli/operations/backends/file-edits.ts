@@ -1,14 +1,19 @@
 /** Applies changes to the XML of a CIB file, leaving everything else in it as it is. */
+
 import type { Configuration } from "../../../core/cib/configuration.js";
+import { applyTicketChange, findTicket, type TicketChange } from "../../../core/cib/tickets.js";
+import { ticketChangeError } from "../../../core/cib/validation/tickets.js";
 import type { Request } from "../../../core/protocol/client-api.js";
 import { makeXmlId } from "../../../formats/cib-xml/ids.js";
+import { printTicket } from "../../../formats/cib-xml/print-status.js";
 import { CIB_SCHEMA, configurationElement } from "../../../formats/cib-xml/printer.js";
 import type { CibDocument } from "../../../formats/cib-xml/reader.js";
 import { upgradeCib } from "../../../formats/cib-xml/upgrade.js";
 import { applyNotes } from "../../../formats/cib-xml/xml-notes.js";
 import { childOf, element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
-import { noSuchObject } from "../../common/command-error.js";
+import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import { versionOf } from "./conversion.js";
 
 /** Replaces the `<configuration>` of `cib`, whose parsed form is `document`. */
@@ -70,6 +75,24 @@ export function withTransientAttributes(
   return withChild(cib, element("status"), (status) =>
     withChild(status, element("node_state", { id, uname: node }), changeState, "id"),
   );
+}
+
+/** Changes a `<ticket_state>`. `now` is in milliseconds since 1970. */
+export function withTicket(cib: XmlElement, { tickets }: CibDocument, change: TicketChange, now: number): XmlElement {
+  const error = ticketChangeError(tickets, change);
+  if (error) throw new CommandError(ExitCode.invalidConfiguration, error);
+  const before = findTicket(tickets, change.ticket);
+  const after = applyTicketChange(before, change);
+  const time = after?.granted && !before?.granted ? { lastGranted: Math.floor(now / 1000) } : {};
+  const { [change.ticket]: _before, ...others } = tickets;
+  const all = after ? { ...tickets, [change.ticket]: { ...after, ...time } } : others;
+  // All tickets are printed again, because an old CIB stores them in another form.
+  const section = element(
+    "tickets",
+    {},
+    Object.entries(all).map(([id, ticket]) => printTicket(id, ticket)),
+  );
+  return withChild(cib, element("status"), (status) => withChild(status, section, () => section));
 }
 
 /** Changes the first child that has the tag of `initial` and its value of `key`, or else appends `initial`, changed. */

@@ -48,7 +48,7 @@ export function documentState(document: CibDocument): ClusterState {
       comment: "",
       configuration: withoutEmptyNodes(configuration),
     },
-    status: { nodes: statuses, fencing: [], oneShotRequests: [] },
+    status: { nodes: statuses, fencing: [], oneShotRequests: [], ...(Object.keys(tickets).length > 0 && { tickets }) },
     recorded: { nodes, states, tickets, haveWatchdog, hadQuorum },
     activity: "",
     links: [],

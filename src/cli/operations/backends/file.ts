@@ -19,7 +19,7 @@ import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import { decodeXml } from "../configuration-text.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backend.js";
 import { parseChange, parseElement, parseText, versionOf } from "./conversion.js";
-import { withConfiguration, withNextVersion, withTransientAttributes } from "./file-edits.js";
+import { withConfiguration, withNextVersion, withTicket, withTransientAttributes } from "./file-edits.js";
 import { withFileLock } from "./file-lock.js";
 import { documentState } from "./file-state.js";
 import { rewriteFile } from "./rewrite-file.js";
@@ -71,6 +71,8 @@ export class CibFile implements CibBackend {
         }
         case "set-status-attributes":
           return withTransientAttributes(cib, parse(), request);
+        case "change-ticket":
+          return withTicket(cib, parse(), request, Date.now());
         default:
           throw this.unsupportedRequest();
       }

@@ -1,4 +1,5 @@
 /** Validates constraints, tags and the fencing topology. Cycles are detected in cycles.ts. */
+
 import { assertNever } from "../../model/invariant.js";
 import { isNodeName, type NodeName, type ResourceId } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
@@ -22,6 +23,7 @@ import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
 import { checkId, checkText } from "./options.js";
 import { checkRule } from "./rules.js";
+import { ticketNameError } from "./tickets.js";
 
 export interface KnownNames {
   readonly nodes: readonly NodeName[];
@@ -119,7 +121,14 @@ function checkLocationRule(issues: Issues, path: Path, constraint: LocationRuleC
   if (lifetime) checkRule(issues, [...path, "lifetime"], lifetime);
 }
 
-function checkTicket(issues: Issues, path: Path, { resource, sets }: TicketConstraint, known: KnownNames): void {
+function checkTicket(
+  issues: Issues,
+  path: Path,
+  { ticket, resource, sets }: TicketConstraint,
+  known: KnownNames,
+): void {
+  const nameError = ticketNameError(ticket);
+  if (nameError) issues.error([...path, "ticket"], nameError);
   if (resource !== undefined) checkReference(issues, [...path, "resource"], resource, known);
   else if (!sets) issues.error(path, "a ticket constraint needs a resource or sets");
   checkResourceSets(issues, path, sets ?? [], known);

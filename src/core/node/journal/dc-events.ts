@@ -215,6 +215,16 @@ function describeRequest(request: Request): CommandSummary {
       const { kind: _kind, attempt: _attempt, operation, ...subject } = request;
       return { ...base, ...subject, names: operation === undefined ? [] : [operation] };
     }
+    case "change-ticket": {
+      const { ticket, set, remove, cleanup } = request;
+      const words = Object.entries(set).map(([name, value]) =>
+        ["granted", "standby"].includes(name) ? `${name}=${value}` : name,
+      );
+      return {
+        ...base,
+        names: [ticket, ...words, ...remove.map((name) => `-${name}`), ...(cleanup ? ["cleanup"] : [])],
+      };
+    }
     case "force-operation":
       return { ...base, resource: request.resource, names: [request.operation] };
     case "set-status-attributes": {

@@ -7,7 +7,13 @@
  *
  * Never: a node stores, acknowledges or builds on a revision that it has decoded only in part.
  */
-import { BASE_FEATURE_LEVEL, MANAGED_FILES_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
+import {
+  BASE_FEATURE_LEVEL,
+  MANAGED_FILES_LEVEL,
+  MULTI_SITE_LEVEL,
+  newestFeatureUsed,
+  supportedLevel,
+} from "../../cib/feature-level.js";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
@@ -32,6 +38,7 @@ const REQUEST_LEVELS: Readonly<Partial<Record<Request["kind"], number>>> = {
   "roll-out-files": MANAGED_FILES_LEVEL,
   "unregister-files": MANAGED_FILES_LEVEL,
   "restore-backup": MANAGED_FILES_LEVEL,
+  "change-ticket": MULTI_SITE_LEVEL,
 };
 
 /** Why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */

@@ -25,6 +25,7 @@ import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
+import { changeTicket } from "./tickets.js";
 import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
@@ -127,6 +128,8 @@ function executeRequest(
       return confirmFenced(context, client, request.node, queued.author);
     case "set-status-attributes":
       return setAttributes(context, client, request);
+    case "change-ticket":
+      return changeTicket(context, client, request);
     case "change-membership":
       return changeMembership(context, queued, request);
     case "change-credentials":

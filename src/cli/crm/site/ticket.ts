@@ -1,0 +1,40 @@
+/** The subcommands of `crm site ticket` that query a ticket or change it by hand. */
+import type { TicketChange } from "../../../core/cib/tickets.js";
+import { formatDate } from "../../../status/text/date.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import { changeTicket, describeTicketRisk, requireTicket } from "../../operations/tickets.js";
+import type { Invocation } from "../command.js";
+
+export type TicketCommand = (ticket: string, call: Invocation) => Promise<number>;
+
+export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
+  grant: changeCommand("Grant", { set: { granted: "true" } }),
+  revoke: changeCommand("Revoke", { set: { granted: "false" } }),
+  standby: changeCommand("Suspend", { set: { standby: "true" } }),
+  activate: changeCommand("Activate", { set: { standby: "false" } }),
+  show: async (name, { session }) => {
+    const { granted, standby } = requireTicket(await session.state(), name);
+    session.print([`ticket ${name} is ${granted ? "granted" : "revoked"}${standby ? " [standby]" : ""}`]);
+    return ExitCode.ok;
+  },
+  time: async (name, { session }) => {
+    const { lastGranted } = requireTicket(await session.state(), name);
+    const text =
+      lastGranted === undefined ? "has not been granted" : `last time granted on ${formatDate(lastGranted * 1000)}`;
+    session.print([`ticket ${name} ${text}`]);
+    return ExitCode.ok;
+  },
+  delete: changeCommand("Delete", { cleanup: true }),
+};
+
+function changeCommand(verb: string, fields: Partial<TicketChange>): TicketCommand {
+  return async (ticket, { session }) => {
+    const change = { ticket, set: {}, remove: [], ...fields };
+    // Only a grant or a revocation may name an unknown ticket, so that a misspelled standby is not taken for a success.
+    const known = "granted" in change.set ? undefined : requireTicket(await session.state(), ticket);
+    const risk = known?.granted === false ? undefined : describeTicketRisk(change);
+    if (risk && !(await session.confirm(`${verb} ticket ${ticket}`, [`WARNING: ${risk}`]))) return ExitCode.error;
+    await changeTicket(session, change);
+    return ExitCode.ok;
+  };
+}

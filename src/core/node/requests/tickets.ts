@@ -1,0 +1,61 @@
+/**
+ * Requests that change a ticket by hand.
+ *
+ * Never: a ticket is granted without quorum. A revocation needs none, and survives a merge (cib/tickets.ts).
+ */
+
+import { MULTI_SITE_LEVEL } from "../../cib/feature-level.js";
+import {
+  applyTicketChange,
+  changesGrant,
+  findTicket,
+  type TicketChange,
+  type TicketStatus,
+} from "../../cib/tickets.js";
+import { ticketChangeError } from "../../cib/validation/tickets.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { Request, RequestOrigin } from "../../protocol/client-api.js";
+import { findWriteObstacle } from "../config/commit.js";
+import type { StepContext } from "../context/step-context.js";
+import { setTicket } from "../controller/tickets.js";
+import { membersBelowLevel } from "../peers/compatibility.js";
+import { recordRequest } from "./deduplication.js";
+
+export function changeTicket(
+  context: StepContext,
+  client: RequestOrigin,
+  request: Extract<Request, { kind: "change-ticket" }>,
+): Refusal | undefined {
+  const { tickets } = context.state.status;
+  const { ticket: name } = request;
+  const before = findTicket(tickets, name);
+  const error = ticketChangeError(tickets, request) ?? automaticTicketError(before, request) ?? upgradeError(context);
+  if (error) return { code: "invalid", message: error };
+  const changed = applyTicketChange(before, request);
+  const after = changed && { ...changed, ...(before?.arbitration && { arbitration: before.arbitration }) };
+  const obstacle = findWriteObstacle(context);
+  if (obstacle && !isRevocationOnly(before, request))
+    return { code: "no-quorum", message: `cannot change ticket ${name}, other than to revoke it: ${obstacle}` };
+  const message = obstacle ? `${obstacle}: ticket ${name} may remain granted on other nodes until they rejoin` : "";
+  setTicket(context, name, after, { kind: "reply", to: client, message }, recordRequest(request));
+  return undefined;
+}
+
+function isRevocationOnly(before: TicketStatus | undefined, change: TicketChange): boolean {
+  const revoked = applyTicketChange(before, { ticket: change.ticket, set: { granted: "false" }, remove: [] });
+  return changesGrant(change) && deepEqual(applyTicketChange(before, change), revoked);
+}
+
+function automaticTicketError(before: TicketStatus | undefined, change: TicketChange): string | undefined {
+  if (!before?.arbitration || !changesGrant(change)) return undefined;
+  const { ticket } = change;
+  const advice = `move it with \`crm site switchover ${ticket} SITE\`, or stop its resources with \`crm site ticket standby ${ticket}\``;
+  return `ticket ${ticket} is granted and revoked automatically: ${advice}`;
+}
+
+function upgradeError(context: StepContext): string | undefined {
+  const older = membersBelowLevel(context, MULTI_SITE_LEVEL);
+  if (older.length === 0) return undefined;
+  return `tickets need feature level ${MULTI_SITE_LEVEL}: upgrade Quorate on ${older.join(", ")} first`;
+}

@@ -1,0 +1,19 @@
+/** The `<tickets>` element of `crm_mon` and `crm_ticket`. */
+
+import { element, type XmlElement } from "../../formats/xml/element.js";
+import { formatDate } from "../text/date.js";
+import type { TicketView } from "../tickets.js";
+
+/** Pacemaker 2.1's schema for `crm_mon` does not allow the user-defined attributes. */
+export function ticketsXml(tickets: readonly TicketView[], withAttributes = false): XmlElement {
+  const children = tickets.map(({ name, granted, standby, lastGranted, attributes }) =>
+    element("ticket", {
+      ...(withAttributes && attributes),
+      id: name,
+      status: granted ? "granted" : "revoked",
+      standby,
+      ...(lastGranted !== undefined && { "last-granted": formatDate(lastGranted * 1000) }),
+    }),
+  );
+  return element("tickets", {}, children);
+}
