@@ -5,7 +5,7 @@
  * node uses the one in the newest revision.
  */
 import type { Millis } from "../model/duration.js";
-import { compareNames, type NodeName, sortedKeys } from "../model/names.js";
+import { compareNames, type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 
 export interface MembershipConfig {
   readonly nodes: Readonly<Record<NodeName, MembershipNode>>;
@@ -76,14 +76,29 @@ export type TieBreaker =
   | { readonly kind: "highest" }
   | { readonly kind: "nodes"; readonly nodes: readonly NodeName[] };
 
-/** A `quorate-witness`: an arbitrator outside the cluster that contributes votes. */
+/** An arbitrator outside the cluster that contributes votes: a `quorate-witness`, or etcd. */
 export interface WitnessOptions {
+  /** An IP address, or `ETCD_WITNESS` with port 0. */
   readonly address: string;
   readonly port: number;
   /** `ffsplit`: one vote, for one of two halves. `lms`: enough votes for the last node (corosync-qdevice(8)). */
   readonly algorithm: "ffsplit" | "lms";
   /** Decides which of two equal partitions gets the vote. */
   readonly tieBreaker: TieBreaker;
+}
+
+/** The value of the option `witness` that makes the cluster's etcd its quorum device. */
+export const ETCD_WITNESS = "etcd";
+
+export function isEtcdWitness(witness: Pick<WitnessOptions, "address"> | undefined): boolean {
+  return witness?.address === ETCD_WITNESS;
+}
+
+/** Equal for two configurations only if one arbitrator serves both. Other endpoints may belong to another etcd. */
+export function witnessIdentity({ quorum: { witness }, etcd }: MembershipConfig): string | undefined {
+  if (!witness) return undefined;
+  if (!etcd || !isEtcdWitness(witness)) return `${witness.address} ${witness.port}`;
+  return [etcd.clusterId, etcd.prefix, ...sortedNames(etcd.endpoints)].join(" ");
 }
 
 export const DEFAULT_QUORUM: QuorumOptions = {

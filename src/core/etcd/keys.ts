@@ -4,3 +4,8 @@
 export function ownerKey(cluster: string): string {
   return `clusters/${cluster}/owner`;
 }
+
+/** The common prefix of the quorum device's keys. A new cluster with the name of an old one gets its own. */
+export function quorumDirectory(cluster: string, clusterId: string): string {
+  return `clusters/${cluster}/quorum/${clusterId}/`;
+}

@@ -47,7 +47,7 @@ import { recordPeerStall } from "./peers/pause-detection.js";
 import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
 import { recordHeartbeatAcks } from "./quorum/membership-lease.js";
-import { handleWitnessOutcome } from "./quorum/witness-client.js";
+import { handleEtcdDeviceResult, handleWitnessOutcome } from "./quorum/witness-client.js";
 import { handleNetworkChange } from "./readiness/checks.js";
 import { finishOperation, handleCheckResult } from "./readiness/results.js";
 import { handleProbeResult } from "./readiness/two-node.js";
@@ -124,6 +124,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       return;
     case "etcd-finished":
       observeEtcdResult(context, input.correlationId, input.result);
+      handleEtcdDeviceResult(context, input.correlationId, input.result);
       return;
     case "process-exited":
       context.trace(

@@ -12,7 +12,7 @@
  * Rules: votequorum(5) for the options, corosync-qdevice(8) for witness votes.
  */
 
-import { type MembershipConfig, nodesById, type TieBreaker } from "../cib/membership-config.js";
+import { type MembershipConfig, nodesById, type TieBreaker, witnessIdentity } from "../cib/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import { type Cause, cause, causeCode } from "../model/trace.js";
 
@@ -107,7 +107,8 @@ function quorumSignature(config: MembershipConfig): unknown {
   const { twoNode, waitForAll, witness } = config.quorum;
   const votesByNode = sortedNames(votersOf(config)).map((node) => [node, config.nodes[node]?.votes ?? 0]);
   const nonZeroVotes = votesByNode.filter(([, votes]) => votes !== 0);
-  return [nonZeroVotes, expectedVotes(config), tieBreakerOf(config) ?? "", twoNode, waitForAll, witness ?? ""];
+  const device = [witness, witnessIdentity(config)];
+  return [nonZeroVotes, expectedVotes(config), tieBreakerOf(config) ?? "", twoNode, waitForAll, device];
 }
 
 /** The nodes whose votes currently count. */

@@ -53,7 +53,7 @@ export interface ArbiterState {
 export type MinRevisions = Readonly<Record<string, RevisionVersion>>;
 
 /** The witness's state for one cluster. */
-interface ClusterRecord {
+export interface ClusterRecord {
   /** The nodes that have sent requests. Disconnected and long-silent nodes are removed. */
   readonly nodes: Readonly<Record<NodeName, NodeRecord>>;
   /** The unexpired leases, in the order they were granted. The last one is current. */
@@ -70,7 +70,7 @@ interface NodeRecord {
   readonly candidate?: { readonly view: View; readonly since: Millis };
 }
 
-interface Lease {
+export interface Lease {
   readonly view: View;
   readonly until: Millis;
 }
@@ -222,14 +222,8 @@ function validateRequest(
       `a lease of ${leaseMs} ms is longer than longest_lease on the witness (${state.longestLeaseMs} ms)`,
     );
   }
-  const oldest = state.oldest[cluster];
-  if (oldest && compareVersions(request.revision, oldest) < 0) {
-    return cause(
-      "stale-revision",
-      [node, formatVersion(oldest)],
-      `${node} lacks revision ${formatVersion(oldest)}, which other nodes have committed`,
-    );
-  }
+  const stale = staleRevisionCause(node, request, state.oldest[cluster]);
+  if (stale) return stale;
   if (!view) return undefined;
   const members = memberNames(view);
   if (view.id.node !== node || !members.includes(node))
@@ -241,6 +235,20 @@ function validateRequest(
   return hasSameMembers
     ? undefined
     : cause("conflicting-members", [], `view ${formatViewId(view.id)} was reported with different members`);
+}
+
+export function staleRevisionCause(
+  node: NodeName,
+  { revision }: WitnessRequest,
+  oldest: RevisionVersion | undefined,
+): Cause | undefined {
+  if (!oldest || compareVersions(revision, oldest) >= 0) return undefined;
+  const version = formatVersion(oldest);
+  return cause(
+    "stale-revision",
+    [node, version],
+    `${node} lacks revision ${version}, which other nodes have committed`,
+  );
 }
 
 function recordRequest(
@@ -286,27 +294,8 @@ function decideVote(
   const { view } = request;
   if (!view) return { record, verdict: { verdict: "noted" } };
 
-  const criteria = buildCriteria(record, request, now);
-  if (!isEligible(memberNames(view), criteria))
-    return refuse(cause("minority", [], "the partition has fewer than half of the nodes"));
-  const newer = otherViews(record, view, now).find((other) => isSuperseded(view, other));
-  if (newer)
-    return refuse(
-      cause(
-        "newer-view",
-        [formatViewId(newer.id)],
-        `${commonMember(view, newer)} has moved to the newer view ${formatViewId(newer.id)}`,
-      ),
-    );
-  const preferredRival = rivalViews(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
-  if (preferredRival)
-    return refuse(
-      cause(
-        "other-preferred",
-        [formatViewId(preferredRival.id), memberNames(preferredRival)],
-        `view ${formatViewId(preferredRival.id)} (${memberNames(preferredRival).join(" ")}) is preferred`,
-      ),
-    );
+  const refusal = findRefusal(record, request, view, now);
+  if (refusal) return refuse(refusal);
 
   const lease = record.leases.find((existing) => sameViewId(existing.view.id, view.id));
   if (lease && lease === record.leases.at(-1)) return grant(record, request, view, now);
@@ -322,13 +311,8 @@ function decideVote(
       startupWaitEnd(state) - now,
     );
   }
-  const waitEnd = rivalDeadline(record, view, request, now);
-  if (waitEnd > now && hasPossibleRival(record, view, criteria, now)) {
-    return defer(
-      cause("awaiting-rival", [], "waiting for a request from another partition that may be preferred"),
-      waitEnd - now,
-    );
-  }
+  const rivalWait = findRivalWait(record, request, view, now);
+  if (rivalWait) return defer(rivalWait.cause, rivalWait.until - now);
   if (record.leases.length >= MAX_LEASES) return refuse(cause("too-many-views", [], "too many views in a short time"));
   return grant(record, request, view, now);
 }
@@ -339,7 +323,7 @@ function grant(record: ClusterRecord, { leaseMs }: WitnessRequest, view: View, n
   return { record: { ...record, leases }, verdict: { verdict: "granted", leaseMs } };
 }
 
-function leaseHeldCause({ view }: Lease): Cause {
+export function leaseHeldCause({ view }: Lease): Cause {
   const [id, members] = [formatViewId(view.id), memberNames(view)];
   return cause("lease-held", [id, members], `view ${id} (${members.join(" ")}) has the votes`);
 }
@@ -355,8 +339,42 @@ function traceDenial({ cluster, node }: RequestInput, denial: Cause): ArbiterEff
 
 // --- competing views ------------------------------------------------------------------------------------------------
 
+/** Returns why `view` must not get the votes even if they are free. */
+export function findRefusal(
+  record: ClusterRecord,
+  request: WitnessRequest,
+  view: View,
+  now: Millis,
+): Cause | undefined {
+  const criteria = buildCriteria(record, request, now);
+  if (!isEligible(memberNames(view), criteria))
+    return cause("minority", [], "the partition has fewer than half of the nodes");
+  const newer = otherViews(record, view, now).find((other) => isSuperseded(view, other));
+  if (newer) {
+    const id = formatViewId(newer.id);
+    return cause("newer-view", [id], `${commonMember(view, newer)} has moved to the newer view ${id}`);
+  }
+  const preferred = rivalViews(record, view, now).find((rival) => isPreferred(record, rival, view, criteria));
+  if (!preferred) return undefined;
+  const [id, members] = [formatViewId(preferred.id), memberNames(preferred)];
+  return cause("other-preferred", [id, members], `view ${id} (${members.join(" ")}) is preferred`);
+}
+
+/** Returns until when `view` must wait for a request from a preferred partition, if one may exist. */
+export function findRivalWait(
+  record: ClusterRecord,
+  request: WitnessRequest,
+  view: View,
+  now: Millis,
+): { readonly cause: Cause; readonly until: Millis } | undefined {
+  const until = rivalDeadline(record, view, request, now);
+  if (until <= now || !hasPossibleRival(record, view, buildCriteria(record, request, now), now)) return undefined;
+  const text = "waiting for a request from another partition that may be preferred";
+  return { cause: cause("awaiting-rival", [], text), until };
+}
+
 /** True if `older` can no longer act because one of its members has promised `newer`. */
-function isSuperseded(older: View, newer: View): boolean {
+export function isSuperseded(older: View, newer: View): boolean {
   return newer.id.epoch > older.id.epoch && commonMember(older, newer) !== undefined;
 }
 

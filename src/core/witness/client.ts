@@ -10,7 +10,7 @@
  * tokens.
  */
 
-import type { WitnessOptions } from "../cib/membership-config.js";
+import { isEtcdWitness, type WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
 import { claimExpiredAt } from "../lease/lease.js";
 import type { View } from "../membership/view.js";
@@ -27,7 +27,7 @@ export interface WitnessClientState {
   readonly number: number;
   /** Monotonic time at which the next request is due. */
   readonly nextAt: Millis;
-  /** Address and port of the witness. */
+  /** The identity of the witness. */
   readonly endpoint?: string;
   readonly inFlight?: InFlightRequest;
   readonly lease?: {
@@ -64,6 +64,8 @@ export type WitnessClientInput =
 
 export interface WitnessClientEnvironment {
   readonly witness: WitnessOptions | undefined;
+  /** Tells one witness from another. Defaults to its address and port. */
+  readonly identity?: string | undefined;
   readonly incarnation: number;
   readonly tokenMs: Millis;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
@@ -124,13 +126,19 @@ function sameOptionalVersion(a: RevisionVersion | undefined, b: RevisionVersion 
 /** True while a verdict on the view's votes is expected soon, so that decisions that depend on quorum should wait. */
 export function awaitsVotes(
   state: WitnessClientState,
-  { view, change, strict, tokenMs }: Pick<WitnessClientEnvironment, "view" | "change" | "strict" | "tokenMs">,
+  {
+    witness,
+    view,
+    change,
+    strict,
+    tokenMs,
+  }: Pick<WitnessClientEnvironment, "witness" | "view" | "change" | "strict" | "tokenMs">,
   now: Millis,
 ): boolean {
   if (!view || holdsVotes(state, view, strict ? change : undefined, now)) return false;
   if (!hasSubject(state.voteRequest, view, change)) return true;
   const undecided = !state.lastVerdict || state.lastVerdict.verdict === "wait";
-  return undecided && now < verdictDeadline(state, tokenMs);
+  return undecided && now < verdictDeadline(state, witness, tokenMs);
 }
 
 /** The monotonic time at which the client next needs a `tick` input, or Infinity. */
@@ -141,7 +149,7 @@ export function witnessClientDeadline(
 ): Millis {
   if (!witness) return Number.POSITIVE_INFINITY;
   const nextRequestAt = state.inFlight ? Number.POSITIVE_INFINITY : state.nextAt;
-  const deadline = verdictDeadline(state, tokenMs);
+  const deadline = verdictDeadline(state, witness, tokenMs);
   return Math.min(
     nextRequestAt,
     state.lease?.until ?? Number.POSITIVE_INFINITY,
@@ -149,8 +157,15 @@ export function witnessClientDeadline(
   );
 }
 
-function verdictDeadline({ voteRequest }: WitnessClientState, tokenMs: Millis): Millis {
-  return voteRequest ? voteRequest.since + VERDICT_TIMEOUT_TOKENS * tokenMs : Number.NEGATIVE_INFINITY;
+/** etcd says `wait` for longer than a witness: for a rival, for its new record, and after a gap for a whole lease. */
+function verdictDeadline(
+  { voteRequest, lastVerdict }: WitnessClientState,
+  witness: WitnessOptions | undefined,
+  tokenMs: Millis,
+): Millis {
+  if (!voteRequest) return Number.NEGATIVE_INFINITY;
+  const extraMs = isEtcdWitness(witness) && lastVerdict?.verdict === "wait" ? witnessLeaseMs(tokenMs) : 0;
+  return voteRequest.since + VERDICT_TIMEOUT_TOKENS * tokenMs + extraMs;
 }
 
 export function stepWitnessClient(
@@ -165,15 +180,14 @@ export function stepWitnessClient(
       state: state === INITIAL_WITNESS_CLIENT ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number },
       effects: [],
     };
-  const handled = handleInput(dropStaleState(resetIfWitnessChanged(state, witness), env, now), input, env, now);
+  const { identity = `${witness.address} ${witness.port}` } = env;
+  const handled = handleInput(dropStaleState(resetIfWitnessChanged(state, identity), env, now), input, env, now);
   if (!isDue(handled.state, env, now)) return handled;
   const sent = sendRequest(handled.state, witness, env, now);
   return { state: sent.state, effects: [...handled.effects, ...sent.effects] };
 }
 
-/** Discards the state if the witness's address has changed. */
-function resetIfWitnessChanged(state: WitnessClientState, { address, port }: WitnessOptions): WitnessClientState {
-  const endpoint = `${address} ${port}`;
+function resetIfWitnessChanged(state: WitnessClientState, endpoint: string): WitnessClientState {
   return state.endpoint === endpoint ? state : { ...INITIAL_WITNESS_CLIENT, number: state.number, endpoint };
 }
 

@@ -13,6 +13,7 @@ import { nearestName } from "../../model/nearest-name.js";
 import type { Values } from "../configuration.js";
 import {
   DEFAULT_QUORUM,
+  ETCD_WITNESS,
   type MembershipConfig,
   type MembershipNode,
   type QuorumOptions,
@@ -32,7 +33,8 @@ export const QUORUM_OPTIONS = {
   last_man_standing: "Lost nodes stop counting towards the expected votes until they return (false)",
   last_man_standing_window:
     "How long a node must be lost before last_man_standing applies; a bare number is milliseconds (10s)",
-  witness: "IP address of a quorate-witness, which adds votes from outside the cluster (none)",
+  witness:
+    "Adds votes from outside the cluster: the IP address of a quorate-witness, or etcd for the cluster's etcd (none)",
   witness_port: "TCP port of the witness (5403)",
   witness_algorithm:
     "ffsplit gives one vote to one side of an even split; lms gives enough votes for a single node (ffsplit)",
@@ -96,7 +98,7 @@ export function quorumValues(options: QuorumOptions): Values {
 function witnessValues({ address, port, algorithm, tieBreaker }: WitnessOptions): Values {
   return {
     witness: address,
-    witness_port: String(port),
+    ...(address !== ETCD_WITNESS && { witness_port: String(port) }),
     witness_algorithm: algorithm,
     witness_tie_breaker: formatTieBreaker(tieBreaker),
   };
@@ -121,6 +123,7 @@ function dependentOptions(set: Values, remove: readonly string[]): readonly Quor
   const isTurnedOff = (name: QuorumOption) => remove.includes(name) || parseBoolean(set[name] ?? "") === false;
   return [
     ...(isTurnedOff("auto_tie_breaker") ? (["auto_tie_breaker_node"] as const) : []),
+    ...(set.witness === ETCD_WITNESS ? (["witness_port"] as const) : []),
     ...(remove.includes("witness") ? (["witness_port", "witness_algorithm", "witness_tie_breaker"] as const) : []),
   ];
 }
@@ -181,6 +184,10 @@ class QuorumOptionReader {
         if (this.text(option) !== undefined) this.refuse(option, "needs witness: ADDRESS");
       }
       return undefined;
+    }
+    if (address === ETCD_WITNESS) {
+      if (this.text("witness_port") !== undefined) this.refuse("witness_port", "does not apply to witness: etcd");
+      return tieBreaker && { address, port: 0, algorithm, tieBreaker };
     }
     const parsed = parseIpAddress(address);
     if (!parsed || !isHostAddress(parsed)) this.refuse("witness", `is "${address}", which is not a valid host address`);

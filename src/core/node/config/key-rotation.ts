@@ -21,6 +21,7 @@ import {
   resolveKeyring,
   WITNESS,
 } from "../../cib/credentials.js";
+import { isEtcdWitness } from "../../cib/membership-config.js";
 import { credentialsOf } from "../../cib/revision.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
@@ -59,7 +60,7 @@ export function offlineParticipants(state: NodeState): readonly string[] {
   const { nodes, quorum } = currentMembershipConfig(state);
   const members = memberNames(actingView(state.membership));
   const offline = sortedKeys(nodes).filter((node) => !members.includes(node));
-  return quorum.witness && state.witness.lastError ? [...offline, WITNESS] : offline;
+  return quorum.witness && !isEtcdWitness(quorum.witness) && state.witness.lastError ? [...offline, WITNESS] : offline;
 }
 
 export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotation"> {
@@ -138,7 +139,7 @@ function updateWitness(
   key: ClusterKey,
 ): boolean {
   const { witness } = currentMembershipConfig(context.state).quorum;
-  if (!witness || excluded.includes(WITNESS)) return true;
+  if (!witness || isEtcdWitness(witness) || excluded.includes(WITNESS)) return true;
   const update = { witness, action, key };
   const lastUpdate = context.state.keys.witness;
   const isRetryDue = lastUpdate?.retryAt !== undefined && lastUpdate.retryAt <= context.now.mono;

@@ -6,7 +6,7 @@
  *
  * Never: the address of a member changes without a passed test, even if the change is forced.
  */
-import { linkCount, type MembershipConfig } from "../../cib/membership-config.js";
+import { isEtcdWitness, linkCount, type MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
@@ -61,7 +61,10 @@ export function startPreflight(context: StepContext, change: MembershipChange, f
   const { view } = context.dc;
   const members = memberNames(view).filter((node) => Object.hasOwn(change.target.nodes, node));
   const { witness } = change.target.quorum;
-  const newWitness = witness && !force && !deepEqual(witness, current.quorum.witness) ? { witness } : undefined;
+  const newWitness =
+    witness && !isEtcdWitness(witness) && !force && !deepEqual(witness, current.quorum.witness)
+      ? { witness }
+      : undefined;
   const tests = members
     .map((node) => ({ node, links: changedLinks(node, members, current, change.target) }))
     .filter(({ links }) => links.length > 0 || newWitness);

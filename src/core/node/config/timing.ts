@@ -7,6 +7,7 @@
  */
 
 import type { Configuration } from "../../cib/configuration.js";
+import { isEtcdWitness } from "../../cib/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { compareVersions } from "../../cib/revision.js";
 import { minWatchdogTimeout } from "../../fencing/watchdog.js";
@@ -71,7 +72,8 @@ export function witnessTimingError(
 ): string | undefined {
   const { longestLeaseMs = DEFAULT_LONGEST_LEASE_MS } = witness;
   const leaseMs = witnessLeaseMs(targetMs);
-  if (!membershipConfig.quorum.witness || targetMs <= timing.maxMs || leaseMs <= longestLeaseMs) return undefined;
+  const { witness: options } = membershipConfig.quorum;
+  if (!options || isEtcdWitness(options) || targetMs <= timing.maxMs || leaseMs <= longestLeaseMs) return undefined;
   return (
     `a token of ${formatDuration(targetMs)} needs a witness lease of ${formatDuration(leaseMs)}: ` +
     "raise longest_lease in witness.yaml to that, and restart the witness first"

@@ -68,6 +68,7 @@ function copyNodeState(state: NodeState): Mutable<NodeState> {
     writes: state.writes,
     etcd: state.etcd,
     witness: state.witness,
+    etcdDevice: state.etcdDevice,
     journal: state.journal,
     stalls: state.stalls,
     progress: state.progress,

@@ -5,9 +5,15 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../witness/client.js";
+import { type EtcdChannel, type EtcdDeviceState, INITIAL_ETCD_DEVICE } from "../../witness/etcd/device.js";
 
 export interface QuorumSlice {
   readonly witness: WitnessClientState;
+  readonly etcdDevice: {
+    readonly state: EtcdDeviceState;
+    /** The correlation id of the latest request on each channel. */
+    readonly awaited: Readonly<Partial<Record<EtcdChannel, number>>>;
+  };
   readonly heartbeatAcks: HeartbeatAckState;
 }
 
@@ -56,6 +62,7 @@ export interface PeerAck {
 
 export const INITIAL_QUORUM_STATE: QuorumSlice = {
   witness: INITIAL_WITNESS_CLIENT,
+  etcdDevice: { state: INITIAL_ETCD_DEVICE, awaited: {} },
   heartbeatAcks: { sent: [], peers: {} },
 };
 

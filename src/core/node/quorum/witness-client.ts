@@ -8,7 +8,13 @@
  * stall.
  * Never: votes count while one witness replaces another, since the two could grant them to different partitions.
  */
-import type { MembershipConfig, WitnessOptions } from "../../cib/membership-config.js";
+import {
+  isEtcdWitness,
+  type MembershipConfig,
+  type WitnessOptions,
+  witnessIdentity,
+} from "../../cib/membership-config.js";
+import type { EtcdResult } from "../../etcd/messages.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
@@ -27,6 +33,8 @@ import { currentMembershipConfig, currentQuorum, newestRevision } from "../conte
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { currentClaimMs } from "./claims.js";
+import { askEtcdDevice, continueEtcdDevice } from "./etcd-device.js";
+import { INITIAL_QUORUM_STATE } from "./state.js";
 import { setQuorumState } from "./writer.js";
 
 export function driveWitnessClient(context: StepContext, input: WitnessClientInput = { kind: "tick" }): void {
@@ -35,7 +43,20 @@ export function driveWitnessClient(context: StepContext, input: WitnessClientInp
   const environment = buildEnvironment(context.state);
   const { state, effects } = stepWitnessClient(before, input, environment, context.now.mono);
   if (state !== before) setQuorumState(context, { witness: state });
-  for (const effect of effects) context.emit(effect.kind === "ask" ? { ...effect, kind: "query-witness" } : effect);
+  if (state.endpoint !== before.endpoint) setQuorumState(context, { etcdDevice: INITIAL_QUORUM_STATE.etcdDevice });
+  for (const effect of effects) {
+    if (effect.kind !== "ask") context.emit(effect);
+    else if (!isEtcdWitness(effect.witness)) context.emit({ ...effect, kind: "query-witness" });
+    else {
+      const failure = askEtcdDevice(context, effect.request);
+      if (failure) driveWitnessClient(context, failure);
+    }
+  }
+}
+
+export function handleEtcdDeviceResult(context: StepContext, correlationId: number, result: EtcdResult): void {
+  const outcome = continueEtcdDevice(context, correlationId, result);
+  if (outcome) driveWitnessClient(context, outcome);
 }
 
 export function handleWitnessOutcome(context: StepContext, queryNumber: number, outcome: WitnessQueryOutcome): void {
@@ -148,6 +169,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
   const query = { revision: version, ...(mustStoreRevision ? { change: version } : {}), strict, view: dc?.view };
   return {
     witness,
+    identity: witnessIdentity(witnessConfig(state)),
     incarnation,
     tokenMs,
     minTokenMs: state.timing.minMs,
@@ -157,9 +179,14 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
   };
 }
 
-/** Includes a witness that is being removed, because the joint configuration still needs its votes. */
 function witnessToQuery(state: NodeState): WitnessOptions | undefined {
-  return state.membershipConfig.quorum.witness ?? newestRevision(state).layoutBefore?.quorum.witness;
+  return witnessConfig(state).quorum.witness;
+}
+
+/** The previous configuration if the witness is being removed, because the joint one still needs its votes. */
+function witnessConfig(state: NodeState): MembershipConfig {
+  const config = state.membershipConfig;
+  return config.quorum.witness ? config : (newestRevision(state).layoutBefore ?? config);
 }
 
 export function isWitnessBeingReplaced(state: NodeState): boolean {
@@ -169,10 +196,6 @@ export function isWitnessBeingReplaced(state: NodeState): boolean {
 
 /** Whether the change swaps one witness for another. Neither witness's votes count during such a change. */
 export function replacesWitness(before: MembershipConfig, after: MembershipConfig): boolean {
-  const [oldWitness, newWitness] = [before.quorum.witness, after.quorum.witness];
-  return oldWitness !== undefined && newWitness !== undefined && !sameWitness(oldWitness, newWitness);
-}
-
-function sameWitness(a: WitnessOptions, b: WitnessOptions): boolean {
-  return a.address === b.address && a.port === b.port;
+  const [oldWitness, newWitness] = [witnessIdentity(before), witnessIdentity(after)];
+  return oldWitness !== undefined && newWitness !== undefined && oldWitness !== newWitness;
 }

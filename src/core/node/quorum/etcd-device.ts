@@ -1,0 +1,58 @@
+/** Runs the etcd quorum device (core/witness/etcd) on this node's connection to etcd. */
+import type { EtcdOptions } from "../../cib/membership-config.js";
+import { quorumDirectory } from "../../etcd/keys.js";
+import type { EtcdResult } from "../../etcd/messages.js";
+import type { WitnessClientInput } from "../../witness/client.js";
+import { type EtcdDeviceInput, stepEtcdDevice } from "../../witness/etcd/device.js";
+import type { WitnessRequest } from "../../witness/messages.js";
+import type { StepContext } from "../context/step-context.js";
+import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
+import { setQuorumState } from "./writer.js";
+
+/** Returns the outcome if the request fails at once. */
+export function askEtcdDevice(context: StepContext, request: WitnessRequest): WitnessClientInput | undefined {
+  const { options } = context.state.etcd;
+  const reason = findEtcdObstacle(context.state);
+  if (reason !== undefined) return { kind: "failed", number: request.number, reason };
+  return options && driveDevice(context, options, { kind: "request", request });
+}
+
+/** Returns the outcome of a witness request if the result completes one. */
+export function continueEtcdDevice(
+  context: StepContext,
+  correlationId: number,
+  result: EtcdResult,
+): WitnessClientInput | undefined {
+  const { etcd, etcdDevice, witness } = context.state;
+  const { votes, presence } = etcdDevice.awaited;
+  if (!etcd.options || (correlationId !== votes && correlationId !== presence)) return undefined;
+  if (correlationId === presence)
+    return driveDevice(context, etcd.options, { kind: "finished", channel: "presence", result });
+  // A later request may have failed without reaching the device.
+  if (etcdDevice.state.query?.request.number !== witness.inFlight?.number) return undefined;
+  return driveDevice(context, etcd.options, { kind: "finished", channel: "votes", result });
+}
+
+function driveDevice(
+  context: StepContext,
+  options: EtcdOptions,
+  input: EtcdDeviceInput,
+): WitnessClientInput | undefined {
+  const { etcdDevice, settings, timing, heartbeatAcks } = context.state;
+  const environment = {
+    self: context.self,
+    directory: quorumDirectory(settings.cluster, options.clusterId),
+    minTokenMs: timing.minMs,
+    maxTokenMs: timing.maxMs,
+    peers: heartbeatAcks.peers,
+  };
+  const { state, effects } = stepEtcdDevice(etcdDevice.state, input, environment, context.now.mono);
+  const awaited = { ...etcdDevice.awaited };
+  let outcome: WitnessClientInput | undefined;
+  for (const effect of effects) {
+    if (effect.kind === "outcome") outcome = effect.outcome;
+    else awaited[effect.channel] = sendEtcdRequest(context, effect.request, effect.timeoutMs);
+  }
+  setQuorumState(context, { etcdDevice: { ...etcdDevice, state, awaited } });
+  return outcome;
+}
