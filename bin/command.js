@@ -51,6 +51,7 @@ const COMMANDS = {
   "tool-server": { module: "dist/src/cli/tools/tool-server.js", name: "serveTools" },
   "vip-handover": { module: "dist/src/daemon/handover/main.js", name: "vipHandover" },
   "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
+  "etcd-worker": { module: "dist/src/daemon/etcd/etcd-worker.js", name: "runEtcdWorker" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },
   "store-worker": { module: "dist/src/daemon/store/store-worker.js", name: "runStoreWorker" },
   "web-analysis": { module: "dist/src/web/analysis-worker.js", name: "runAnalysisWorker" },

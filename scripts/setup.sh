@@ -41,6 +41,8 @@ test_packages=(
   "iptables iptables"
   "conntrackd conntrackd"
   "bird2 bird"
+  "etcd-server etcd"
+  "etcd-client etcdctl"
   "redis-server redis-server"
   "mariadb-server mariadbd"
   "postgresql /usr/lib/postgresql"

@@ -17,6 +17,7 @@ import { KeyFile, type LinkKeys, toLinkKeys } from "./config/cluster-key.js";
 import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-file.js";
 import { MembershipFileSync } from "./config/membership-file-sync.js";
 import { waitForOwnAddress } from "./config/own-address.js";
+import { EtcdProxy } from "./etcd/etcd-proxy.js";
 import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
@@ -295,6 +296,8 @@ export class Daemon {
     keyFile.watch((key) => loop.input({ kind: "key-file", ...(key ? { key } : {}) }));
     this.closers.unshift(() => keyFile.close());
     const corosyncConf = this.openCorosyncConf(loop);
+    const etcd = new EtcdProxy(this.logger);
+    this.closers.unshift(() => etcd.close());
     return {
       sendHeartbeat: (to, heartbeat) => heartbeats.send(to, heartbeat),
       send: (to, message) => messages.send(to, message),
@@ -308,7 +311,7 @@ export class Daemon {
       reply: (id, response) => ipc.reply(id, response),
       askWitness: (options, query) => witness.query(options, query),
       updateWitnessKey: (update) => witness.updateKey(update),
-      askEtcd: async () => ({ kind: "failed", cause: "other", reason: "this build has no etcd client" }),
+      askEtcd: (options, request, timeoutMs) => etcd.request(options, request, timeoutMs),
       setKeyring: (keyring) => {
         const keys = toLinkKeys(keyring);
         heartbeats.setKeys(keys);

@@ -1,0 +1,140 @@
+/**
+ * A client for etcd's JSON gateway. It stays with the member that responded last.
+ *
+ * A request that changes nothing goes to the next member as well if the first fails or is slow, and the first response
+ * counts. A write goes to another member only if it certainly had no effect: a repeated compare-and-swap would report a
+ * conflict with itself. A silently lost member therefore costs at most one write.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdFailureCause, EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
+import type { Millis } from "../../core/model/duration.js";
+import { type EtcdCredentials, readCredentials, validateCredentials } from "./credentials.js";
+import { Endpoint } from "./endpoint.js";
+import { EtcdError } from "./failures.js";
+
+const REREAD_INTERVAL_MS = 1000;
+/** The longest wait for one member before the next is tried. */
+const MAX_HEDGE_DELAY_MS = 500;
+
+/** All members would give the same answer. */
+const FINAL_CAUSES: readonly EtcdFailureCause[] = ["authentication", "permission", "no-space", "lease-not-found"];
+/** If the members fail in different ways, the first of these causes is reported. */
+const CAUSE_PRIORITY: readonly EtcdFailureCause[] = ["certificate", "no-leader", "other", "timeout", "unreachable"];
+
+export class EtcdClient {
+  private credentials: EtcdCredentials | undefined;
+  private readAt = Number.NEGATIVE_INFINITY;
+  private endpoints: readonly Endpoint[] = [];
+  private preferred = 0;
+
+  constructor(private readonly options: EtcdOptions) {}
+
+  /** Resolves within `timeoutMs`. Never rejects. */
+  async request(request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
+    try {
+      this.refreshCredentials();
+    } catch (error) {
+      const { message: reason } = error as Error;
+      const { passwordFile } = this.options;
+      return {
+        kind: "failed",
+        cause: passwordFile && reason.includes(passwordFile) ? "authentication" : "certificate",
+        reason,
+      };
+    }
+    return this.tryEndpoints(request, timeoutMs);
+  }
+
+  /** Requests in flight are completed. */
+  close(): void {
+    for (const endpoint of this.endpoints) endpoint.close();
+  }
+
+  /** Throws while the files are unusable, so that the problem shows now and not after the next restart. */
+  private refreshCredentials(): void {
+    if (performance.now() < this.readAt + REREAD_INTERVAL_MS) return;
+    const credentials = readCredentials(this.options);
+    if (!isDeepStrictEqual(credentials, this.credentials)) this.useCredentials(credentials);
+    this.readAt = performance.now();
+  }
+
+  private useCredentials(credentials: EtcdCredentials): void {
+    validateCredentials(credentials, this.options);
+    const endpoints = this.options.endpoints.map((url) => new Endpoint(url, this.options, credentials));
+    this.close();
+    this.endpoints = endpoints;
+    this.credentials = credentials;
+  }
+
+  private tryEndpoints(request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
+    const { endpoints, preferred: first } = this;
+    const deadline = performance.now() + timeoutMs;
+    const hedgeDelayMs = Math.min(timeoutMs / Math.max(2, endpoints.length), MAX_HEDGE_DELAY_MS);
+    const canRepeat = isIdempotent(request);
+    /** By endpoint. An attempt that is in flight counts as timed out. */
+    const errors: (EtcdError | undefined)[] = endpoints.map(() => undefined);
+    let started = 0;
+    let inFlight = 0;
+    let isDone = false;
+    let hedge: NodeJS.Timeout | undefined;
+
+    return new Promise((resolve) => {
+      const finish = (result: EtcdResult) => {
+        isDone = true;
+        clearTimeout(timeout);
+        clearTimeout(hedge);
+        resolve(result);
+      };
+      const fail = () => finish(mostSpecific(errors).toFailure());
+      const timeout = setTimeout(fail, timeoutMs);
+      const startNext = () => {
+        const index = (first + started) % endpoints.length;
+        const endpoint = endpoints[index];
+        if (!endpoint || started === endpoints.length) return;
+        started++;
+        inFlight++;
+        errors[index] = endpoint.timeoutError();
+        clearTimeout(hedge);
+        hedge = setTimeout(() => {
+          this.avoid(index);
+          if (canRepeat) startNext();
+        }, hedgeDelayMs);
+        endpoint.send(request, deadline).then(
+          (result) => {
+            if (isDone) return;
+            this.preferred = index;
+            finish(result);
+          },
+          (thrown: Error) => {
+            if (isDone) return;
+            inFlight--;
+            const error = thrown instanceof EtcdError ? thrown : new EtcdError("other", thrown.message, true);
+            if (FINAL_CAUSES.includes(error.failureCause)) return finish(error.toFailure());
+            errors[index] = error;
+            this.avoid(index);
+            if (canRepeat || !error.mayBeApplied) startNext();
+            if (inFlight === 0) fail();
+          },
+        );
+      };
+      startNext();
+    });
+  }
+
+  private avoid(index: number): void {
+    if (this.preferred === index) this.preferred = (index + 1) % this.endpoints.length;
+  }
+}
+
+function isIdempotent(request: EtcdRequest): boolean {
+  if (request.kind !== "txn") return request.kind === "lease-keepalive";
+  return [...request.success, ...request.failure].every(({ kind }) => kind === "get");
+}
+
+/** Prefers the first endpoint among equals, so that the message does not change from one request to the next. */
+function mostSpecific(errors: readonly (EtcdError | undefined)[]): EtcdError {
+  const rank = ({ failureCause }: EtcdError) => CAUSE_PRIORITY.indexOf(failureCause);
+  const [error] = errors.filter((each) => each !== undefined).sort((a, b) => rank(a) - rank(b));
+  return error ?? new EtcdError("other", "no etcd endpoint is configured");
+}

@@ -1,0 +1,55 @@
+/** Reads the certificates, the key and the password for etcd. */
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { readFileSync, statSync } from "node:fs";
+import type { EtcdOptions } from "../../core/cib/membership-config.js";
+
+const MAX_FILE_BYTES = 1024 * 1024;
+
+export interface EtcdCredentials {
+  readonly ca: Buffer | undefined;
+  readonly cert: Buffer | undefined;
+  readonly key: Buffer | undefined;
+  readonly password: string | undefined;
+}
+
+/** Throws an error that names the file if one cannot be read. */
+export function readCredentials({ caFile, certFile, keyFile, passwordFile }: EtcdOptions): EtcdCredentials {
+  return {
+    ca: readFile(caFile),
+    cert: readFile(certFile),
+    key: readFile(keyFile),
+    password: readFile(passwordFile)
+      ?.toString()
+      .replace(/\r?\n$/, ""),
+  };
+}
+
+function readFile(file: string | undefined): Buffer | undefined {
+  if (file === undefined) return undefined;
+  try {
+    const stats = statSync(file);
+    if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error("not a regular file of at most 1 MiB");
+    return readFileSync(file);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    throw new Error(`cannot read ${file} (${code ?? message}); etcd's credentials must be on every node`);
+  }
+}
+
+/** Throws an error that names the file if one does not contain what it should. */
+export function validateCredentials({ ca, cert, key }: EtcdCredentials, options: EtcdOptions): void {
+  const { caFile, certFile, keyFile } = options;
+  if (ca) parse(() => new X509Certificate(ca), `${caFile} contains no certificate`);
+  if (!cert || !key) return;
+  const certificate = parse(() => new X509Certificate(cert), `${certFile} contains no certificate`);
+  const privateKey = parse(() => createPrivateKey(key), `${keyFile} contains no unencrypted private key`);
+  if (!certificate.checkPrivateKey(privateKey)) throw new Error(`${keyFile} is not the key of ${certFile}`);
+}
+
+function parse<T>(parser: () => T, problem: string): T {
+  try {
+    return parser();
+  } catch {
+    throw new Error(`${problem} in PEM format`);
+  }
+}

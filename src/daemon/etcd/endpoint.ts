@@ -1,0 +1,168 @@
+/** The connections to one etcd member, and the login there. */
+import http from "node:http";
+import https from "node:https";
+import { createSecureContext } from "node:tls";
+import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdRequest, EtcdSuccess } from "../../core/etcd/messages.js";
+import type { EtcdCredentials } from "./credentials.js";
+import {
+  AuthenticationDisabledError,
+  connectionError,
+  EtcdError,
+  invalidResponse,
+  leaseNotFound,
+  StaleTokenError,
+  serverError,
+} from "./failures.js";
+import { decodeError, decodeResponse, decodeToken, encodeLogin, encodeRequest, type GatewayCall } from "./gateway.js";
+
+const MAX_RESPONSE_BYTES = 1024 * 1024;
+/**
+ * A call may outlast the timeout of its request by this much. Otherwise a timeout that suffices for a request, but not
+ * for a handshake and a login, would never let a connection be established.
+ */
+const GRACE_MS = 3000;
+/** Checking a password costs etcd about 100 ms of CPU time, so a wrong one is not repeated at once. */
+const LOGIN_BACKOFF_MS = 5000;
+
+export class Endpoint {
+  private readonly agent: http.Agent;
+  /** Shared by concurrent requests. The token is undefined if etcd needs none. */
+  private login: Promise<string | undefined> | undefined;
+
+  constructor(
+    readonly url: string,
+    private readonly options: EtcdOptions,
+    private readonly credentials: EtcdCredentials,
+  ) {
+    const { ca, cert, key } = credentials;
+    const pool = { keepAlive: true, maxFreeSockets: 4 };
+    this.agent = this.isSecure
+      ? new https.Agent({ ...pool, secureContext: createSecureContext({ ca, cert, key }) })
+      : new http.Agent(pool);
+  }
+
+  /** Rejects with an EtcdError. `deadline` is in terms of `performance.now()`; nothing is sent after it. */
+  async send(request: EtcdRequest, deadline: number): Promise<EtcdSuccess> {
+    const { prefix } = this.options;
+    const json = await this.callWithLogin(encodeRequest(request, prefix), deadline);
+    const result = decodeResponse(request, json, prefix);
+    if (!result) throw invalidResponse(this.url, JSON.stringify(json));
+    if (request.kind === "lease-keepalive" && (result.lease?.ttlSeconds ?? 0) <= 0) throw leaseNotFound();
+    return result;
+  }
+
+  /** Closes each connection as soon as it is idle. */
+  close(): void {
+    this.agent.maxFreeSockets = 0;
+    for (const sockets of Object.values(this.agent.freeSockets)) for (const socket of sockets ?? []) socket.destroy();
+  }
+
+  private get isSecure(): boolean {
+    return this.url.startsWith("https:");
+  }
+
+  private async callWithLogin(call: GatewayCall, deadline: number, mayRepeat = true): Promise<unknown> {
+    this.login ??= this.logIn(deadline);
+    const { login } = this;
+    const token = await login;
+    if (performance.now() >= deadline) throw this.timeoutError();
+    try {
+      return await this.call(call, token, deadline);
+    } catch (error) {
+      // Authentication may have been turned on since the login.
+      const needsLogin = token === undefined && (error as EtcdError).failureCause === "permission";
+      if (!(error instanceof StaleTokenError || needsLogin)) throw error;
+      if (this.login === login) this.login = undefined;
+      if (!mayRepeat) throw error;
+      return this.callWithLogin(call, deadline, false);
+    }
+  }
+
+  private async logIn(deadline: number): Promise<string | undefined> {
+    const { user } = this.options;
+    if (user === undefined) return undefined;
+    try {
+      const token = decodeToken(
+        await this.call(encodeLogin(user, this.credentials.password ?? ""), undefined, deadline),
+      );
+      if (token === undefined) throw invalidResponse(this.url, "no token");
+      return token;
+    } catch (error) {
+      // Like etcdctl, so that authentication can be turned on or off without an outage.
+      if (error instanceof AuthenticationDisabledError) return undefined;
+      const forget = () => {
+        this.login = undefined;
+      };
+      const { failureCause = "other", message } = error as EtcdError;
+      if (failureCause === "authentication") setTimeout(forget, LOGIN_BACKOFF_MS).unref();
+      else forget();
+      // The request itself was not sent.
+      throw new EtcdError(failureCause, message);
+    }
+  }
+
+  private async call(call: GatewayCall, token: string | undefined, deadline: number): Promise<unknown> {
+    const { status, text } = await this.post(call, token, deadline + GRACE_MS - performance.now());
+    const json = parseJson(text);
+    const message = decodeError(json) ?? (status === 400 ? text : undefined);
+    if (message !== undefined && message !== "Not Found") throw serverError(message, this.url, this.options);
+    if (status !== 200 || json === undefined) throw invalidResponse(this.url, `HTTP status ${status}`);
+    return json;
+  }
+
+  private post({ path, body }: GatewayCall, token: string | undefined, limitMs: number) {
+    return new Promise<{ status: number; text: string }>((resolve, reject) => {
+      // Without the second header, a member that has lost its leader would let the request wait.
+      const headers = {
+        "Content-Type": "application/json",
+        "Grpc-Metadata-Hasleader": "true",
+        ...(token && { Authorization: token }),
+      };
+      const request = (this.isSecure ? https : http).request(this.url + path, {
+        method: "POST",
+        agent: this.agent,
+        headers,
+      });
+      const abort = (error: EtcdError) => {
+        reject(error);
+        request.destroy();
+      };
+      const timer = setTimeout(() => abort(this.timeoutError()), limitMs).unref();
+      let wasConnected = false;
+      const onError = (error: Error) =>
+        void connectionError(error, wasConnected, this.url, this.options, this.credentials).then(reject, reject);
+      request.on("socket", (socket) => {
+        wasConnected = request.reusedSocket;
+        if (wasConnected) return;
+        socket.once("connect", () => {
+          wasConnected = true;
+        });
+      });
+      request.on("error", onError).on("close", () => clearTimeout(timer));
+      request.on("response", (response) => {
+        const chunks: Buffer[] = [];
+        let length = 0;
+        response.on("error", onError).on("data", (chunk: Buffer) => {
+          chunks.push(chunk);
+          length += chunk.length;
+          if (length > MAX_RESPONSE_BYTES) abort(invalidResponse(this.url, "larger than 1 MiB"));
+        });
+        response.on("end", () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }));
+      });
+      request.end(JSON.stringify(body));
+    });
+  }
+
+  timeoutError(): EtcdError {
+    return new EtcdError("timeout", `etcd at ${this.url} did not respond in time`, true);
+  }
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

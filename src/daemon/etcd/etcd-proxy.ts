@@ -1,0 +1,50 @@
+/** The main process's side of the etcd client. The first request starts the worker, as does the first after its death. */
+import type { EtcdOptions } from "../../core/cib/membership-config.js";
+import type { EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
+import type { Millis } from "../../core/model/duration.js";
+import type { Logger } from "../log.js";
+import { WorkerProcess } from "../workers/worker-process.js";
+import type { EtcdService } from "./etcd-worker.js";
+
+const RESTART_DELAY_MS = 1000;
+/** The worker gives up this much earlier, so that its more specific reason arrives in time. */
+const WORKER_TIMEOUT_SHARE = 0.9;
+
+export class EtcdProxy {
+  private worker: WorkerProcess<EtcdService> | undefined;
+  private startAllowedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly logger: Logger) {}
+
+  /** Resolves within `timeoutMs`, even if the worker hangs. Never rejects. */
+  request(options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
+    return new Promise((resolve) => {
+      const timedOut = { kind: "failed", cause: "timeout", reason: "etcd did not respond in time" } as const;
+      const timer = setTimeout(resolve, timeoutMs, timedOut).unref();
+      this.call(options, request, timeoutMs * WORKER_TIMEOUT_SHARE)
+        .then(resolve, ({ message }: Error) => resolve({ kind: "failed", cause: "other", reason: message }))
+        .finally(() => clearTimeout(timer));
+    });
+  }
+
+  async close(): Promise<void> {
+    this.startAllowedAt = Number.POSITIVE_INFINITY;
+    await this.worker?.terminate();
+  }
+
+  private async call(options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
+    this.worker ??= this.start();
+    return this.worker.call("request", options, request, timeoutMs);
+  }
+
+  private start(): WorkerProcess<EtcdService> {
+    if (performance.now() < this.startAllowedAt) throw new Error("etcd-worker is not running; see the log");
+    this.startAllowedAt = performance.now() + RESTART_DELAY_MS;
+    const worker = new WorkerProcess<EtcdService>("etcd-worker", {}, this.logger, (error) => {
+      this.logger.error(`${error.message} and will be restarted`);
+      this.worker = undefined;
+    });
+    worker.killWhenUnresponsive(() => worker.call("ping"));
+    return worker;
+  }
+}
