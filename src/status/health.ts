@@ -10,7 +10,7 @@ import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
 import type { NodeName } from "../core/model/names.js";
-import { type ClusterView, type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
+import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
 import { nodeBackends } from "./backends.js";
 import { activeCliConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
@@ -19,8 +19,10 @@ import { fileProblems } from "./files.js";
 import { failedActions, failureBans } from "./history.js";
 import { failedLinks, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
+import { passiveResources } from "./passive-resources.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
 import { pluralize, printable, type Subject } from "./text/lines.js";
+import { missingTickets, ticketViews } from "./tickets.js";
 import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
 
 export interface Health {
@@ -70,7 +72,7 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
       resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
     ),
     ...blocked.map(({ id, historyId }) => resourceProblem(`blocked resource: ${id}`, historyId, true)),
-    ...stoppedResources(view).filter(({ critical }) => critical),
+    ...stoppedResources(model).filter(({ critical }) => critical),
     ...downBackends(model),
     ...managedFileProblems(model).filter(({ critical }) => critical),
   ];
@@ -86,9 +88,10 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...failedLinks(state).map(({ link, peer }) => nodeProblem(`failed link: ${link} to ${peer}`, peer)),
-    ...stoppedResources(view).filter(({ critical }) => !critical),
+    ...stoppedResources(model).filter(({ critical }) => !critical),
     ...recoveryWarnings(model),
     ...readinessWarnings(model),
+    ...ticketWarnings(model),
     ...managedFileProblems(model).filter(({ critical }) => !critical),
     ...state.stalls.map(({ node, lateMs, tokenMs }) =>
       nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
@@ -97,11 +100,12 @@ function findWarnings(model: StatusModel): HealthProblem[] {
 }
 
 /** A stopped fence device is only a warning, because it can still be used for fencing. */
-function stoppedResources({ resources }: ClusterView): HealthProblem[] {
+function stoppedResources(model: StatusModel): HealthProblem[] {
+  const { stopped: passive } = passiveResources(model);
   const isFenceDevice = (resource: ResourceView) =>
     instanceViews(resource).every(({ agent }) => agent.class === "stonith");
-  return resources
-    .filter(isUnexpectedlyStopped)
+  return model.view.resources
+    .filter((resource) => isUnexpectedlyStopped(resource, passive))
     .map((resource) => resourceProblem(`stopped resource: ${resource.id}`, resource.id, !isFenceDevice(resource)));
 }
 
@@ -156,6 +160,12 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   ];
 }
 
+function ticketWarnings({ state }: StatusModel): HealthProblem[] {
+  return ticketViews(state).flatMap(({ name, arbitration }) =>
+    arbitration?.problem ? [clusterWarning(`ticket ${name}: ${arbitration.problem}`)] : [],
+  );
+}
+
 /** An expired certificate is critical, because clients refuse it. */
 function managedFileProblems({ state, now }: StatusModel): HealthProblem[] {
   return fileProblems(state, now).map(({ kind, node, text }) =>
@@ -181,13 +191,14 @@ function isPermanent(constraint: LocationConstraint): boolean {
 }
 
 /** A clone counts as stopped only if none of its instances is active. */
-function isUnexpectedlyStopped(resource: ResourceView): boolean {
-  const isMissing = ({ on, disabled }: InstanceView) => on.length === 0 && !disabled;
+function isUnexpectedlyStopped(resource: ResourceView, passive: ReadonlySet<string>): boolean {
+  const isMissing = ({ on, disabled, historyId }: InstanceView) =>
+    on.length === 0 && !disabled && !passive.has(historyId.replace(/:\d+$/, ""));
   const instances = instanceViews(resource);
   return resource.kind === "clone" ? instances.every(isMissing) : instances.some(isMissing);
 }
 
-function healthySummary({ view }: StatusModel): string {
+function healthySummary({ state, view }: StatusModel): string {
   const standby = view.nodes.filter((node) => node.standby).length;
   const maintenance = view.nodes.filter((node) => node.maintenance).length;
   const online = view.nodes.filter((node) => node.online && !node.standby && !node.maintenance).length;
@@ -196,5 +207,6 @@ function healthySummary({ view }: StatusModel): string {
     ...(standby > 0 ? [pluralize(standby, "standby node")] : []),
     ...(maintenance > 0 ? [pluralize(maintenance, "maintenance node")] : []),
     `${pluralize(view.resources.flatMap(instanceViews).length, "resource instance")} configured`,
+    ...missingTickets(state).map(({ name }) => `passive for ticket ${name}`),
   ].join(", ");
 }

@@ -26,9 +26,11 @@ import { type FailureBan, failedActions, failureBans } from "./history.js";
 import { voteCounts } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { takeoverProblems } from "./readiness.js";
+import { type TicketView, ticketViews } from "./tickets.js";
 
 export function statusJson(model: StatusModel) {
   const { state, view } = model;
+  const tickets = ticketViews(state);
   return {
     format: "quorate-status/1",
     time: isoTime(model.now),
@@ -48,6 +50,7 @@ export function statusJson(model: StatusModel) {
     failureBans: failureBans(model).map(failureBanJson),
     readiness: takeoverProblems(view).map((problem) => ({ ...problem, since: isoTime(problem.since * 1000) })),
     ...(state.revision.files ? { files: filesJson(model) } : {}),
+    ...(tickets.length > 0 ? { tickets: tickets.map(ticketJson) } : {}),
     failures: failedActions(model, DEFAULT_DISPLAY).map(({ node, record }) => ({ node, ...recordJson(record) })),
     fencing: visibleFencingHistory(state.status).map((record) => ({ ...record, time: isoTime(record.time) })),
   };
@@ -106,6 +109,19 @@ function filesJson({ state, now }: StatusModel) {
     problems: fileProblems(state, now),
     rollout: rollout
       ? { paths: rollout.files.map(({ path }) => path), step: describeRolloutStep(state, rollout.id) }
+      : null,
+  };
+}
+
+function ticketJson({ name, granted, standby, lastGranted, attributes, arbitration }: TicketView) {
+  return {
+    name,
+    granted,
+    standby,
+    lastGranted: lastGranted === undefined ? null : isoTime(lastGranted * 1000),
+    attributes,
+    arbitration: arbitration
+      ? { ...arbitration, until: arbitration.until === undefined ? null : isoTime(arbitration.until) }
       : null,
   };
 }

@@ -4,6 +4,7 @@
  * The live screen and the web dashboard both render it and infer nothing themselves. Times are in milliseconds since
  * the epoch. Texts can come from agents and peers, so every renderer must escape them.
  */
+
 import { formatVersion } from "../core/cib/revision.js";
 import { clusterName } from "./cluster-name.js";
 import type { StatusModel } from "./model.js";
@@ -12,6 +13,7 @@ import { fileRows } from "./overview/file-rows.js";
 import { simulateNodeLosses } from "./overview/node-loss.js";
 import { linkRows, nodeRows } from "./overview/node-rows.js";
 import { resourceRows } from "./overview/resource-rows.js";
+import { ticketRows } from "./overview/ticket-rows.js";
 import type { Overview } from "./overview/types.js";
 import { buildVerdict } from "./overview/verdict.js";
 
@@ -39,5 +41,6 @@ export function buildOverview(model: StatusModel): Overview {
     backends,
     servers,
     files: fileRows(model),
+    tickets: ticketRows(model),
   };
 }

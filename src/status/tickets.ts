@@ -22,3 +22,12 @@ export function describeArbitration({ phase, until, holder }: TicketArbitration,
     until !== undefined && until > now ? `, ${formatDuration(Math.ceil((until - now) / 1000) * 1000)} left` : "";
   return `${phase}${left}${holder === undefined ? "" : `; holder: ${holder}`}`;
 }
+
+/** The tickets that are revoked or in standby although a constraint names them. */
+export function missingTickets(state: ClusterState): TicketView[] {
+  const { constraints } = state.revision.configuration;
+  return ticketViews(state).filter(
+    ({ name, granted, standby }) =>
+      (!granted || standby) && constraints.some((each) => each.kind === "ticket" && each.ticket === name),
+  );
+}

@@ -18,6 +18,7 @@ import { failureBans, nodeHistory } from "../status/history.js";
 import { voteCounts } from "../status/membership.js";
 import type { StatusModel } from "../status/model.js";
 import { takeoverProblems } from "../status/readiness.js";
+import { ticketViews } from "../status/tickets.js";
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number | boolean];
 
@@ -214,6 +215,16 @@ const METRICS: readonly Metric[] = [
       backendServers(status).flatMap(({ resource, backend, server, weight }): Sample[] =>
         weight === undefined ? [] : [[{ resource, backend, server }, weight]],
       ),
+  },
+  {
+    name: "ticket_granted",
+    help: "Whether a ticket is granted to this site",
+    samples: ({ state }) => ticketViews(state).map(({ name, granted }) => [{ ticket: name }, granted]),
+  },
+  {
+    name: "ticket_standby",
+    help: "Whether a ticket is in standby at this site",
+    samples: ({ state }) => ticketViews(state).map(({ name, standby }) => [{ ticket: name }, standby]),
   },
   {
     name: "file_state",

@@ -69,6 +69,9 @@ export const OVERVIEW = z.object({
       state: LABEL,
     }),
   ),
+  tickets: z.array(
+    z.object({ name: z.string(), state: LABEL, lastGranted: TIME.optional(), arbitration: LABEL.optional() }),
+  ),
 });
 
 /** See status/incidents/incident.ts. */

@@ -86,8 +86,8 @@ test("crm verify and crm simulate show the planned actions", async () => {
 
 test("unsupported commands suggest an alternative", async () => {
   assert.match(
-    await runCrm("site ticket grant t"),
-    /^! ERROR: site\.ticket: `crm site ticket` is not supported: .*witness.*\nexit 3\n$/,
+    await runCrm("script list"),
+    /^! ERROR: script\.list: `crm script list` is not supported: .*examples.*\nexit 3\n$/,
   );
   assert.match(
     await runCrm("help configure rsctest"),

@@ -255,19 +255,6 @@ exit 3
   );
 });
 
-test("unsupported tools name their alternative", async () => {
-  await checkTranscript(
-    { daemon },
-    `
-$ crm_ticket -t a -g
-! crm_ticket: crm_ticket is not supported: Quorate has no multi-site clusters or tickets
-exit 3
-$ crm_ticket --details
-$ crm_ticket --version
-crm_ticket 0.1.0
-`,
-  );
-});
 test("cibadmin prints a parsable CIB and erases the configuration", async () => {
   const { stdout } = await runTool("cibadmin", ["-Q"], daemon.socket);
   const { configuration, problems } = readCib(stdout, "shown");

@@ -371,9 +371,6 @@ exit 3
 $ crm ndoe show
 ! ERROR: crm: unknown command 'ndoe' (did you mean "node"?)
 exit 64
-$ crm status tickets
-! ERROR: status: \`crm status tickets\` is not supported: stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules
-exit 3
 $ crm_mon --bogus
 ! crm_mon: unknown option '--bogus'
 exit 64

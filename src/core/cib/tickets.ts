@@ -94,11 +94,19 @@ export function revokedGrants(tickets: Tickets = {}): readonly string[] {
 }
 
 /**
- * The tickets of a new view. Only the newest quorate replica can pass on a grant, but any member can pass on its
+ * The tickets of a new view. Automatic tickets are left to the arbitration.
+ *
+ * Only the newest quorate replica can pass on a grant, but any member can pass on its
  * revocation, because a partition may revoke a ticket without quorum.
+ *
+ * `isOutdated`: a later quorate view wrote a revision, but no member remembers its status. It may have revoked any ticket.
  */
-export function mergeTickets(newest: Tickets, revoked: readonly string[]): Tickets {
-  return mapValues(newest, (ticket) =>
-    ticket.grantId !== undefined && revoked.includes(ticket.grantId) ? { ...ticket, granted: false } : ticket,
-  );
+export function mergeTickets(newest: Tickets, revoked: readonly string[], isOutdated: boolean): Tickets {
+  return mapValues(newest, (ticket) => {
+    if (!ticket.granted || ticket.arbitration) return ticket;
+    const { grantId = "", ...rest } = ticket;
+    if (revoked.includes(grantId)) return { ...ticket, granted: false };
+    // Without its id, the dropped grant cannot be taken for a revocation by a partition that still has it.
+    return isOutdated ? { ...rest, granted: false } : ticket;
+  });
 }

@@ -1,4 +1,5 @@
 /** The resource table of the overview. */
+
 import { ADDRESS_PARAMETERS } from "../../core/cib/address-conflicts.js";
 import { formatAgent } from "../../core/cib/configuration.js";
 import { isFailedOperation } from "../../core/cib/operation-result.js";
@@ -11,6 +12,7 @@ import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from
 import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
 import { OUTCOME_LABELS, operationName } from "../history.js";
 import type { StatusModel } from "../model.js";
+import { passiveResources } from "../passive-resources.js";
 import type { NodeLosses } from "./node-loss.js";
 import type { Label, ResourceRow, Standby, Tone } from "./types.js";
 
@@ -44,7 +46,7 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     ...(address && { address }),
     nodes: nodesOf(locations),
     promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
-    state: stateOf(instances, settings),
+    state: passiveState(id, stateOf(instances, settings), model),
     serving: serving.length > 0,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
     ...sinceOf(instances, model),
@@ -79,6 +81,14 @@ function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings
   if (flags.size === 0) return { text, tone };
   const flagTone = flags.has("blocked") ? "bad" : "warning";
   return { text: `${text} (${[...flags].join(", ")})`, tone: tone === "good" || flagTone === "bad" ? flagTone : tone };
+}
+
+/** A resource that only lacks a ticket is in its intended state. */
+function passiveState(id: string, state: Label, model: StatusModel): Label {
+  const { stopped, unpromoted } = passiveResources(model);
+  const isPassive =
+    state.text === "Stopped" ? stopped.has(id) : /^Unpromoted (\d+)\/\1$/.test(state.text) && unpromoted.has(id);
+  return isPassive ? { text: `${state.text} (no ticket)`, tone: "quiet" } : state;
 }
 
 function plainState(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {

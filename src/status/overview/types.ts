@@ -30,6 +30,7 @@ export interface Overview {
   /** The servers of HAProxy's backends. Other proxies report only `backends`. */
   readonly servers: readonly ServerRow[];
   readonly files: readonly FileRow[];
+  readonly tickets: readonly TicketRow[];
 }
 
 export interface Verdict {
@@ -133,4 +134,13 @@ export interface FileRow {
   readonly state: Label;
   /** For example `expires in 20 days`. Absent if the file contains no certificate. */
   readonly certificate?: Label;
+}
+
+export interface TicketRow {
+  readonly name: string;
+  /** For example `granted` or `revoked (standby)`. */
+  readonly state: Label;
+  readonly lastGranted?: number;
+  /** The phase and the holder of an automatic ticket. */
+  readonly arbitration?: Label;
 }

@@ -2,8 +2,10 @@
 
 import { findProblems, type HealthProblem } from "../health.js";
 import type { StatusModel } from "../model.js";
+import { passiveResources } from "../passive-resources.js";
 import { keyRotationWarnings } from "../text/key-rotation.js";
 import { pluralize } from "../text/lines.js";
+import { missingTickets } from "../tickets.js";
 import { usesAvailabilityMode } from "../two-node.js";
 import type { NodeLosses } from "./node-loss.js";
 import type { BackendRow, Overview, ResourceRow, ServerRow, Verdict } from "./types.js";
@@ -18,8 +20,11 @@ export function buildVerdict(
     ...serverWarnings(servers),
     ...keyRotationWarnings(model.state).map(warning),
   ];
-  const wanted = resources.filter(({ kind, disabled }) => kind === "primitive" && !disabled);
-  const service = serviceVerdict(model, wanted, backends);
+  const { stopped: passive } = passiveResources(model);
+  const wanted = resources.filter(
+    ({ id, kind, disabled, serving }) => kind === "primitive" && !disabled && (serving || !passive.has(id)),
+  );
+  const service = withMissingTickets(serviceVerdict(model, wanted, backends), model);
   const redundancy = redundancyVerdict(model, wanted, losses);
   const isCritical = problems.some(({ critical }) => critical);
   const needsAttention = problems.length > 0 || redundancy.tone === "warning" || service.tone === "bad";
@@ -64,6 +69,15 @@ function serviceVerdict(
       ? addresses.join(", ")
       : `${pluralize(wanted.length, "resource")} running`;
   return { state: "up", tone: "good", text: `Up: ${what}` };
+}
+
+function withMissingTickets(service: Verdict["service"], { state }: StatusModel): Verdict["service"] {
+  const names = missingTickets(state).map(({ name, arbitration }) =>
+    arbitration?.holder && arbitration.holder !== state.cluster ? `${name} (held by ${arbitration.holder})` : name,
+  );
+  if (names.length === 0) return service;
+  const text = `for ticket ${listNames(names)}`;
+  return { ...service, text: service.state === "none" ? `Passive ${text}` : `${service.text}; passive ${text}` };
 }
 
 /** A proxy that runs without any of its addresses serves nobody. */

@@ -1,4 +1,5 @@
 /** The dashboard of quorate-web. It renders the overview and the incidents, and sends only GET requests. */
+
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { Overview } from "../../status/overview/types.js";
@@ -11,6 +12,7 @@ import { Links, Nodes } from "./nodes.js";
 import { Resources } from "./resources.js";
 import type { Selection } from "./selection.js";
 import { ThemeSwitch } from "./theme.js";
+import { Tickets } from "./tickets.js";
 import { Verdict, verdictWord } from "./verdict.js";
 import { Status } from "./widgets.js";
 
@@ -33,6 +35,7 @@ function App() {
             <div class="column">
               <Nodes overview={overview} select={select} isStale={isStale} />
               <Resources overview={overview} select={select} isStale={isStale} />
+              <Tickets overview={overview} isStale={isStale} />
               <Backends overview={overview} select={select} isStale={isStale} />
               <Files overview={overview} select={select} isStale={isStale} />
             </div>

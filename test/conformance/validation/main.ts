@@ -10,8 +10,8 @@ import { readCib } from "../../../src/formats/cib-xml/reader.js";
 import type { Problem } from "../../../src/formats/common/problem.js";
 import { SUITE } from "../suite.js";
 
-/** Bundles, tickets, remote nodes and guest nodes. */
-const OUT_OF_SCOPE = /<bundle\b|<rsc_ticket\b|type="remote"|name="remote-node"/;
+/** Bundles, remote nodes and guest nodes. */
+const OUT_OF_SCOPE = /<bundle\b|type="remote"|name="remote-node"/;
 
 const command = createCommand("npm run conformance -- validation", "Validate CIBs as a live cluster does.")
   .argument("[directory]", "a directory of CIB files", path.join(SUITE, "xml"))
@@ -40,7 +40,7 @@ if (options.warnings)
   );
 const accepted = results.filter(({ kind }) => kind === "ok").length;
 console.log(`accepted ${accepted} of ${results.length} (${((100 * accepted) / results.length).toFixed(1)} %)`);
-console.log(`${files.length - results.length} more have bundles, tickets, remote nodes or guest nodes`);
+console.log(`${files.length - results.length} more have bundles, remote nodes or guest nodes`);
 
 /** Prints one line for each message, with the number of files and an example. Quoted values do not tell messages apart. */
 function printReasons(label: string, problems: readonly Problem[]): void {

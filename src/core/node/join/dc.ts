@@ -24,7 +24,7 @@ import { compareVersions, type Revision } from "../../cib/revision.js";
 import { lockAttributes } from "../../cib/shutdown-locks.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
-import { mergeTickets } from "../../cib/tickets.js";
+import { mergeTickets, type Tickets } from "../../cib/tickets.js";
 import { memberNames, type View } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
@@ -217,13 +217,23 @@ function mergeReplicas(
   replicas: readonly ClusterStatus[],
 ): ClusterStatus {
   const fencing = mergeFencingHistory(replicas, context.state.journal.entries, inFlightFencingIds(context));
-  const revoked = Object.values(context.dc.reports).flatMap((report) => report.revokedGrants ?? []);
   return {
     nodes: startGracePeriods(context, distrustStaleDownStates(context, nodes)),
     ...completeInterruptedFencings(context, replicas[0] ?? EMPTY_STATUS, fencing),
     ...(replicas[0]?.requestIds && { requestIds: replicas[0].requestIds }),
-    ...(replicas[0]?.tickets && { tickets: mergeTickets(replicas[0].tickets, revoked) }),
+    ...(replicas[0]?.tickets && { tickets: mergeReportedTickets(context, replicas[0].tickets) }),
   };
+}
+
+function mergeReportedTickets(context: StepContext, newest: Tickets): Tickets {
+  const reports = Object.values(context.dc.reports);
+  const revoked = reports.flatMap((report) => report.revokedGrants ?? []);
+  const { epoch } = newestRevision(context.state).version;
+  return mergeTickets(
+    newest,
+    revoked,
+    reports.every(({ statusView }) => (statusView?.epoch ?? 0) < epoch),
+  );
 }
 
 function lastKnownStatus(replicas: readonly ClusterStatus[], node: NodeName): NodeStatus | undefined {

@@ -9,7 +9,7 @@ import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import { type QueuedRequest, REQUEST_CLASSES, type Request, type RequestOrigin } from "../../protocol/client-api.js";
-import { confirmCurrentRevision } from "../config/commit.js";
+import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import type { StepContext } from "../context/step-context.js";
@@ -30,7 +30,7 @@ import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
 export function handleDcRequest(context: StepContext, queued: QueuedRequest): void {
-  const busy = context.dc.phase !== "ready" || (context.dc.writing && writesConfiguration(queued.request));
+  const busy = context.dc.phase !== "ready" || (context.dc.writing && writesConfiguration(context, queued.request));
   if (busy) {
     setRequestsDcState(context, { queue: [...context.dc.queue, queued] });
     return;
@@ -58,7 +58,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
 
 function confirmApplied(context: StepContext, client: RequestOrigin, request: Request): Refusal | undefined {
   const message = "the change was applied by an earlier attempt";
-  if (writesConfiguration(request)) return confirmCurrentRevision(context, client, message);
+  if (writesConfiguration(context, request)) return confirmCurrentRevision(context, client, message);
   changeStatus(context, [], { kind: "reply", to: client, message });
   return undefined;
 }
@@ -80,7 +80,8 @@ export function handleQueuedRequests(context: StepContext): void {
   }
 }
 
-function writesConfiguration(request: Request): boolean {
+function writesConfiguration(context: StepContext, request: Request): boolean {
+  if (request.kind === "change-ticket") return findWriteObstacle(context) === undefined;
   return REQUEST_CLASSES[request.kind] === "revision" || request.kind === "confirm-configuration";
 }
 

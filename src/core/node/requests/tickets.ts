@@ -1,7 +1,8 @@
 /**
  * Requests that change a ticket by hand.
  *
- * Never: a ticket is granted without quorum. A revocation needs none, and survives a merge (cib/tickets.ts).
+ * Never: a ticket is granted without quorum. A revocation needs none.
+ * Never: an acknowledged revocation is undone by a node that missed it (`mergeTickets`).
  */
 
 import { MULTI_SITE_LEVEL } from "../../cib/feature-level.js";
@@ -16,7 +17,7 @@ import { ticketChangeError } from "../../cib/validation/tickets.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin } from "../../protocol/client-api.js";
-import { findWriteObstacle } from "../config/commit.js";
+import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import type { StepContext } from "../context/step-context.js";
 import { setTicket } from "../controller/tickets.js";
 import { membersBelowLevel } from "../peers/compatibility.js";
@@ -37,9 +38,16 @@ export function changeTicket(
   const obstacle = findWriteObstacle(context);
   if (obstacle && !isRevocationOnly(before, request))
     return { code: "no-quorum", message: `cannot change ticket ${name}, other than to revoke it: ${obstacle}` };
-  const message = obstacle ? `${obstacle}: ticket ${name} may remain granted on other nodes until they rejoin` : "";
-  setTicket(context, name, after, { kind: "reply", to: client, message }, recordRequest(request));
-  return undefined;
+  if (obstacle) {
+    const message = `${obstacle}: ticket ${name} may remain granted on other nodes until they rejoin`;
+    setTicket(context, name, after, { kind: "reply", to: client, message });
+    return undefined;
+  }
+  const isUsable = after?.granted && !after.standby;
+  const continuation = isUsable ? ({ kind: "reply", to: client, message: "" } as const) : undefined;
+  setTicket(context, name, after, continuation, recordRequest(request));
+  // An absent node may still have the grant in memory. A revision from this view proves that its replica is outdated.
+  return isUsable ? undefined : confirmCurrentRevision(context, client, "");
 }
 
 function isRevocationOnly(before: TicketStatus | undefined, change: TicketChange): boolean {

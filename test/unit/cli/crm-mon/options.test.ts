@@ -55,7 +55,6 @@ test("invalid and unsupported options are refused", () => {
     ["-m3", /give the level as --fence-history=3/],
     ["-1m3", /give the level as --fence-history=3/],
     ["--fence-history=4", /unknown fencing level '4'/],
-    ["-c", /--tickets is not supported/],
     ["-w", /--web-cgi is not supported.*--output-to=FILE/],
     ["--output-as=html --html-cgi", /--html-cgi is not supported.*--output-to=FILE/],
     ["-d", /add --output-to FILE or --external-agent FILE/],
@@ -66,7 +65,6 @@ test("invalid and unsupported options are refused", () => {
     ["-i soon", /invalid interval 'soon'/],
     ["-I nods", /unknown section 'nods' \(did you mean "nodes"\?\)/],
     ["-I list", /the sections are: all, attributes, backends, bans/],
-    ["-U tickets", /the section tickets is not supported/],
     ["surplus", /unexpected argument 'surplus'/],
     ["--inactiv", /unknown option '--inactiv' \(Did you mean --inactive\?\)/],
   ];

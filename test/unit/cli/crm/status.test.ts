@@ -39,5 +39,4 @@ test("the arguments of `crm status` are equivalent to options of `crm_mon -1`", 
 
 test("`crm status` refuses unknown arguments", () => {
   assert.throws(() => parseStatusArguments(["bynod3"]), /unknown argument 'bynod3' \(did you mean "bynode"\?\)/);
-  assert.throws(() => parseStatusArguments(["tickets"]), /`crm status tickets` is not supported/);
 });
