@@ -12,6 +12,32 @@
 
 # --- validation
 
+# validate_addresses HINT: checks the parameter ip, and sets $addresses. HINT says what to do with a prefix length.
+validate_addresses() {
+  have_command ip || fail "$OCF_ERR_INSTALLED" "ip is not installed on this node: install the package iproute2"
+  split_addresses
+  for address in $addresses; do
+    address_is_valid || fail_configured "parameter ip: '$address' is neither an IPv4 nor an IPv6 address ($1)"
+  done
+}
+
+# Sets $addresses to a space-separated list without duplicates.
+split_addresses() {
+  addresses=
+  set -f
+  old_separators=$IFS
+  IFS=' ,'
+  for word in $OCF_RESKEY_ip; do
+    case " $addresses " in
+      *" $word "*) ;;
+      *) addresses="${addresses:+$addresses }$word" ;;
+    esac
+  done
+  IFS=$old_separators
+  set +f
+  [ -n "$addresses" ] || fail_configured "parameter ip: no address found in '$OCF_RESKEY_ip'"
+}
+
 address_is_valid() {
   case $address in
     '' | *[!0-9a-fA-F:.]*) return 1 ;;
@@ -45,7 +71,8 @@ ipv4_is_valid() {
 
 # read_holders OUTPUT: parses the output of `ip addr show`. Sets $canonical_address, and $holders to one word
 # `NIC/PREFIX/FLAGS` per interface. FLAGS are the interface flags, plus SECONDARY for a secondary IPv4 address, each
-# followed by a comma. Ignores an expiring address on lo, which only serves draining connections (lib/handover.sh).
+# followed by a comma. Ignores an expiring address on lo, which only serves draining connections (lib/handover.sh),
+# unless the agent sets $uses_loopback.
 read_holders() {
   holders='' canonical_address=$address
   while read -r first second third; do
@@ -61,7 +88,7 @@ read_holders() {
           *" secondary "*) flags=${flags}SECONDARY, ;;
         esac
         canonical_address=${second%/*}
-        case "$holder $third " in
+        case "${uses_loopback-}$holder $third " in
           "lo "*" dynamic "*) ;;
           *) holders="$holders $holder/${second#*/}/$flags" ;;
         esac
@@ -141,6 +168,39 @@ address_is_usable() {
   done
 }
 
+# Sets $found (all, some or none), $error_message (the first problem), $watch_lines (for the watch file),
+# $announceable (a list of NIC/ADDRESS) and $primary_addresses (the IPv4 addresses that are first in their network).
+inspect_addresses() {
+  found='' error_message='' watch_lines='' announceable='' primary_addresses=''
+  for address in $addresses; do
+    read_family
+    find_holders
+    if [ -z "$holders" ]; then
+      [ "${found:-none}" = none ] && found=none || found=some
+      error_message=${error_message:-$address is not on any interface}
+      continue
+    fi
+    [ "${found:-all}" = all ] && found=all || found=some
+    nic=$OCF_RESKEY_nic
+    address_is_usable || error_message=${error_message:-$address is $address_problem}
+    record_placement
+    case $family$holders in
+      6* | *SECONDARY* | */32/*) ;;
+      *) primary_addresses="$primary_addresses $address" ;;
+    esac
+  done
+}
+
+record_placement() {
+  prefix_length=${holders##* }
+  prefix_length=${prefix_length#*/}
+  watch_lines="$watch_lines${watch_lines:+$newline}address $nic $canonical_address ${prefix_length%%/*}"
+  case ,${holders##*/} in
+    *,LOOPBACK,* | *,NOARP,*) ;;
+    *) announceable="$announceable $nic/$canonical_address" ;;
+  esac
+}
+
 # --- conflict detection
 
 # parse_placement NIC/PREFIX/ADDRESS
@@ -193,7 +253,7 @@ END
 
 # --- adding and removing
 
-# Adds the address and reads it back in a single run of ip.
+# add_address [add|replace]: adds the address and reads it back in a single run of ip.
 # IPv6 addresses skip duplicate address detection, which would delay them by a second, and are marked deprecated, so
 # that they are never the source of this node's outgoing connections.
 # With requires=lease, the address expires after one second unless quorated renews it.
@@ -204,7 +264,7 @@ add_address() {
     4) address_options=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"}${OCF_RESKEY_label:+" label $OCF_RESKEY_label"} ;;
     6) address_options=" nodad${lifetime:+" valid_lft $lifetime"} preferred_lft 0" ;;
   esac
-  ip_output=$(exec_ip_batch "addr add $address/$prefix dev $nic$address_options${newline}addr show to $address/$host_bits" "-$family" 2>&1)
+  ip_output=$(exec_ip_batch "addr ${1:-add} $address/$prefix dev $nic$address_options${newline}addr show to $address/$host_bits" "-$family" 2>&1)
   read_holders "$ip_output"
   [ -n "$holders" ] || add_failed "${ip_output%%"$newline"*}"
 }
@@ -214,6 +274,13 @@ add_failed() {
     *"Operation not permitted"*) fail "$OCF_ERR_PERM" "not permitted to add $address to $nic: run as root" ;;
     *) fail "$OCF_ERR_GENERIC" "cannot add $address/$prefix to $nic: $1" ;;
   esac
+}
+
+remove_everywhere() {
+  find_holders
+  for holder in $holders; do
+    remove_from "$holder"
+  done
 }
 
 # remove_from NIC/PREFIX/FLAGS

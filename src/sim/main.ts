@@ -11,7 +11,8 @@ import { replay, search } from "./fuzz/search.js";
 import type { SeedRange } from "./fuzz/seed-pool.js";
 import { runFilesWithExtraFaults, runScenarioFiles } from "./scenario/files.js";
 
-interface Options extends Partial<Pick<FuzzOptions, "seed" | "links" | "quorum" | "diskLoss" | "watchdog" | "leased">> {
+interface Options
+  extends Partial<Pick<FuzzOptions, "seed" | "links" | "quorum" | "diskLoss" | "watchdog" | "leased" | "routed">> {
   readonly rewrite?: boolean;
   readonly trace?: boolean;
   readonly extraFaults?: number;
@@ -85,6 +86,7 @@ function createCommand(): Command {
     .option("--disk-loss", "let power cuts wipe, roll back or damage disks")
     .option("--watchdog", "fence with watchdogs only (default: one seed in eight)")
     .option("--leased", "lease the service address (default: one seed in eight)")
+    .option("--routed", "lease the service address, make it a routed-vip, and add a clone of another")
     .option("--availability", "check two nodes in two-node-mode=availability instead")
     .addHelpText("after", EXAMPLES)
     .exitOverride();
@@ -119,6 +121,7 @@ function clusterOptions(options: Options): Omit<FuzzOptions, "seed"> {
     ...(diskLoss ? { diskLoss } : {}),
     ...(watchdog ? { watchdog } : {}),
     ...(leased ? { leased } : {}),
+    ...(options.routed ? { routed: true } : {}),
     ...(options.availability ? { availability: true, nodes: 2 } : {}),
     ...(token === undefined ? {} : { tokenMs: token }),
     ...(links === undefined ? {} : { links }),

@@ -10,6 +10,7 @@ import type { MembershipConfig } from "./membership-config.js";
 /** The parameter that holds the addresses, by agent type. */
 export const ADDRESS_PARAMETERS = new Map([
   ["vip", "ip"],
+  ["routed-vip", "ip"],
   ["IPaddr", "ip"],
   ["IPaddr2", "ip"],
   ["IPv6addr", "ipv6addr"],

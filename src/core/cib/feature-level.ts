@@ -52,6 +52,13 @@ const FEATURES: readonly Feature[] = [
   // An earlier agent would ignore it, and send requests to a drained server.
   { level: 8, name: "crm backend", path: ["configuration", "**", "server_states"] },
   { level: MULTI_SITE_LEVEL, name: "rsc_ticket", path: ["configuration", "constraints", "*", "ticket"] },
+  // An earlier daemon would not renew its lease during a migration, or in a clone.
+  {
+    level: MULTI_SITE_LEVEL,
+    name: "routed-vip",
+    path: ["configuration", "**", "agent", "type"],
+    except: /^(?!routed-vip$)/,
+  },
   { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layout", "etcd"] },
   { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layoutBefore", "etcd"] },
 ];

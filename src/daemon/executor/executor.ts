@@ -22,6 +22,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
+import { releasesResource } from "../../core/cib/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../core/fencing/agent-call.js";
@@ -53,9 +54,6 @@ import { SystemdExecutor } from "./systemd-unit.js";
 import { AgentThrottle } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
 import { readWatchFile } from "./watch-file.js";
-
-/** Operations after which the resource does not run here. */
-const STOPPING_OPERATIONS = ["stop", "migrate_to"];
 
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(["monitor", "notify", "validate-all", "announce"]);
 const RUNNING_CODES: ReadonlySet<number> = new Set([
@@ -240,7 +238,7 @@ export class Executor {
 
   private async execute(spec: OperationRun, queueMs: number): Promise<OperationResult> {
     const startedAt = performance.now();
-    if (!READ_ONLY_OPERATIONS.has(spec.operation)) await this.unwatch(spec.resource);
+    if (mayChangeResource(spec)) await this.unwatch(spec.resource);
     // Read the metadata concurrently with the operation, which usually takes longer.
     const restartNames = STARTING_OPERATIONS.has(spec.operation) ? this.restartNames(spec) : undefined;
     const agentResult = await this.runByClass(spec).catch((error) => notRun(errorSummary(error)));
@@ -326,7 +324,7 @@ export class Executor {
     if (spec.agent.class !== "ocf" || !isFileName(spec.resource)) return;
     const file = watchFile(spec.resource, this.directories);
     const succeeded = result.kind === "exited" && RUNNING_CODES.has(result.rc);
-    if (STOPPING_OPERATIONS.includes(spec.operation)) rmSync(file, { force: true });
+    if (releasesResource(spec)) rmSync(file, { force: true });
     else if (succeeded) this.watchAll(spec, file);
   }
 
@@ -352,6 +350,11 @@ export class Executor {
     const announcement = this.announced.get(resource);
     if (announcement) void this.runOperation({ ...announcement.spec, operation: "announce", interval: 0 });
   }
+}
+
+/** The lease of a routed address must be renewed without a pause while it migrates away. */
+function mayChangeResource(spec: OperationSpec): boolean {
+  return spec.operation === "migrate_to" ? releasesResource(spec) : !READ_ONLY_OPERATIONS.has(spec.operation);
 }
 
 /** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */

@@ -4,7 +4,9 @@
  *
  * Never: an update opens the gate beyond its deadline, however late nft executes it; the main loop waits for nft.
  */
+
 import { randomInt } from "node:crypto";
+import { releasesResource } from "../../core/cib/address-agents.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
@@ -87,8 +89,7 @@ export class LeaseGate {
     if (this.heldOperations) await this.heldOperations;
     const result = await run();
     // After migrate_to, this node still serves its old connections from the address, but no longer answers ARP or NDP.
-    if (["stop", "migrate_to"].includes(operation) && result.kind === "exited" && result.rc === OcfRc.ok)
-      this.setAddresses(resource, []);
+    if (releasesResource(spec) && result.kind === "exited" && result.rc === OcfRc.ok) this.setAddresses(resource, []);
     return result;
   }
 

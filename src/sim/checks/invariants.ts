@@ -5,7 +5,8 @@
  * S1: A primitive is active on at most one machine, and is not started while it could still be active on an unreachable
  * one. A machine without power looks like one with a pulled cable, so its resources count as active until it is fenced
  * or boots. The same holds for the promoted instance of a clone with promoted-max=1. Disabling fencing gives this up,
- * except for a leased address (`requires=lease`), for which two nodes never answer at once.
+ * except for a leased address (`requires=lease`), for which two nodes never answer at once. The source and the target
+ * of the migration of a routed address may both be active.
  *
  * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
  * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
@@ -47,6 +48,8 @@ export interface GroundTruth {
   active(node: NodeName): Iterable<ResourceId>;
   /** The resource is active, and not silenced by the lease gate. */
   answers(node: NodeName, resource: ResourceId): boolean;
+  /** The node to which a routed address is migrating from this one. */
+  migrationTarget(node: NodeName, resource: ResourceId): NodeName | undefined;
   /** A subset of the active resources. */
   promoted(node: NodeName): ReadonlySet<ResourceId>;
   /** Whether the daemon is paused and processes no input. */
@@ -104,10 +107,14 @@ export class Invariants {
   becameActive(node: NodeName, resource: ResourceId): void {
     if (this.#mayRunTwice.has(resource) && this.#claims.get(node)?.twoNode) return;
     if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
-    const candidates = this.truth.nodes.filter((other) => other !== node && !this.#falselyFenced.has(other));
+    const isRival = (other: NodeName) =>
+      other !== node &&
+      this.truth.migrationTarget(other, resource) !== node &&
+      this.truth.migrationTarget(node, resource) !== other;
+    const candidates = this.truth.nodes.filter((other) => isRival(other) && !this.#falselyFenced.has(other));
     const elsewhere = candidates.filter((other) => this.truth.answers(other, resource));
     if (elsewhere.length > 0) throw new Violation("S1: active on two nodes", { resource, node, elsewhere });
-    const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter((other) => other !== node);
+    const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter(isRival);
     if (unfenced.length > 0)
       throw new Violation("S1: started before fencing", { resource, node, lastSeenOn: unfenced });
   }

@@ -29,6 +29,8 @@ export interface FuzzOptions {
   readonly watchdog?: boolean;
   /** Lease the service address. By default one seed in eight does. */
   readonly leased?: boolean;
+  /** Lease the service address and make it a routed one. Off by default. */
+  readonly routed?: boolean;
   /** Check two nodes in `two-node-mode=availability` instead (checks/availability.ts). */
   readonly availability?: boolean;
 }
@@ -82,7 +84,7 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides 
   const options = quorum ?? (nodes === 2 ? "two_node" : new Random(seed, "quorum").pick(QUORUMS));
   const withWatchdog = overrides.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
   const watchdog = withWatchdog && !options.includes("two_node");
-  const leased = overrides.leased ?? new Random(seed, "leased").chance(LEASED_SHARE);
+  const leased = overrides.leased ?? (overrides.routed || new Random(seed, "leased").chance(LEASED_SHARE));
   const hasNoDevice = leased && !options.includes("two_node") && new Random(seed, "no device").chance(NO_DEVICE_SHARE);
   return {
     nodes: names,
@@ -93,7 +95,7 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides 
     quorum: quorumOptions(options, names),
     ...configureFencing(
       names,
-      { noQuorumPolicy, ...(leased ? { leased } : {}) },
+      { noQuorumPolicy, ...(leased ? { leased, routed: overrides.routed ?? false } : {}) },
       watchdog ? undefined : hasNoDevice ? "none" : fencing,
       token,
     ),
@@ -103,7 +105,7 @@ export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides 
 /** Configures fence devices, or watchdogs if `fencing` is undefined. */
 function configureFencing(
   names: readonly NodeName[],
-  variant: Pick<ConfigurationVariant, "noQuorumPolicy" | "leased">,
+  variant: Pick<ConfigurationVariant, "noQuorumPolicy" | "leased" | "routed">,
   fencing: ConfigurationVariant["fencing"] | undefined,
   tokenMs: Millis,
 ): Pick<FuzzCluster, "configuration" | "watchdogMs"> {

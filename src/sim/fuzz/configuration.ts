@@ -19,6 +19,8 @@ export interface ConfigurationVariant {
   readonly watchdogTimeoutMs?: Millis;
   /** Whether the address has `requires=lease`. */
   readonly leased?: boolean;
+  /** Whether the leased address is a `routed-vip`. A clone of another one is then added. */
+  readonly routed?: boolean;
 }
 
 /** Clusters with a single device use the first. */
@@ -43,6 +45,7 @@ const STORE: Primitive = {
   ],
 };
 const DB = dummy("db", { "migration-threshold": "3", "failure-timeout": "60s", "allow-migrate": "true" });
+const ROUTED_AGENT = { class: "ocf", provider: "quorate", type: "routed-vip" } as const;
 const GROUP_MEMBERS = [dummy("vip"), dummy("web")];
 
 export function fuzzConfiguration(nodes: readonly NodeName[], variant: ConfigurationVariant): Configuration {
@@ -57,10 +60,17 @@ export function fuzzConfiguration(nodes: readonly NodeName[], variant: Configura
   };
 }
 
-function services({ leased, fencing }: ConfigurationVariant): Configuration["resources"] {
+function services({ leased, routed, fencing }: ConfigurationVariant): Configuration["resources"] {
   if (!leased) return SERVICE.resources;
-  if (fencing !== "none") return LEASED_RESOURCES;
-  return LEASED_RESOURCES.map((each) => (each.id === "proxies" ? { ...each, meta: { requires: "quorum" } } : each));
+  const agent = routed ? { agent: ROUTED_AGENT } : {};
+  const address = { ...dummy("vip", { requires: "lease", "allow-migrate": "true" }), ...agent };
+  const resources = SERVICE.resources.map((each) => {
+    // With a lease, the group holds only the address: other members would have to wait for fencing.
+    if (each.kind === "group") return { ...each, members: [address] };
+    return each.id === "proxies" && fencing === "none" ? { ...each, meta: { requires: "quorum" } } : each;
+  });
+  if (!routed) return resources;
+  return [...resources, { kind: "clone", id: "anycasts", child: { ...address, id: "anycast" }, meta: {} }];
 }
 
 function devices({ fencing }: ConfigurationVariant): readonly string[] {
@@ -108,13 +118,6 @@ const SERVICE: Configuration = {
   rscDefaults: { "failure-timeout": "120s" },
   opDefaults: {},
 };
-
-/** With a lease, the group holds only the address: other members would have to wait for fencing. */
-const LEASED_RESOURCES = SERVICE.resources.map((resource) =>
-  resource.id === "service"
-    ? { ...resource, members: [dummy("vip", { requires: "lease", "allow-migrate": "true" })] }
-    : resource,
-) as Configuration["resources"];
 
 function fenceDevice(id: string): Primitive {
   return {

@@ -86,6 +86,7 @@ function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): s
     ...(diskLoss ? ["--disk-loss"] : []),
     ...(watchdog ? ["--watchdog"] : []),
     ...(leased ? ["--leased"] : []),
+    ...(options.routed ? ["--routed"] : []),
     ...(options.availability ? ["--availability"] : []),
   ];
   return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...clusterArguments, `--only ${only || "none"}`].join(

@@ -11,9 +11,11 @@
  * Agents of type `vip` and `Checked` have a `ready` action; the others only have `validate-all`.
  *
  * A migrating resource runs on the target from the end of `migrate_to`, like a virtual machine. A leased address
- * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target.
+ * follows the `vip` agent instead: `migrate_to` releases it and `migrate_from` adds it on the target. A routed
+ * address follows `routed-vip`: `migrate_from` adds it, and it stays on the source until the stop.
  */
 
+import { isRoutedAddress } from "../../core/cib/address-agents.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
@@ -62,7 +64,7 @@ const KERNEL_EXPIRY_DELAY_MS = 50;
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
 const STATEFUL = "Stateful";
-const HAS_READY_ACTION: readonly string[] = ["vip", "Checked"];
+const HAS_READY_ACTION: readonly string[] = ["vip", "routed-vip", "Checked"];
 const CHECK_DURATION_MS = 20;
 /** Can reload all its parameters except `file`. */
 const RELOADABLE = "Reloadable";
@@ -97,6 +99,8 @@ export class Resources {
   readonly #notifications: string[] = [];
   /** When the kernel removes each leased address. */
   readonly #leases = new Map<ResourceId, Millis>();
+  /** The routed addresses that are migrating away, each with its target. */
+  readonly #migrationTargets = new Map<ResourceId, NodeName>();
 
   constructor(
     private readonly queue: EventQueue,
@@ -119,6 +123,10 @@ export class Resources {
   /** Whether the instance is active and not silenced by the lease gate. */
   answers(resource: ResourceId): boolean {
     return this.#active.has(resource) && this.gate.passes(resource);
+  }
+
+  migrationTarget(resource: ResourceId): NodeName | undefined {
+    return this.#migrationTargets.get(resource);
   }
 
   get active(): ReadonlyMap<ResourceId, Activity> {
@@ -178,6 +186,7 @@ export class Resources {
 
   /** Ends an instance without an operation. Returns false if it was not active. */
   kill(resource: ResourceId): boolean {
+    this.#migrationTargets.delete(resource);
     this.#promoted.delete(resource);
     return this.#active.delete(resource);
   }
@@ -206,6 +215,7 @@ export class Resources {
     job.begunAt = this.queue.now;
     const { spec } = job;
     const failure = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
+    if (activatesResource(spec)) this.#migrationTargets.delete(spec.resource);
     if (activatesResource(spec) && !this.#active.has(spec.resource)) this.#setActivity(spec.resource, "starting");
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
@@ -310,8 +320,10 @@ export class Resources {
   #migrate(spec: OperationSpec, begunAt: Millis): ExitCode {
     const { resource, params } = spec;
     if (!this.#active.has(resource)) return OcfRc.notRunning;
-    if (isLeased(spec)) this.kill(resource);
-    else if (!this.hooks.migrate(resource, params.CRM_meta_migrate_target ?? "", begunAt)) return OcfRc.error;
+    const target = params.CRM_meta_migrate_target ?? "";
+    if (isRoutedAddress(spec.agent)) this.#migrationTargets.set(resource, target);
+    else if (isLeased(spec)) this.kill(resource);
+    else if (!this.hooks.migrate(resource, target, begunAt)) return OcfRc.error;
     return OcfRc.ok;
   }
 
@@ -394,5 +406,7 @@ function isLeased({ params }: OperationSpec): boolean {
 
 /** Whether the operation makes the resource active on this machine. */
 function activatesResource(spec: OperationSpec): boolean {
-  return spec.operation === "start" || (spec.operation === "migrate_from" && isLeased(spec));
+  return (
+    spec.operation === "start" || (spec.operation === "migrate_from" && (isLeased(spec) || isRoutedAddress(spec.agent)))
+  );
 }

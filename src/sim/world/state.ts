@@ -56,6 +56,7 @@ export class WorldState<State> {
       nodes,
       active: (node) => this.machine(node).resources.active.keys(),
       answers: (node, resource) => this.machine(node).resources.answers(resource),
+      migrationTarget: (node, resource) => this.machine(node).resources.migrationTarget(resource),
       promoted: (node) => this.machine(node).resources.promoted,
       isFrozen: (node) => this.#isPaused(node),
       revisionsOnDisk: (node) => this.machine(node).disk.revisions,

@@ -1,14 +1,14 @@
 /** The `vip` agent on one machine, with a second machine to observe its announcements. */
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { beforeEach, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
-import { AGENTS, missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
+import { missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
+import { runAgent } from "./run-agent.js";
 
 interface Family {
   readonly name: string;
@@ -75,11 +75,7 @@ await inLab(import.meta.url, () => {
     for (const nic of ["spare", "peer0"]) await node.runOrFail(["ip", "link", "set", nic, "up"]);
   });
 
-  async function vip(action: string, params: Params) {
-    const env = Object.fromEntries(Object.entries(params).map(([name, value]) => [`OCF_RESKEY_${name}`, value]));
-    const run = await node.run([join(AGENTS, "vip"), action], { env });
-    return { ...run, reason: /^ocf_exit_reason:(.*)$/m.exec(run.stderr)?.[1] ?? "" };
-  }
+  const vip = (action: string, params: Params) => runAgent(node, "vip", action, params);
 
   async function exitCodes(actions: readonly string[], params: Params): Promise<number[]> {
     const result: number[] = [];

@@ -5,10 +5,13 @@
  * A renewal moves the gate's deadline and sets the address's lifetime. If a lease lapses on a node that stays in its
  * view, the gate is reopened; if the address has gone too, it is restored by a repair (address-repair.ts).
  *
- * Never: an address answers beyond an acknowledged claim; a lease that has lapsed resumes in another view; an expired
+ * A shared address (a clone of a routed address) excludes no other node, so it is not gated and only has a lifetime.
+ *
+ * Never: an exclusive address answers beyond an acknowledged claim; a lease that has lapsed resumes in another view; an expired
  * address is reported to a new DC as running.
  */
 
+import { isRoutedAddress } from "../../cib/address-agents.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
@@ -27,7 +30,7 @@ import { quorumClaimEnd, viewClaimEnd } from "../quorum/claim-quorum.js";
 import { repairAddress } from "./address-repair.js";
 import { isGateConfirmed, provesInactive, setLeaseState, updateClaim } from "./lease-claim.js";
 import { stopMonitors } from "./operations.js";
-import type { HeldLease } from "./state.js";
+import type { HeldLease, LeaseState } from "./state.js";
 import { setExecutorState } from "./writer.js";
 
 /** The minimum time between renewals, in tokens: just under a heartbeat interval. */
@@ -39,6 +42,8 @@ const MIN_RENEWAL_RESERVE_MS = 300;
 const LIFETIME_RESERVE_MS = 300;
 /** The lifetime with which the agent adds an address. */
 const INITIAL_LIFETIME_MS = 1000;
+
+const NO_LEASES = { leased: [], shared: [] };
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -84,7 +89,7 @@ function refreshLeasedResources(context: StepContext): void {
   const revision = newestRevision(context.state);
   const { twoNode } = context.state.membershipConfig.quorum;
   if (context.state.leases.revision === revision) return;
-  setLeaseState(context, { revision, leased: twoNode ? [] : findLeasedResources(context, revision) });
+  setLeaseState(context, { revision, ...(twoNode ? NO_LEASES : findLeasedResources(context, revision)) });
   for (const resource of Object.keys(context.state.leases.gated)) {
     if (!context.state.leases.leased.includes(resource)) makePermanent(context, resource);
   }
@@ -103,8 +108,8 @@ function removeGate(context: StepContext, resource: ResourceId, lifetime: { read
 }
 
 /** Asks the scheduler, because `requires` can be inherited from a group or from the resource defaults. */
-function findLeasedResources(context: StepContext, { configuration }: Revision): readonly ResourceId[] {
-  if (!JSON.stringify(configuration).includes('"lease"')) return [];
+function findLeasedResources(context: StepContext, { configuration }: Revision): Pick<LeaseState, "leased" | "shared"> {
+  if (!JSON.stringify(configuration).includes('"lease"')) return NO_LEASES;
   const { status, nodeIds } = context.state;
   const view = tryView({
     configuration,
@@ -114,8 +119,20 @@ function findLeasedResources(context: StepContext, { configuration }: Revision):
     leases: "none",
     now: context.now.wall,
   });
-  if (!view) return context.state.leases.leased;
-  return view.settings.primitives.filter(({ requires }) => requires === "lease").map(({ id }) => id);
+  if (!view) return { leased: context.state.leases.leased, shared: context.state.leases.shared };
+  const leased = view.settings.primitives.filter(({ requires }) => requires === "lease");
+  const shared = leased.filter(({ agent, clone }) => clone !== undefined && isRoutedAddress(agent));
+  return { leased: leased.map(({ id }) => id), shared: shared.map(({ id }) => id) };
+}
+
+function isShared({ state }: StepContext, resource: ResourceId): boolean {
+  return state.leases.shared.includes(resource);
+}
+
+/** A closed gate would drop the traffic that routers send to a shared address for the rest of its lifetime. */
+function applyLease(context: StepContext, resource: ResourceId, gateUntil: number, seconds?: number): void {
+  const gate = isShared(context, resource) ? {} : { gateUntil };
+  context.emit({ kind: "lease", resource, ...gate, ...(seconds === undefined ? {} : { seconds }) });
 }
 
 function updateLease(context: StepContext, resource: ResourceId): void {
@@ -139,7 +156,7 @@ function isUsable({ state, now }: StepContext, claimEnd: number): boolean {
 /** Takes a lease for an address that a probe has found here, or that expired while it stayed assigned to this node. */
 function acquireLease(context: StepContext, resource: ResourceId): void {
   const claimEnd = viewClaimEnd(context);
-  if (!isUsable(context, claimEnd) || mayBeActiveElsewhere(context, resource)) return;
+  if (!isUsable(context, claimEnd) || (!isShared(context, resource) && mayBeActiveElsewhere(context, resource))) return;
   if (!context.state.leases.expired.includes(resource)) {
     // The previous daemon's lease may run until the host has applied this one.
     setLeaseState(context, { silentAt: Math.max(context.state.leases.silentAt, settledAt(context)) });
@@ -169,7 +186,7 @@ function beginLease(context: StepContext, resource: ResourceId, claimEnd: number
   clearLease(context, resource);
   const gateUntil = isUsable(context, claimEnd) ? claimEnd - GATE_MARGIN_MS : context.now.mono;
   storeLease(context, resource, { ...emptyLease(context), endsAt: gateUntil }, gateUntil);
-  context.emit({ kind: "lease", resource, gateUntil });
+  applyLease(context, resource, gateUntil);
 }
 
 function maintainLease(context: StepContext, resource: ResourceId, running: HeldLease): void {
@@ -214,7 +231,7 @@ function handleLapse(context: StepContext, resource: ResourceId, lease: HeldLeas
   const claimEnd = viewClaimEnd(context);
   if (!isUsable(context, claimEnd)) return;
   renewLease(context, resource, lease, claimEnd);
-  if (lease.lifetimeEndsAt === undefined) return;
+  if (lease.lifetimeEndsAt === undefined || isShared(context, resource)) return;
   const ms = Math.round(now.mono - lease.endsAt);
   const text = `${resource}: did not answer for ${ms} ms because its lease was renewed late; check latency and the token`;
   context.trace("warn", "operation.lease-lapsed", { resource, ms }, text);
@@ -229,7 +246,7 @@ function renewLease(context: StepContext, resource: ResourceId, lease: HeldLease
   const lifetimeEndsAt = seconds === undefined ? keptLifetime : now.mono + 1000 * seconds;
   const endsAt = isGateConfirmed(state) ? gateUntil : (lifetimeEndsAt ?? gateUntil);
   storeLease(context, resource, { view: lease.view, renewedAt: now.mono, endsAt, lifetimeEndsAt }, gateUntil);
-  context.emit({ kind: "lease", resource, gateUntil, ...(seconds === undefined ? {} : { seconds }) });
+  applyLease(context, resource, gateUntil, seconds);
 }
 
 /** The lifetime to set, in seconds. Undefined if the current one will do. */
@@ -263,7 +280,7 @@ function expireLease(context: StepContext, resource: ResourceId): void {
   const removedAt = lifetimeClaimMs(held[resource]?.lifetimeEndsAt ?? mono + INITIAL_LIFETIME_MS);
   clearLease(context, resource);
   setLeaseState(context, { expired: [...expired, resource], gated: { ...gated, [resource]: removedAt } });
-  context.emit({ kind: "lease", resource, seconds: 0, gateUntil: mono });
+  applyLease(context, resource, mono, 0);
   context.trace(
     "warn",
     "operation.lease-expired",

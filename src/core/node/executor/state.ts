@@ -55,6 +55,8 @@ export interface MonitorFailures {
 export interface LeaseState {
   /** The resources with `requires=lease` in `revision`. */
   readonly leased: readonly ResourceId[];
+  /** The leased resources that several nodes may hold at once: the clones of routed addresses. */
+  readonly shared: readonly ResourceId[];
   readonly revision: Revision | undefined;
   readonly held: Readonly<Record<ResourceId, HeldLease>>;
   /** Addresses that expired while assigned to this node. They are restored when it regains its membership lease. */
@@ -90,6 +92,7 @@ export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   forcedOperations: {},
   leases: {
     leased: [],
+    shared: [],
     revision: undefined,
     held: {},
     expired: [],

@@ -12,7 +12,7 @@ import { getOwn } from "../../model/records.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
 import type { NodeState } from "../context/state.js";
 
-const ADDRESS_AGENT = /^(vip|IPaddr2?|IPv6addr)$/;
+const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
 /** Agents that provide no file or device for a later resource. */
 const NETWORK_SERVICE_AGENT = /^(haproxy|nginx|httpd|apache|ping|check)$/;
 /** Agents and units that create network interfaces. */

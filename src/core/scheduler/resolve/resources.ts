@@ -4,6 +4,7 @@
  * A value comes from the first of these that sets it: the resource, its template, its group, its clone, `rsc_defaults`
  * (Pacemaker Explained, "Resource Options").
  */
+import { isRoutedAddress } from "../../cib/address-agents.js";
 import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values } from "../../cib/configuration.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
 import { parseBoolean } from "../../model/boolean.js";
@@ -134,7 +135,8 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const common = resolveCommon(primitive, layers, scope, clone);
   const typed = readResourceMeta(common.meta);
   const isFenceDevice = agent.class === "stonith";
-  const availability = availabilityKind(typed.requires, isFenceDevice, scope);
+  // Availability mode probes for the other holder on the local network, where a routed address does not answer.
+  const availability = isRoutedAddress(agent) ? undefined : availabilityKind(typed.requires, isFenceDevice, scope);
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
@@ -191,9 +193,9 @@ function availabilityKind(configured: Requires | undefined, isFenceDevice: boole
   return configured === "quorum" ? "service" : undefined;
 }
 
-/** Quorate rule: these agents of ours keep client connections through a migration, so they migrate by default. */
+/** Quorate rule: these agents of ours keep serving clients through a migration, so they migrate by default. */
 function supportsHandover({ provider, type }: PrimitiveSettings["agent"]): boolean {
-  return provider === "quorate" && ["vip", "haproxy", "nginx", "httpd"].includes(type);
+  return provider === "quorate" && ["vip", "routed-vip", "haproxy", "nginx", "httpd"].includes(type);
 }
 
 function resolveGroup(config: Group, scope: ClusterScope, { layers: outer, clone }: Ancestors): GroupSettings {

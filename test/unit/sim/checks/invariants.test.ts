@@ -20,6 +20,7 @@ class World {
   constructor(twoNode = false, configuration: Configuration = { ...EMPTY_CONFIGURATION, resources: [DB] }) {
     this.layout = { nodes: {}, quorum: { ...DEFAULT_QUORUM, twoNode } };
     this.invariants = new Invariants({
+      migrationTarget: () => undefined,
       nodes: ["a", "b", "c"],
       active: (node) => this.running.get(node) ?? [],
       answers: (node, resource) => this.running.get(node)?.has(resource) ?? false,
