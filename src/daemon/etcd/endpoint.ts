@@ -70,11 +70,14 @@ export class Endpoint {
     try {
       return await this.call(call, token, deadline);
     } catch (error) {
+      const { failureCause } = error as EtcdError;
       // Authentication may have been turned on since the login.
-      const needsLogin = token === undefined && (error as EtcdError).failureCause === "permission";
-      if (!(error instanceof StaleTokenError || needsLogin)) throw error;
-      if (this.login === login) this.login = undefined;
-      if (!mayRepeat) throw error;
+      const needsLogin = error instanceof StaleTokenError || (token === undefined && failureCause === "permission");
+      // A token contains a log index. An etcd that was restored to an earlier one does not reject the token, but lets
+      // the request wait for that index.
+      const mayBeRestored = failureCause === "timeout" || failureCause === "unreachable";
+      if ((needsLogin || mayBeRestored) && this.login === login) this.login = undefined;
+      if (!needsLogin || !mayRepeat) throw error;
       return this.callWithLogin(call, deadline, false);
     }
   }
