@@ -79,7 +79,7 @@ export class Etcd {
     /** Issues `client`, the certificate in `options`, and one with the name of each member. */
     readonly authority: CertificateAuthority,
     /** For a user that may read and write the default prefix. Only `clusterId` is missing. */
-    readonly options: Required<Omit<EtcdOptions, "clusterId" | "replacesClusterId">>,
+    readonly options: Required<Omit<EtcdOptions, "clusterId" | "replacesOwner">>,
     private readonly adminCertificate: CertificateFiles,
   ) {}
 

@@ -1446,7 +1446,7 @@ export namespace quorate {
         user?: (string|null);
         passwordFile?: (string|null);
         clusterId: string;
-        replacesClusterId?: (string|null);
+        replacesOwner?: (string|null);
         static encode(message: quorate.EtcdOptions.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EtcdOptions & quorate.EtcdOptions.$Shape;
     }
@@ -1461,7 +1461,7 @@ export namespace quorate {
             user?: (string|null);
             passwordFile?: (string|null);
             clusterId?: (string|null);
-            replacesClusterId?: (string|null);
+            replacesOwner?: (string|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.EtcdOptions.$Properties;
@@ -2150,6 +2150,7 @@ export namespace quorate {
         stalls: quorate.StallReport.$Properties[];
         faults?: (quorate.FaultReports.$Properties|null);
         witness?: (quorate.WitnessStatus.$Properties|null);
+        etcd?: (quorate.EtcdStatus.$Properties|null);
         keyRotation?: (quorate.KeyRotation.$Properties|null);
         peers: quorate.PeerReport.$Properties[];
         mismatches?: (quorate.Mismatches.$Properties|null);
@@ -2175,6 +2176,7 @@ export namespace quorate {
             stalls?: (quorate.StallReport.$Properties[]|null);
             faults?: (quorate.FaultReports.$Properties|null);
             witness?: (quorate.WitnessStatus.$Properties|null);
+            etcd?: (quorate.EtcdStatus.$Properties|null);
             keyRotation?: (quorate.KeyRotation.$Properties|null);
             peers?: (quorate.PeerReport.$Properties[]|null);
             mismatches?: (quorate.Mismatches.$Properties|null);
@@ -2197,12 +2199,36 @@ export namespace quorate {
           stalls?: quorate.StallReport.$Shape[]|null;
           faults?: quorate.FaultReports.$Shape|null;
           witness?: quorate.WitnessStatus.$Shape|null;
+          etcd?: quorate.EtcdStatus.$Shape|null;
           keyRotation?: quorate.KeyRotation.$Shape|null;
           peers?: quorate.PeerReport.$Shape[]|null;
           mismatches?: quorate.Mismatches.$Shape|null;
           fileTokenMs?: number|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface IEtcdStatus extends quorate.EtcdStatus.$Properties {
+    }
+
+    class EtcdStatus {
+        constructor(properties?: quorate.EtcdStatus.$Properties);
+        $unknowns?: Uint8Array[];
+        checked: boolean;
+        problems: quorate.FaultReport.$Properties[];
+        otherOwner?: (string|null);
+        static encode(message: quorate.EtcdStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EtcdStatus & quorate.EtcdStatus.$Shape;
+    }
+
+    namespace EtcdStatus {
+        interface $Properties {
+            checked?: (boolean|null);
+            problems?: (quorate.FaultReport.$Properties[]|null);
+            otherOwner?: (string|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.EtcdStatus.$Properties;
     }
 
     interface IFaultReports extends quorate.FaultReports.$Properties {
@@ -5873,6 +5899,7 @@ export namespace quorate {
         tokenMs?: (number|null);
         hasWrongKeyFile?: (boolean|null);
         gateProblem?: (string|null);
+        etcdProblem?: (string|null);
         timing?: (quorate.Timing.$Properties|null);
         static encode(message: quorate.PeerInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.PeerInfo & quorate.PeerInfo.$Shape;
@@ -5887,6 +5914,7 @@ export namespace quorate {
             tokenMs?: (number|null);
             hasWrongKeyFile?: (boolean|null);
             gateProblem?: (string|null);
+            etcdProblem?: (string|null);
             timing?: (quorate.Timing.$Properties|null);
             $unknowns?: Uint8Array[];
         }
@@ -7658,6 +7686,7 @@ export namespace quorate {
         id: string;
         links: quorate.PreflightLink.$Properties[];
         witness?: (quorate.WitnessOptions.$Properties|null);
+        etcd?: (quorate.EtcdTest.$Properties|null);
         static encode(message: quorate.Preflight.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.Preflight & quorate.Preflight.$Shape;
     }
@@ -7667,14 +7696,37 @@ export namespace quorate {
             id?: (string|null);
             links?: (quorate.PreflightLink.$Properties[]|null);
             witness?: (quorate.WitnessOptions.$Properties|null);
+            etcd?: (quorate.EtcdTest.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = {
           id?: string|null;
           links?: quorate.PreflightLink.$Shape[]|null;
           witness?: quorate.WitnessOptions.$Shape|null;
+          etcd?: quorate.EtcdTest.$Shape|null;
           $unknowns?: Uint8Array[];
         };
+    }
+
+    interface IEtcdTest extends quorate.EtcdTest.$Properties {
+    }
+
+    class EtcdTest {
+        constructor(properties?: quorate.EtcdTest.$Properties);
+        $unknowns?: Uint8Array[];
+        options?: (quorate.EtcdOptions.$Properties|null);
+        isRegistered: boolean;
+        static encode(message: quorate.EtcdTest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.EtcdTest & quorate.EtcdTest.$Shape;
+    }
+
+    namespace EtcdTest {
+        interface $Properties {
+            options?: (quorate.EtcdOptions.$Properties|null);
+            isRegistered?: (boolean|null);
+            $unknowns?: Uint8Array[];
+        }
+        type $Shape = quorate.EtcdTest.$Properties;
     }
 
     interface IPreflightLink extends quorate.PreflightLink.$Properties {

@@ -6054,7 +6054,7 @@ export const quorate = $root.quorate = (() => {
         EtcdOptions.prototype.user = null;
         EtcdOptions.prototype.passwordFile = null;
         EtcdOptions.prototype.clusterId = "";
-        EtcdOptions.prototype.replacesClusterId = null;
+        EtcdOptions.prototype.replacesOwner = null;
 
         let $oneOfFields;
 
@@ -6089,8 +6089,8 @@ export const quorate = $root.quorate = (() => {
         });
 
         // Virtual OneOf for proto3 optional field
-        $Object.defineProperty(EtcdOptions.prototype, "_replacesClusterId", {
-            get: $util.oneOfGetter($oneOfFields = ["replacesClusterId"]),
+        $Object.defineProperty(EtcdOptions.prototype, "_replacesOwner", {
+            get: $util.oneOfGetter($oneOfFields = ["replacesOwner"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -6118,8 +6118,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(58).string(message.passwordFile);
             if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
                 writer.uint32(66).string(message.clusterId);
-            if (message.replacesClusterId != null && $Object.hasOwnProperty.call(message, "replacesClusterId"))
-                writer.uint32(74).string(message.replacesClusterId);
+            if (message.replacesOwner != null && $Object.hasOwnProperty.call(message, "replacesOwner"))
+                writer.uint32(74).string(message.replacesOwner);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -6217,8 +6217,8 @@ export const quorate = $root.quorate = (() => {
                 case 9: {
                         if (wireType !== 2)
                             break;
-                        message.replacesClusterId = reader.stringVerify();
-                        message._replacesClusterId = "replacesClusterId";
+                        message.replacesOwner = reader.stringVerify();
+                        message._replacesOwner = "replacesOwner";
                         continue;
                     }
                 }
@@ -9134,6 +9134,7 @@ export const quorate = $root.quorate = (() => {
         ClusterState.prototype.stalls = $util.emptyArray;
         ClusterState.prototype.faults = null;
         ClusterState.prototype.witness = null;
+        ClusterState.prototype.etcd = null;
         ClusterState.prototype.keyRotation = null;
         ClusterState.prototype.peers = $util.emptyArray;
         ClusterState.prototype.mismatches = null;
@@ -9162,6 +9163,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(ClusterState.prototype, "_witness", {
             get: $util.oneOfGetter($oneOfFields = ["witness"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(ClusterState.prototype, "_etcd", {
+            get: $util.oneOfGetter($oneOfFields = ["etcd"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -9231,6 +9238,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Mismatches.encode(message.mismatches, writer.uint32(402).fork(), _depth + 1).ldelim();
             if (message.fileTokenMs != null && $Object.hasOwnProperty.call(message, "fileTokenMs"))
                 writer.uint32(481).double(message.fileTokenMs);
+            if (message.etcd != null && $Object.hasOwnProperty.call(message, "etcd"))
+                $root.quorate.EtcdStatus.encode(message.etcd, writer.uint32(562).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -9380,6 +9389,13 @@ export const quorate = $root.quorate = (() => {
                         message._witness = "witness";
                         continue;
                     }
+                case 70: {
+                        if (wireType !== 2)
+                            break;
+                        message.etcd = $root.quorate.EtcdStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.etcd);
+                        message._etcd = "etcd";
+                        continue;
+                    }
                 case 40: {
                         if (wireType !== 2)
                             break;
@@ -9427,6 +9443,119 @@ export const quorate = $root.quorate = (() => {
         };
 
         return ClusterState;
+    })();
+
+    quorate.EtcdStatus = (function() {
+
+        const EtcdStatus = function (properties) {
+            this.problems = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        EtcdStatus.prototype.checked = false;
+        EtcdStatus.prototype.problems = $util.emptyArray;
+        EtcdStatus.prototype.otherOwner = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(EtcdStatus.prototype, "_otherOwner", {
+            get: $util.oneOfGetter($oneOfFields = ["otherOwner"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        EtcdStatus.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.checked != null && $Object.hasOwnProperty.call(message, "checked") && message.checked !== false)
+                writer.uint32(8).bool(message.checked);
+            if (message.problems != null && message.problems.length)
+                for (let i = 0; i < message.problems.length; ++i)
+                    $root.quorate.FaultReport.encode(message.problems[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.otherOwner != null && $Object.hasOwnProperty.call(message, "otherOwner"))
+                writer.uint32(26).string(message.otherOwner);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        EtcdStatus.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.EtcdStatus();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.checked = value;
+                        else
+                            delete message.checked;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.problems && message.problems.length))
+                            message.problems = [];
+                        message.problems.push($root.quorate.FaultReport.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        message.otherOwner = reader.stringVerify();
+                        message._otherOwner = "otherOwner";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return EtcdStatus;
     })();
 
     quorate.FaultReports = (function() {
@@ -25423,6 +25552,7 @@ export const quorate = $root.quorate = (() => {
         PeerInfo.prototype.tokenMs = null;
         PeerInfo.prototype.hasWrongKeyFile = null;
         PeerInfo.prototype.gateProblem = null;
+        PeerInfo.prototype.etcdProblem = null;
         PeerInfo.prototype.timing = null;
 
         let $oneOfFields;
@@ -25458,6 +25588,12 @@ export const quorate = $root.quorate = (() => {
         });
 
         // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(PeerInfo.prototype, "_etcdProblem", {
+            get: $util.oneOfGetter($oneOfFields = ["etcdProblem"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
         $Object.defineProperty(PeerInfo.prototype, "_timing", {
             get: $util.oneOfGetter($oneOfFields = ["timing"]),
             set: $util.oneOfSetter($oneOfFields)
@@ -25486,6 +25622,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Timing.encode(message.timing, writer.uint32(162).fork(), _depth + 1).ldelim();
             if (message.gateProblem != null && $Object.hasOwnProperty.call(message, "gateProblem"))
                 writer.uint32(202).string(message.gateProblem);
+            if (message.etcdProblem != null && $Object.hasOwnProperty.call(message, "etcdProblem"))
+                writer.uint32(210).string(message.etcdProblem);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -25570,6 +25708,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.gateProblem = reader.stringVerify();
                         message._gateProblem = "gateProblem";
+                        continue;
+                    }
+                case 26: {
+                        if (wireType !== 2)
+                            break;
+                        message.etcdProblem = reader.stringVerify();
+                        message._etcdProblem = "etcdProblem";
                         continue;
                     }
                 case 20: {
@@ -32828,12 +32973,19 @@ export const quorate = $root.quorate = (() => {
         Preflight.prototype.id = "";
         Preflight.prototype.links = $util.emptyArray;
         Preflight.prototype.witness = null;
+        Preflight.prototype.etcd = null;
 
         let $oneOfFields;
 
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(Preflight.prototype, "_witness", {
             get: $util.oneOfGetter($oneOfFields = ["witness"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Preflight.prototype, "_etcd", {
+            get: $util.oneOfGetter($oneOfFields = ["etcd"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -32851,6 +33003,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.PreflightLink.encode(message.links[i], writer.uint32(18).fork(), _depth + 1).ldelim();
             if (message.witness != null && $Object.hasOwnProperty.call(message, "witness"))
                 $root.quorate.WitnessOptions.encode(message.witness, writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.etcd != null && $Object.hasOwnProperty.call(message, "etcd"))
+                $root.quorate.EtcdTest.encode(message.etcd, writer.uint32(34).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -32908,6 +33062,13 @@ export const quorate = $root.quorate = (() => {
                         message._witness = "witness";
                         continue;
                     }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        message.etcd = $root.quorate.EtcdTest.decode(reader, reader.size(), $undefined, _depth + 1, message.etcd);
+                        message._etcd = "etcd";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -32926,6 +33087,97 @@ export const quorate = $root.quorate = (() => {
         };
 
         return Preflight;
+    })();
+
+    quorate.EtcdTest = (function() {
+
+        const EtcdTest = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        EtcdTest.prototype.options = null;
+        EtcdTest.prototype.isRegistered = false;
+
+        EtcdTest.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                $root.quorate.EtcdOptions.encode(message.options, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.isRegistered != null && $Object.hasOwnProperty.call(message, "isRegistered") && message.isRegistered !== false)
+                writer.uint32(16).bool(message.isRegistered);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        EtcdTest.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.EtcdTest();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.options = $root.quorate.EtcdOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.options);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.isRegistered = value;
+                        else
+                            delete message.isRegistered;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return EtcdTest;
     })();
 
     quorate.PreflightLink = (function() {

@@ -331,7 +331,10 @@ export class Daemon {
       },
       runPreflight: (preflight) => {
         const { cluster, port } = config;
-        return runPreflight({ cluster, self, port, heartbeats, messages, ...toLinkKeys(loop.keyring()) }, preflight);
+        return runPreflight(
+          { cluster, self, port, heartbeats, messages, etcd, ...toLinkKeys(loop.keyring()) },
+          preflight,
+        );
       },
       controlWatchdog: (action, empty) => watchdog?.control(action, empty),
       reboot: () => {

@@ -14,6 +14,7 @@ import { type InstanceView, instanceViews, type ResourceView } from "../core/sch
 import { nodeBackends } from "./backends.js";
 import { activeCliConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
+import { etcdProblems } from "./etcd.js";
 import { assessClusterFencing } from "./fencing-readiness.js";
 import { fileProblems } from "./files.js";
 import { failedActions, failureBans } from "./history.js";
@@ -87,6 +88,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...offline.map(({ name, pending }) => nodeProblem(`${pending ? "pending" : "offline"} node: ${name}`, name)),
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
+    ...etcdProblems(state).map(clusterWarning),
     ...failedLinks(state).map(({ link, peer }) => nodeProblem(`failed link: ${link} to ${peer}`, peer)),
     ...stoppedResources(model).filter(({ critical }) => !critical),
     ...recoveryWarnings(model),

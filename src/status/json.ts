@@ -39,6 +39,7 @@ export function statusJson(model: StatusModel) {
     quorum: quorumJson(state),
     nodes: view.nodes.map((node) => nodeJson(node, model)),
     witness: state.witness ? witnessJson(state.witness) : null,
+    ...(state.etcd ? { etcd: { endpoints: state.layout.etcd?.endpoints ?? [], problems: state.etcd.problems } } : {}),
     ...(state.faults ? { faults: state.faults } : {}),
     ...(state.mismatches ? { mismatches: state.mismatches } : {}),
     stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),

@@ -67,7 +67,7 @@ export function projectJournal(entries: readonly JournalEntry[], projection: Pro
 export function projectState(state: ClusterState, projection: Projection): ClusterState {
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
-    ...pick(state, "links", "witness", "stalls", "peers", "faults", "mismatches", "keyRotation"),
+    ...pick(state, "links", "witness", "etcd", "stalls", "peers", "faults", "mismatches", "keyRotation"),
     activity: projection.output(state.activity),
     layout: projectMembership(state.layout),
     revision: projectRevision(state.revision, projection),
@@ -77,7 +77,7 @@ export function projectState(state: ClusterState, projection: Projection): Clust
 
 function projectMembership(membership: MembershipConfig): MembershipConfig {
   const nodes = mapValues(membership.nodes, (node) => pick(node, "id", "addresses", "votes"));
-  return { ...pick(membership, "quorum", "standing"), nodes };
+  return { ...pick(membership, "quorum", "standing", "etcd"), nodes };
 }
 
 function projectRevision(revision: Revision, projection: Projection): Revision {

@@ -30,8 +30,8 @@ export interface EtcdOptions {
   readonly passwordFile?: string;
   /** Tells this cluster from others of the same name. Generated at random when etcd is first configured. */
   readonly clusterId: string;
-  /** The `clusterId` of a former cluster whose name this cluster may take over. */
-  readonly replacesClusterId?: string;
+  /** The registration of a former cluster that this cluster may overwrite (`EtcdStatus.otherOwner`). */
+  readonly replacesOwner?: string;
 }
 
 export const DEFAULT_ETCD_PREFIX = "/quorate/";

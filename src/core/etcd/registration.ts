@@ -42,13 +42,21 @@ export function isRegistered({ owner }: Registration, options: EtcdOptions): boo
   return typeof owner === "object" && owner.value === options.clusterId;
 }
 
-/** The id of the other cluster that has registered the name, if there is one. */
-export function otherOwner({ owner }: Registration, options: EtcdOptions): string | undefined {
-  return typeof owner === "object" && owner.value !== options.clusterId ? owner.value : undefined;
+/**
+ * Identifies another cluster's registration of the name, if there is one. It includes the revision, so that a takeover
+ * works only once: two clusters that have each taken over the name do not keep taking it from each other.
+ */
+export function otherOwner({ owner }: Pick<Registration, "owner">, options: EtcdOptions): string | undefined {
+  return typeof owner === "object" && owner.value !== options.clusterId
+    ? `${owner.value}@${owner.modRevision}`
+    : undefined;
 }
 
 function canClaim({ owner }: Registration, options: EtcdOptions): boolean {
-  return owner === "absent" || (owner !== undefined && owner.value === options.replacesClusterId);
+  return (
+    owner === "absent" ||
+    (options.replacesOwner !== undefined && otherOwner({ owner }, options) === options.replacesOwner)
+  );
 }
 
 /** The request to send at `dueAt`. Its result goes to `recordRegistration`. */
@@ -74,6 +82,11 @@ export function recordRegistration(
   if (result.kind === "failed") return { ...before, failure: result, dueAt: now + RETRY_INTERVAL_MS };
   const after: Registration = { owner: result.entries[0] ?? "absent", failure: undefined, dueAt: now };
   return canClaim(after, options) ? after : { ...after, dueAt: now + CHECK_INTERVAL_MS };
+}
+
+/** Moves the next read forward after another request has failed, so that the status shows the cause soon. */
+export function hastenCheck(registration: Registration, now: number): Registration {
+  return { ...registration, dueAt: Math.min(registration.dueAt, now + RETRY_INTERVAL_MS) };
 }
 
 /** Frees the name when the cluster stops using etcd. Undefined if the name is not registered to this cluster. */

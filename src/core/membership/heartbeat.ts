@@ -57,6 +57,8 @@ export interface PeerInfo {
   readonly hasWrongKeyFile?: boolean;
   /** Why the lease gate of the sender does not work. */
   readonly gateProblem?: string;
+  /** The problem that the sender has with etcd. */
+  readonly etcdProblem?: string;
 }
 
 /** Heartbeat acknowledgements, which renew the membership leases of peers (node/quorum/membership-lease.ts). */

@@ -8,6 +8,7 @@ import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
+import { etcdStatus, sameEtcdStatus } from "./etcd/status.js";
 import { gateFaultReports } from "./executor/lease-claim.js";
 import { mismatchReports } from "./peers/mismatches.js";
 import { stallReports } from "./peers/pause-detection.js";
@@ -21,6 +22,7 @@ export function clusterState(state: NodeState): ClusterState {
   const view = actingView(membership);
   const quorum = currentQuorum(state);
   const witness = witnessStatus(state);
+  const etcd = etcdStatus(state);
   const faults = [...faultReports(state), ...gateFaultReports(state)];
   const mismatches = mismatchReports(state);
   return {
@@ -42,6 +44,7 @@ export function clusterState(state: NodeState): ClusterState {
     ...(mismatches.length > 0 ? { mismatches } : {}),
     peers: peerReports(state),
     ...(witness ? { witness } : {}),
+    ...(etcd ? { etcd } : {}),
   };
 }
 
@@ -67,6 +70,7 @@ export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
     a.hints !== b.hints ||
     a.hasWrongKeyFile !== b.hasWrongKeyFile ||
     !sameWitnessStatus(a, b) ||
+    !sameEtcdStatus(a, b) ||
     a.membership.view !== b.membership.view ||
     a.membership.acting !== b.membership.acting ||
     a.membership.allSeen !== b.membership.allSeen ||

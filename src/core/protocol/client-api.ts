@@ -261,6 +261,8 @@ export interface ClusterState {
   readonly links: readonly LinkStatus[];
   /** Absent if no witness is configured. */
   readonly witness?: WitnessStatus;
+  /** Absent if the cluster does not use etcd. */
+  readonly etcd?: EtcdStatus;
   /** Present until the old cluster key is retired. `waitingFor` lists the offline nodes, or "the witness". */
   readonly keyRotation?: { readonly waitingFor: readonly string[] };
   /** The longest recent stall of each node that had one, sorted by node name. */
@@ -311,6 +313,15 @@ export interface WitnessStatus {
   readonly reason: string;
   /** The remaining time of the witness lease at this node's last step. Known only on the DC. */
   readonly leaseLeftMs: Millis;
+}
+
+export interface EtcdStatus {
+  /** Whether etcd has responded to this node since the daemon started. */
+  readonly checked: boolean;
+  /** At most one for each member. */
+  readonly problems: readonly FaultReport[];
+  /** Identifies another cluster's registration of this cluster's name. */
+  readonly otherOwner?: string;
 }
 
 /** Identifies a request by the node that received it and its id on that node. */

@@ -1,5 +1,7 @@
-/** The test that a member runs before the DC commits new addresses or a new witness (node/config/preflight.ts). */
+/** The test that a member runs before the DC commits new addresses, a witness or etcd (node/config/preflight.ts). */
+
 import type { WitnessOptions } from "../cib/membership-config.js";
+import type { EtcdTest } from "../etcd/connection-test.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 
@@ -12,6 +14,7 @@ export interface Preflight {
   readonly links: readonly PreflightLink[];
   /** Must be reachable and accept the cluster's key. */
   readonly witness?: WitnessOptions;
+  readonly etcd?: EtcdTest;
 }
 
 export interface PreflightLink {

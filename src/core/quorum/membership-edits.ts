@@ -15,6 +15,7 @@ import type {
   TieBreaker,
 } from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
+import { validateEtcdOptions } from "../etcd/validation.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { RefusalCode } from "../model/refusal.js";
@@ -178,6 +179,8 @@ function changeOptions(
 
 function changeEtcd({ etcd, ...config }: MembershipConfig, options: EtcdOptions | undefined): MembershipEditResult {
   if (!options) return editSucceeded(config);
+  const problems = validateEtcdOptions(options);
+  if (problems.length > 0) return editRefused("invalid", problems.join("; "));
   if (etcd && etcd.prefix !== options.prefix)
     return editRefused(
       "unsafe",

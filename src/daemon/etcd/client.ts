@@ -28,7 +28,7 @@ export class EtcdClient {
   private endpoints: readonly Endpoint[] = [];
   private preferred = 0;
 
-  constructor(private readonly options: EtcdOptions) {}
+  constructor(readonly options: EtcdOptions) {}
 
   /** Resolves within `timeoutMs`. Never rejects. */
   async request(request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {

@@ -7,7 +7,7 @@ import { WorkerProcess } from "../workers/worker-process.js";
 import type { EtcdService } from "./etcd-worker.js";
 
 const RESTART_DELAY_MS = 1000;
-/** The worker gives up this much earlier, so that its more specific reason arrives in time. */
+/** The worker times out a little earlier, so that its more specific reason arrives in time. */
 const WORKER_TIMEOUT_SHARE = 0.9;
 
 export class EtcdProxy {
@@ -18,13 +18,13 @@ export class EtcdProxy {
 
   /** Resolves within `timeoutMs`, even if the worker hangs. Never rejects. */
   request(options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
-    return new Promise((resolve) => {
-      const timedOut = { kind: "failed", cause: "timeout", reason: "etcd did not respond in time" } as const;
-      const timer = setTimeout(resolve, timeoutMs, timedOut).unref();
-      this.call(options, request, timeoutMs * WORKER_TIMEOUT_SHARE)
-        .then(resolve, ({ message }: Error) => resolve({ kind: "failed", cause: "other", reason: message }))
-        .finally(() => clearTimeout(timer));
-    });
+    return this.call("request", options, request, timeoutMs);
+  }
+
+  /** Sends the request to every endpoint, over new connections. */
+  requestEach(options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult[]> {
+    const send = (url: string) => this.call("requestOnce", { ...options, endpoints: [url] }, request, timeoutMs);
+    return Promise.all(options.endpoints.map(send));
   }
 
   async close(): Promise<void> {
@@ -32,9 +32,18 @@ export class EtcdProxy {
     await this.worker?.terminate();
   }
 
-  private async call(options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
-    this.worker ??= this.start();
-    return this.worker.call("request", options, request, timeoutMs);
+  private call(method: "request" | "requestOnce", options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis) {
+    const callWorker = async () => {
+      this.worker ??= this.start();
+      return this.worker.call(method, options, request, timeoutMs * WORKER_TIMEOUT_SHARE);
+    };
+    return new Promise<EtcdResult>((resolve) => {
+      const reason = `etcd at ${options.endpoints.join(", ")} did not respond in time`;
+      const timer = setTimeout(() => resolve({ kind: "failed", cause: "timeout", reason }), timeoutMs).unref();
+      callWorker()
+        .then(resolve, ({ message }: Error) => resolve({ kind: "failed", cause: "other", reason: message }))
+        .finally(() => clearTimeout(timer));
+    });
   }
 
   private start(): WorkerProcess<EtcdService> {

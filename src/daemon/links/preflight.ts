@@ -1,5 +1,5 @@
 /**
- * Tests new addresses and a new witness for the core (core/node/config/preflight.ts).
+ * Tests new addresses, a new witness and etcd for the core (core/node/config/preflight.ts).
  *
  * The tests use the sockets, ports and keys of real traffic. Both ends of a path run the same test at the same time:
  * each sends probe datagrams and waits for those of the other, and each opens a TLS connection to the other.
@@ -10,6 +10,7 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ConnectionOptions, connect } from "node:tls";
 import type { WitnessOptions } from "../../core/cib/membership-config.js";
+import { type EtcdTest, findTestProblem, testRequest } from "../../core/etcd/connection-test.js";
 import {
   PREFLIGHT_TIMEOUT_MS,
   type Preflight,
@@ -17,6 +18,7 @@ import {
   type PreflightPeer,
 } from "../../core/protocol/preflight.js";
 import { acceptedKeys } from "../config/cluster-key.js";
+import type { EtcdProxy } from "../etcd/etcd-proxy.js";
 import { isLocalAddress } from "../system/local-addresses.js";
 import { clientOptions as witnessClientOptions, witnessKey } from "../witness/tls.js";
 import type { HeartbeatLinks } from "./heartbeat-links.js";
@@ -30,12 +32,13 @@ export interface PreflightHost extends PskSettings {
   readonly port: number;
   readonly heartbeats: HeartbeatLinks;
   readonly messages: PeerLinks;
+  readonly etcd: Pick<EtcdProxy, "requestEach">;
 }
 
 /** Resolves with the first problem, or with undefined if all tests pass. Never rejects. */
 export async function runPreflight(
   host: PreflightHost,
-  { id, links, witness }: Preflight,
+  { id, links, witness, etcd }: Preflight,
 ): Promise<string | undefined> {
   const deadline = performance.now() + PREFLIGHT_TIMEOUT_MS;
   const tests = links.map(async (link) => {
@@ -49,7 +52,7 @@ export async function runPreflight(
     const failure = results.find((result) => result.status === "rejected");
     if (failure) throw failure.reason;
   });
-  return Promise.all([...tests, witness && testWitness(host, witness, deadline)]).then(
+  return Promise.all([...tests, witness && testWitness(host, witness, deadline), etcd && testEtcd(host, etcd)]).then(
     () => undefined,
     (error: Error) => error.message,
   );
@@ -129,6 +132,12 @@ async function testWitness(host: PreflightHost, { address, port }: WitnessOption
     `${self} cannot use the witness at ${address} TCP port ${port} (${error}); check that quorate-witness runs there ` +
       "with the key from `quorated --witness-key`, and check the firewall, or use crm --force",
   );
+}
+
+async function testEtcd({ cluster, self, etcd }: PreflightHost, test: EtcdTest): Promise<void> {
+  const results = await etcd.requestEach(test.options, testRequest(cluster), PREFLIGHT_TIMEOUT_MS);
+  const problem = findTestProblem(test, cluster, self, results);
+  if (problem !== undefined) throw new Error(problem);
 }
 
 /** Connects until a server has proved the key and sent `bytes` bytes. Resolves with the last error at the deadline. */

@@ -21,7 +21,7 @@ import type { DaemonLoop } from "./daemon-loop.js";
 import { type FenceDevices, fenceTarget } from "./fence-devices.js";
 import type { Lifecycle } from "./lifecycle.js";
 import type { Daemon, Machine } from "./machine.js";
-import { simulatePreflight } from "./preflight.js";
+import { simulatePreflight, testEtcd } from "./preflight.js";
 import type { WorldState } from "./state.js";
 import { transmit } from "./wire.js";
 
@@ -132,7 +132,12 @@ export class Effects<State> {
       case "run-preflight": {
         const { timesOut, ...result } = simulatePreflight(this.world, daemon.node, effect.preflight);
         const input = { kind: "preflight-finished", correlationId: effect.correlationId, ...result } as const;
-        this.loop.deliverAfter(timesOut ? PREFLIGHT_TIMEOUT_MS : 1, daemon, input);
+        const { etcd } = effect.preflight;
+        if (etcd && result.problem === undefined)
+          testEtcd(this.world, daemon.node, etcd, (problem) =>
+            this.loop.deliver(daemon, { ...input, ...(problem && { problem }) }),
+          );
+        else this.loop.deliverAfter(timesOut ? PREFLIGHT_TIMEOUT_MS : 1, daemon, input);
         return;
       }
       case "reply":

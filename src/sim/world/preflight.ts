@@ -1,6 +1,7 @@
 /** The simulated test of a membership change. Addresses exist only here: the network connects nodes by name. */
+import { type EtcdTest, findTestProblem, testRequest } from "../../core/etcd/connection-test.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { Preflight } from "../../core/protocol/preflight.js";
+import { PREFLIGHT_TIMEOUT_MS, type Preflight } from "../../core/protocol/preflight.js";
 import type { WorldState } from "./state.js";
 
 /** Returns the first problem, and whether a real host would find it only after its timeout. */
@@ -22,4 +23,17 @@ export function simulatePreflight<State>(
   if (witness && (world.witness.state !== "running" || world.witness.link(node).cut))
     return { problem: `${node} cannot reach the witness`, timesOut: true };
   return {};
+}
+
+/** One request stands for those to all endpoints. */
+export function testEtcd<State>(
+  world: WorldState<State>,
+  node: NodeName,
+  test: EtcdTest,
+  done: (problem: string | undefined) => void,
+): void {
+  const cluster = world.name;
+  world.etcd.request(node, test.options.prefix, testRequest(cluster), PREFLIGHT_TIMEOUT_MS, (result) =>
+    done(findTestProblem(test, cluster, node, [result])),
+  );
 }

@@ -2,6 +2,7 @@
 
 import { describeSchedulerError } from "../../core/cib/status.js";
 import type { DisplayOptions, Section } from "../display-options.js";
+import { etcdProblems } from "../etcd.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
 import { resourceCounts } from "../resources.js";
@@ -89,6 +90,7 @@ function warningLines(model: StatusModel): Line[] {
     ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
     ...stallLines(model),
     ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
+    ...etcdProblems(state).map((problem) => item(1, styled(problem, "bad"))),
     ...(state.mismatches ?? []).map(({ message }) => item(1, styled(message, "bad"))),
     ...(model.state.faults ?? []).map(({ message }) => item(1, styled(message, "bad"))),
   ];

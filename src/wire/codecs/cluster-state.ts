@@ -3,13 +3,21 @@
 import * as enums from "#enums";
 import type { LinkStatus } from "../../core/links/links.js";
 import type { FaultReport } from "../../core/membership/faults.js";
-import type { ClusterState, PeerReport, StallReport, WitnessStatus } from "../../core/protocol/client-api.js";
+import type {
+  ClusterState,
+  EtcdStatus,
+  PeerReport,
+  StallReport,
+  WitnessStatus,
+} from "../../core/protocol/client-api.js";
 import { MISMATCH_SETTINGS, type Mismatch } from "../../core/protocol/client-api.js";
 import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
 import { view } from "./common.js";
 import { membershipConfig } from "./membership-config.js";
 import { revision } from "./revision.js";
 import { clusterStatus } from "./status.js";
+
+const faultReports = list(record<FaultReport>({ node: text, message: text }));
 
 export const clusterState = record<Omit<ClusterState, "recorded">>({
   cluster: text,
@@ -27,7 +35,7 @@ export const clusterState = record<Omit<ClusterState, "recorded">>({
   keyRotation: optional(record({ waitingFor: list(text) })),
   links: list(record<LinkStatus>({ peer: text, link: count, address: text, up: flag, since: number })),
   peers: list(record<PeerReport>({ node: text, version: text, clockAheadMs: number })),
-  faults: optionalItems(list(record<FaultReport>({ node: text, message: text }))),
+  faults: optionalItems(faultReports),
   mismatches: optionalItems(
     list(
       record<Mismatch>({ node: text, setting: enumeration(enums.MismatchSetting, MISMATCH_SETTINGS), message: text }),
@@ -36,6 +44,7 @@ export const clusterState = record<Omit<ClusterState, "recorded">>({
   stalls: list(
     record<StallReport>({ node: text, lateMs: number, time: number, tokenMs: number, suggestedTokenMs: number }),
   ),
+  etcd: optional(record<EtcdStatus>({ checked: flag, problems: faultReports, otherOwner: optional(text) })),
   witness: optional(
     record<WitnessStatus>({
       address: text,

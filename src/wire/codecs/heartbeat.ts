@@ -53,6 +53,7 @@ export const heartbeat = record<Heartbeat>({
       timing: optional(timing),
       hasWrongKeyFile: optional(flag),
       gateProblem: optional(text),
+      etcdProblem: optional(text),
     }),
   ),
 });

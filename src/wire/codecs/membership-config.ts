@@ -30,7 +30,7 @@ export const etcdOptions = record<EtcdOptions>({
   user: optional(text),
   passwordFile: optional(text),
   clusterId: text,
-  replacesClusterId: optional(text),
+  replacesOwner: optional(text),
 });
 
 const quorumOptions = record<QuorumOptions>({

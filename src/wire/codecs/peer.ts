@@ -4,6 +4,7 @@ import * as enums from "#enums";
 import type { IncomingMigration } from "../../core/cib/migrations.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
+import type { EtcdTest } from "../../core/etcd/connection-test.js";
 import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
 import type { ViewId } from "../../core/model/view-id.js";
 import type { LastSeen, MemberReport, PeerExitReport, PeerMessage } from "../../core/protocol/peer-messages.js";
@@ -25,7 +26,7 @@ import {
 import { request, response } from "./client-api.js";
 import { member, nameList, revisionVersion, stringMap, viewId } from "./common.js";
 import { journalEntry, journalNote, journalSpan } from "./journal.js";
-import { witnessOptions } from "./membership-config.js";
+import { etcdOptions, witnessOptions } from "./membership-config.js";
 import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import {
@@ -76,6 +77,7 @@ const preflight = record<Preflight>({
   id: text,
   links: list(record<PreflightLink>({ link: count, address: text, peers: list(preflightPeer) })),
   witness: optional(witnessOptions),
+  etcd: optional(record<EtcdTest>({ options: etcdOptions, isRegistered: flag })),
 });
 
 const powerCommandOrigin = record<PowerCommandOrigin>({

@@ -235,7 +235,7 @@ const tieBreaker = oneOf<TieBreaker>({
 
 const etcdOptions = withOptional(
   { endpoints: fc.array(text, few), prefix: text, clusterId: text },
-  { caFile: text, certFile: text, keyFile: text, user: text, passwordFile: text, replacesClusterId: text },
+  { caFile: text, certFile: text, keyFile: text, user: text, passwordFile: text, replacesOwner: text },
 );
 
 const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
@@ -485,6 +485,10 @@ const clusterState: fc.Arbitrary<ClusterState> = withOptional(
   {
     view: fc.record({ id: viewId, members }),
     dc: text,
+    etcd: withOptional(
+      { checked: fc.boolean(), problems: fc.array(fc.record({ node: text, message: text }), few) },
+      { otherOwner: text },
+    ),
     witness: fc.record({
       address: text,
       port: number,
@@ -721,6 +725,7 @@ export const peerMessage = oneOf<SentMessage>({
     view: viewId,
     preflight: fc.record({
       id: text,
+      etcd: fc.record({ options: etcdOptions, isRegistered: fc.boolean() }),
       links: fc.array(
         fc.record({ link: fc.nat(7), address: text, peers: fc.array(fc.record({ node: name, address: text }), few) }),
         few,

@@ -253,6 +253,9 @@ function machineWarnings(
     revision.layout.quorum.witness &&
       state.cluster === cluster &&
       `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see the restore runbook`,
+    revision.layout.etcd &&
+      !state.layout.etcd &&
+      "the old cluster used etcd; when it is gone for good, run: crm --force cluster etcd set ..., then: crm cluster etcd take-over",
   ].filter((warning) => typeof warning === "string");
 }
 

@@ -12,6 +12,7 @@ import type { Commands, Invocation } from "../command.js";
 import { CRASH_TEST } from "./crash-test.js";
 import { DAEMON_COMMANDS } from "./daemon-commands.js";
 import { DRILL } from "./drill.js";
+import { ETCD } from "./etcd.js";
 import { INIT } from "./init.js";
 import { JOIN } from "./join.js";
 import { addNodeEdit, checkQuorumOption, membershipChangeRequest, parseQuorumSettings } from "./membership-requests.js";
@@ -27,6 +28,7 @@ export const CLUSTER: Commands = {
   join: JOIN,
   token: TOKEN,
   timing: TIMING,
+  etcd: ETCD,
   "rotate-key": ROTATE_KEY,
   ...DAEMON_COMMANDS,
   ...REMOTE_COMMANDS,

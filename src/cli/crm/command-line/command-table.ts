@@ -56,7 +56,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
     ...withoutAliases(
       "init join start stop restart enable disable status health wait_for_startup run copy diff rename",
     ),
-    ...withoutAliases("add drill quorum timing token rotate-key backup restore"),
+    ...withoutAliases("add drill quorum etcd timing token rotate-key backup restore"),
     remove: ["delete"],
     ...withoutAliases("crash_test geo_init geo_join geo_init_arbitrator"),
   },

@@ -2,10 +2,12 @@
  * Tests a membership change on the members before the DC writes it.
  *
  * Each member checks that it can listen on its new addresses, that it reaches its peers on every path that changes, and
- * that a new witness accepts it. The DC writes no revision meanwhile. A view change cancels the test and the change.
+ * that a new witness or etcd accepts it. The DC writes no revision meanwhile. A view change cancels the test and the
+ * change.
  *
  * Never: the address of a member changes without a passed test, even if the change is forced.
  */
+
 import { isEtcdWitness, linkCount, type MembershipConfig } from "../../cib/membership-config.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -16,6 +18,7 @@ import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS, type PreflightLink } from "../../protocol/preflight.js";
 import { currentMembershipConfig } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
+import { findEtcdObstacle } from "../etcd/connection.js";
 import type { MembershipChange } from "./state.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 
@@ -55,7 +58,7 @@ function findReassignedAddress(current: MembershipConfig, target: MembershipConf
     .find((address) => inUse.includes(address));
 }
 
-/** Asks the members to test the change. Returns false if there is nothing to test. `force` skips the witness. */
+/** Asks the members to test the change. Returns false if there is nothing to test. `force` skips the witness and etcd. */
 export function startPreflight(context: StepContext, change: MembershipChange, force: boolean): boolean {
   const current = currentMembershipConfig(context.state);
   const { view } = context.dc;
@@ -65,16 +68,20 @@ export function startPreflight(context: StepContext, change: MembershipChange, f
     witness && !isEtcdWitness(witness) && !force && !deepEqual(witness, current.quorum.witness)
       ? { witness }
       : undefined;
+  const options = change.target.etcd;
+  const isRegistered = findEtcdObstacle(context.state) === undefined;
+  const newEtcd =
+    options && !force && !deepEqual(options, current.etcd) ? { etcd: { options, isRegistered } } : undefined;
   const tests = members
     .map((node) => ({ node, links: changedLinks(node, members, current, change.target) }))
-    .filter(({ links }) => links.length > 0 || newWitness);
+    .filter(({ links }) => links.length > 0 || newWitness || newEtcd);
   if (tests.length === 0) return false;
   const id = `${viewKey(view.id)} ${context.allocateCorrelationId()}`;
   const waitingFor = tests.map(({ node }) => node);
   const until = context.now.mono + 2 * PREFLIGHT_TIMEOUT_MS;
   setConfigDcState(context, { writing: true, preflight: { id, change, waitingFor, until, problem: "" } });
   for (const { node, links } of tests)
-    context.send([node], { kind: "run-preflight", view: view.id, preflight: { id, links, ...newWitness } });
+    context.send([node], { kind: "run-preflight", view: view.id, preflight: { id, links, ...newWitness, ...newEtcd } });
   return true;
 }
 

@@ -7,6 +7,7 @@ import type { EtcdHeader, EtcdRequest, EtcdResult } from "../../etcd/messages.js
 import {
   deregistrationRequest,
   detectRollback,
+  hastenCheck,
   INITIAL_REGISTRATION,
   isRegistered,
   otherOwner,
@@ -25,6 +26,8 @@ import { setEtcdState } from "./writer.js";
 
 /** The cluster recovers from a rollback by itself, but the administrator must get a chance to see it. */
 const ROLLBACK_DISPLAY_MS: Millis = 3_600_000;
+/** The problem must fit into a heartbeat. */
+const MAX_PROBLEM_LENGTH = 320;
 
 /**
  * Why this node must not ask etcd for votes or tickets, or undefined if it may. An outage that begins after the
@@ -58,21 +61,31 @@ export function observeEtcdResult(context: StepContext, correlationId: number, r
   update(context, { sent });
   if (result.kind === "ok") observeHeader(context, known, result.header);
   const { options, registration, registering } = context.state.etcd;
-  if (!options || correlationId !== registering) return;
+  if (!options) return;
+  if (correlationId !== registering) {
+    if (result.kind === "failed") update(context, { registration: hastenCheck(registration, context.now.mono) });
+    return;
+  }
   const after = recordRegistration(registration, result, options, context.now.mono);
   update(context, { registration: after, registering: undefined });
+  if (isRegistered(registration, options) && after.owner === "absent")
+    recordRollback(
+      context,
+      "the cluster's records have disappeared: etcd was restored from an old snapshot, or they were deleted",
+    );
 }
 
 function observeHeader(context: StepContext, known: EtcdHeader | undefined, header: EtcdHeader): void {
-  const { newest, rollbacks, registration } = context.state.etcd;
+  const { newest } = context.state.etcd;
   const reason = detectRollback(known, header);
-  if (reason === undefined) {
-    if (!newest || header.revision > newest.revision) update(context, { newest: header });
-    return;
-  }
-  context.trace("error", "etcd.rolled-back", { revision: header.revision }, reason);
+  if (reason !== undefined || !newest || header.revision > newest.revision) update(context, { newest: header });
+  if (reason !== undefined) recordRollback(context, reason);
+}
+
+function recordRollback(context: StepContext, reason: string): void {
+  const { rollbacks, registration } = context.state.etcd;
+  context.trace("error", "etcd.rolled-back", {}, reason);
   update(context, {
-    newest: header,
     // The other transactions in flight would report the same rollback again.
     sent: {},
     rollbacks: rollbacks + 1,
@@ -80,6 +93,18 @@ function observeHeader(context: StepContext, known: EtcdHeader | undefined, head
     registration: { ...registration, dueAt: context.now.mono },
     registering: undefined,
   });
+}
+
+function updateProblem(context: StepContext): void {
+  const { options, registration, rollback, problem: before } = context.state.etcd;
+  const isDuplicate = options && otherOwner(registration, options) !== undefined;
+  const current = registration.failure?.reason ?? (isDuplicate ? findEtcdObstacle(context.state) : undefined);
+  const problem = (current ?? rollback?.reason)?.slice(0, MAX_PROBLEM_LENGTH);
+  if (problem === before) return;
+  update(context, { problem });
+  const cause = registration.failure?.cause ?? "duplicate-name";
+  if (current !== undefined) context.trace("warn", "etcd.problem", { cause }, `etcd: ${current}`);
+  else if (problem === undefined) context.trace("info", "etcd.recovered", {}, "the problem with etcd has ended");
 }
 
 /** Follows the configuration, and sends the registration request when it is due. */
@@ -91,6 +116,7 @@ export function maintainEtcd(context: StepContext): void {
   if (!options) return;
   const { registration, registering, rollback } = state.etcd;
   if (rollback && now.mono >= rollback.until) update(context, { rollback: undefined });
+  updateProblem(context);
   if (registering !== undefined || now.mono < registration.dueAt) return;
   const request = registrationRequest(registration, state.settings.cluster, options);
   update(context, { registering: sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS) });

@@ -22,6 +22,8 @@ export interface EtcdState {
   readonly rollbacks: number;
   /** The last rollback, while it is displayed. `until` is monotonic. */
   readonly rollback: { readonly reason: string; readonly until: number } | undefined;
+  /** The problem that this node shows and announces to its peers. */
+  readonly problem: string | undefined;
 }
 
 export const INITIAL_ETCD_STATE: EtcdSlice = {
@@ -33,5 +35,6 @@ export const INITIAL_ETCD_STATE: EtcdSlice = {
     sent: {},
     rollbacks: 0,
     rollback: undefined,
+    problem: undefined,
   },
 };

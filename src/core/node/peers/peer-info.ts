@@ -29,6 +29,7 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     ...(timing && { timing }),
     ...(state.hasWrongKeyFile && { hasWrongKeyFile: true }),
     ...(state.leases.gate?.problem ? { gateProblem: state.leases.gate.problem } : {}),
+    ...(state.etcd.problem ? { etcdProblem: state.etcd.problem } : {}),
   };
 }
 
@@ -39,19 +40,23 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
   const aheadMs = received.clock - context.now.wall;
   const isSkewed = Math.abs(aheadMs) >= MAX_CLOCK_SKEW_MS;
   const hasSkewChanged = previous?.skew ? Math.abs(previous.skew.aheadMs - aheadMs) >= MAX_CLOCK_SKEW_MS : isSkewed;
-  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, hasWrongKeyFile, gateProblem } = received;
+  const { version, featureLevel = BASE_FEATURE_LEVEL, tokenMs, hasWrongKeyFile, gateProblem, etcdProblem } = received;
   const sameBuild = previous?.version === version && previous.featureLevel === featureLevel;
   const sameSettings = sameBuild && previous.tokenMs === tokenMs && previous.hasWrongKeyFile === hasWrongKeyFile;
   if (
     sameSettings &&
     previous.gateProblem === gateProblem &&
+    previous.etcdProblem === etcdProblem &&
     isSkewed === (previous.skew !== undefined) &&
     !hasSkewChanged
   )
     return;
   const skew = isSkewed ? { skew: { aheadMs, since: previous?.skew?.since ?? context.now.mono } } : {};
   setPeersState(context, {
-    peerInfo: { ...peerInfo, [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, gateProblem, ...skew } },
+    peerInfo: {
+      ...peerInfo,
+      [from]: { version, featureLevel, tokenMs, hasWrongKeyFile, gateProblem, etcdProblem, ...skew },
+    },
   });
 }
 

@@ -108,6 +108,7 @@ interface PeerRecord {
   readonly tokenMs: Millis | undefined;
   readonly hasWrongKeyFile: boolean | undefined;
   readonly gateProblem: string | undefined;
+  readonly etcdProblem: string | undefined;
   readonly skew?: {
     readonly aheadMs: Millis;
     /** Monotonic time at which the skew was first seen. */
