@@ -49,12 +49,13 @@ export const quorate = $root.quorate = (() => {
         Request.prototype.getFile = null;
         Request.prototype.restoreBackup = null;
         Request.prototype.changeTicket = null;
+        Request.prototype.switchTicket = null;
         Request.prototype.attempt = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(Request.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness", "checkResource", "reload", "rollOutFiles", "unregisterFiles", "getFile", "restoreBackup", "changeTicket"]),
+            get: $util.oneOfGetter($oneOfFields = ["getState", "getHistory", "replaceConfiguration", "edit", "move", "restart", "cleanup", "refresh", "fence", "confirmFenced", "setStatusAttributes", "changeMembership", "cancelWaitForAll", "confirmConfiguration", "getJournal", "queryDevice", "changeSecret", "forceOperation", "fail", "clearFencingHistory", "changeCredentials", "getJoinTokens", "checkReadiness", "checkResource", "reload", "rollOutFiles", "unregisterFiles", "getFile", "restoreBackup", "changeTicket", "switchTicket"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -133,6 +134,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.RestoreBackup.encode(message.restoreBackup, writer.uint32(962).fork(), _depth + 1).ldelim();
             if (message.changeTicket != null && $Object.hasOwnProperty.call(message, "changeTicket"))
                 $root.quorate.ChangeTicket.encode(message.changeTicket, writer.uint32(1082).fork(), _depth + 1).ldelim();
+            if (message.switchTicket != null && $Object.hasOwnProperty.call(message, "switchTicket"))
+                $root.quorate.SwitchTicket.encode(message.switchTicket, writer.uint32(1090).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -376,6 +379,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "changeTicket";
                         continue;
                     }
+                case 136: {
+                        if (wireType !== 2)
+                            break;
+                        message.switchTicket = $root.quorate.SwitchTicket.decode(reader, reader.size(), $undefined, _depth + 1, message.switchTicket);
+                        message.kind = "switchTicket";
+                        continue;
+                    }
                 case 15: {
                         if (wireType !== 2)
                             break;
@@ -501,6 +511,112 @@ export const quorate = $root.quorate = (() => {
         };
 
         return RequestAttempt;
+    })();
+
+    quorate.SwitchTicket = (function() {
+
+        const SwitchTicket = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        SwitchTicket.prototype.ticket = "";
+        SwitchTicket.prototype.site = "";
+        SwitchTicket.prototype.force = false;
+
+        SwitchTicket.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && message.ticket !== "")
+                writer.uint32(10).string(message.ticket);
+            if (message.site != null && $Object.hasOwnProperty.call(message, "site") && message.site !== "")
+                writer.uint32(18).string(message.site);
+            if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
+                writer.uint32(24).bool(message.force);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        SwitchTicket.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.SwitchTicket();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.ticket = value;
+                        else
+                            delete message.ticket;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.site = value;
+                        else
+                            delete message.site;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.force = value;
+                        else
+                            delete message.force;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return SwitchTicket;
     })();
 
     quorate.ChangeTicket = (function() {
@@ -4128,11 +4244,12 @@ export const quorate = $root.quorate = (() => {
         MembershipEdit.prototype.nodeVotes = null;
         MembershipEdit.prototype.quorum = null;
         MembershipEdit.prototype.etcd = null;
+        MembershipEdit.prototype.ticket = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(MembershipEdit.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["addNode", "removeNode", "nodeAddresses", "nodeVotes", "quorum", "etcd"]),
+            get: $util.oneOfGetter($oneOfFields = ["addNode", "removeNode", "nodeAddresses", "nodeVotes", "quorum", "etcd", "ticket"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -4155,6 +4272,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.PropertyEdit.encode(message.quorum, writer.uint32(42).fork(), _depth + 1).ldelim();
             if (message.etcd != null && $Object.hasOwnProperty.call(message, "etcd"))
                 $root.quorate.EtcdEdit.encode(message.etcd, writer.uint32(50).fork(), _depth + 1).ldelim();
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket"))
+                $root.quorate.TicketEdit.encode(message.ticket, writer.uint32(82).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4230,6 +4349,13 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "etcd";
                         continue;
                     }
+                case 10: {
+                        if (wireType !== 2)
+                            break;
+                        message.ticket = $root.quorate.TicketEdit.decode(reader, reader.size(), $undefined, _depth + 1, message.ticket);
+                        message.kind = "ticket";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -4248,6 +4374,106 @@ export const quorate = $root.quorate = (() => {
         };
 
         return MembershipEdit;
+    })();
+
+    quorate.TicketEdit = (function() {
+
+        const TicketEdit = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketEdit.prototype.ticket = "";
+        TicketEdit.prototype.options = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketEdit.prototype, "_options", {
+            get: $util.oneOfGetter($oneOfFields = ["options"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        TicketEdit.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && message.ticket !== "")
+                writer.uint32(10).string(message.ticket);
+            if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                $root.quorate.TicketOptions.encode(message.options, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketEdit.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketEdit();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.ticket = value;
+                        else
+                            delete message.ticket;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.options = $root.quorate.TicketOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.options);
+                        message._options = "options";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketEdit;
     })();
 
     quorate.EtcdEdit = (function() {
@@ -5924,6 +6150,7 @@ export const quorate = $root.quorate = (() => {
         MembershipConfig.prototype.quorum = null;
         MembershipConfig.prototype.standing = null;
         MembershipConfig.prototype.etcd = null;
+        MembershipConfig.prototype.tickets = null;
 
         let $oneOfFields;
 
@@ -5936,6 +6163,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(MembershipConfig.prototype, "_etcd", {
             get: $util.oneOfGetter($oneOfFields = ["etcd"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(MembershipConfig.prototype, "_tickets", {
+            get: $util.oneOfGetter($oneOfFields = ["tickets"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -5955,6 +6188,8 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.QuorumStanding.encode(message.standing, writer.uint32(26).fork(), _depth + 1).ldelim();
             if (message.etcd != null && $Object.hasOwnProperty.call(message, "etcd"))
                 $root.quorate.EtcdOptions.encode(message.etcd, writer.uint32(34).fork(), _depth + 1).ldelim();
+            if (message.tickets != null && $Object.hasOwnProperty.call(message, "tickets"))
+                $root.quorate.AutomaticTickets.encode(message.tickets, writer.uint32(42).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -6016,6 +6251,13 @@ export const quorate = $root.quorate = (() => {
                         message._etcd = "etcd";
                         continue;
                     }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.tickets = $root.quorate.AutomaticTickets.decode(reader, reader.size(), $undefined, _depth + 1, message.tickets);
+                        message._tickets = "tickets";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -6034,6 +6276,280 @@ export const quorate = $root.quorate = (() => {
         };
 
         return MembershipConfig;
+    })();
+
+    quorate.AutomaticTickets = (function() {
+
+        const AutomaticTickets = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        AutomaticTickets.prototype.items = $util.emptyArray;
+
+        AutomaticTickets.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.TicketOptionsEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        AutomaticTickets.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.AutomaticTickets();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.TicketOptionsEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return AutomaticTickets;
+    })();
+
+    quorate.TicketOptionsEntry = (function() {
+
+        const TicketOptionsEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketOptionsEntry.prototype.name = "";
+        TicketOptionsEntry.prototype.value = null;
+
+        TicketOptionsEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                $root.quorate.TicketOptions.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketOptionsEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketOptionsEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = $root.quorate.TicketOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketOptionsEntry;
+    })();
+
+    quorate.TicketOptions = (function() {
+
+        const TicketOptions = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketOptions.prototype.leaseMs = 0;
+        TicketOptions.prototype.preferredSite = null;
+
+        let $oneOfFields;
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketOptions.prototype, "_preferredSite", {
+            get: $util.oneOfGetter($oneOfFields = ["preferredSite"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        TicketOptions.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.leaseMs != null && $Object.hasOwnProperty.call(message, "leaseMs") && !$Object.is(message.leaseMs, 0))
+                writer.uint32(9).double(message.leaseMs);
+            if (message.preferredSite != null && $Object.hasOwnProperty.call(message, "preferredSite"))
+                writer.uint32(18).string(message.preferredSite);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketOptions.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketOptions();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.leaseMs = value;
+                        else
+                            delete message.leaseMs;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.preferredSite = reader.stringVerify();
+                        message._preferredSite = "preferredSite";
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketOptions;
     })();
 
     quorate.EtcdOptions = (function() {
@@ -18864,6 +19380,8 @@ export const quorate = $root.quorate = (() => {
         TicketArbitration.prototype.phase = "";
         TicketArbitration.prototype.until = null;
         TicketArbitration.prototype.problem = null;
+        TicketArbitration.prototype.target = null;
+        TicketArbitration.prototype.waitMs = null;
 
         let $oneOfFields;
 
@@ -18885,6 +19403,18 @@ export const quorate = $root.quorate = (() => {
             set: $util.oneOfSetter($oneOfFields)
         });
 
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketArbitration.prototype, "_target", {
+            get: $util.oneOfGetter($oneOfFields = ["target"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketArbitration.prototype, "_waitMs", {
+            get: $util.oneOfGetter($oneOfFields = ["waitMs"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
         TicketArbitration.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
@@ -18900,6 +19430,10 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(25).double(message.until);
             if (message.problem != null && $Object.hasOwnProperty.call(message, "problem"))
                 writer.uint32(34).string(message.problem);
+            if (message.target != null && $Object.hasOwnProperty.call(message, "target"))
+                writer.uint32(42).string(message.target);
+            if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs"))
+                writer.uint32(49).double(message.waitMs);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -18961,6 +19495,20 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.problem = reader.stringVerify();
                         message._problem = "problem";
+                        continue;
+                    }
+                case 5: {
+                        if (wireType !== 2)
+                            break;
+                        message.target = reader.stringVerify();
+                        message._target = "target";
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 1)
+                            break;
+                        message.waitMs = reader.double();
+                        message._waitMs = "waitMs";
                         continue;
                     }
                 }
@@ -28485,11 +29033,13 @@ export const quorate = $root.quorate = (() => {
         PeerMessage.prototype.fileReport = null;
         PeerMessage.prototype.reload = null;
         PeerMessage.prototype.reloaded = null;
+        PeerMessage.prototype.fetchTicketLeases = null;
+        PeerMessage.prototype.ticketLeases = null;
 
         let $oneOfFields;
 
         $Object.defineProperty(PeerMessage.prototype, "kind", {
-            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData", "runPreflight", "preflightResult", "requestRestart", "grantRestart", "readiness", "checkReadiness", "checkResource", "resourceChecked", "fileReport", "reload", "reloaded"]),
+            get: $util.oneOfGetter($oneOfFields = ["propose", "promise", "refuse", "install", "leave", "report", "fetchRevision", "revision", "fetchStatus", "status", "snapshot", "changeStatus", "writeRevision", "acknowledge", "recovered", "execute", "cancel", "executed", "executeFence", "executedFence", "request", "response", "requestShutdown", "grantShutdown", "notifyRevision", "journal", "journalSpans", "fetchJournal", "fetchedJournal", "journalNotes", "notifyFenced", "watchdogArmed", "handoverData", "runPreflight", "preflightResult", "requestRestart", "grantRestart", "readiness", "checkReadiness", "checkResource", "resourceChecked", "fileReport", "reload", "reloaded", "fetchTicketLeases", "ticketLeases"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -28588,6 +29138,10 @@ export const quorate = $root.quorate = (() => {
                 $root.quorate.Reload.encode(message.reload, writer.uint32(810).fork(), _depth + 1).ldelim();
             if (message.reloaded != null && $Object.hasOwnProperty.call(message, "reloaded"))
                 $root.quorate.Reloaded.encode(message.reloaded, writer.uint32(818).fork(), _depth + 1).ldelim();
+            if (message.fetchTicketLeases != null && $Object.hasOwnProperty.call(message, "fetchTicketLeases"))
+                $root.quorate.FetchTicketLeases.encode(message.fetchTicketLeases, writer.uint32(1122).fork(), _depth + 1).ldelim();
+            if (message.ticketLeases != null && $Object.hasOwnProperty.call(message, "ticketLeases"))
+                $root.quorate.TicketLeases.encode(message.ticketLeases, writer.uint32(1130).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -28929,6 +29483,20 @@ export const quorate = $root.quorate = (() => {
                         message.kind = "reloaded";
                         continue;
                     }
+                case 140: {
+                        if (wireType !== 2)
+                            break;
+                        message.fetchTicketLeases = $root.quorate.FetchTicketLeases.decode(reader, reader.size(), $undefined, _depth + 1, message.fetchTicketLeases);
+                        message.kind = "fetchTicketLeases";
+                        continue;
+                    }
+                case 141: {
+                        if (wireType !== 2)
+                            break;
+                        message.ticketLeases = $root.quorate.TicketLeases.decode(reader, reader.size(), $undefined, _depth + 1, message.ticketLeases);
+                        message.kind = "ticketLeases";
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -28947,6 +29515,469 @@ export const quorate = $root.quorate = (() => {
         };
 
         return PeerMessage;
+    })();
+
+    quorate.FetchTicketLeases = (function() {
+
+        const FetchTicketLeases = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        FetchTicketLeases.prototype.view = null;
+        FetchTicketLeases.prototype.sentAt = 0;
+
+        FetchTicketLeases.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.sentAt != null && $Object.hasOwnProperty.call(message, "sentAt") && !$Object.is(message.sentAt, 0))
+                writer.uint32(17).double(message.sentAt);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        FetchTicketLeases.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.FetchTicketLeases();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.sentAt = value;
+                        else
+                            delete message.sentAt;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return FetchTicketLeases;
+    })();
+
+    quorate.TicketLeases = (function() {
+
+        const TicketLeases = function (properties) {
+            this.leases = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketLeases.prototype.view = null;
+        TicketLeases.prototype.sentAt = 0;
+        TicketLeases.prototype.leases = $util.emptyArray;
+
+        TicketLeases.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view"))
+                $root.quorate.ViewId.encode(message.view, writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.sentAt != null && $Object.hasOwnProperty.call(message, "sentAt") && !$Object.is(message.sentAt, 0))
+                writer.uint32(17).double(message.sentAt);
+            if (message.leases != null && message.leases.length)
+                for (let i = 0; i < message.leases.length; ++i)
+                    $root.quorate.TicketLeaseEntry.encode(message.leases[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketLeases.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketLeases();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        message.view = $root.quorate.ViewId.decode(reader, reader.size(), $undefined, _depth + 1, message.view);
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.sentAt = value;
+                        else
+                            delete message.sentAt;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.leases && message.leases.length))
+                            message.leases = [];
+                        message.leases.push($root.quorate.TicketLeaseEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketLeases;
+    })();
+
+    quorate.TicketLeaseList = (function() {
+
+        const TicketLeaseList = function (properties) {
+            this.items = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketLeaseList.prototype.items = $util.emptyArray;
+
+        TicketLeaseList.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.items != null && message.items.length)
+                for (let i = 0; i < message.items.length; ++i)
+                    $root.quorate.TicketLeaseEntry.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketLeaseList.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketLeaseList();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.items && message.items.length))
+                            message.items = [];
+                        message.items.push($root.quorate.TicketLeaseEntry.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketLeaseList;
+    })();
+
+    quorate.TicketLeaseEntry = (function() {
+
+        const TicketLeaseEntry = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketLeaseEntry.prototype.name = "";
+        TicketLeaseEntry.prototype.value = null;
+
+        TicketLeaseEntry.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                writer.uint32(10).string(message.name);
+            if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                $root.quorate.TicketLease.encode(message.value, writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketLeaseEntry.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketLeaseEntry();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.name = value;
+                        else
+                            delete message.name;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 2)
+                            break;
+                        message.value = $root.quorate.TicketLease.decode(reader, reader.size(), $undefined, _depth + 1, message.value);
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketLeaseEntry;
+    })();
+
+    quorate.TicketLease = (function() {
+
+        const TicketLease = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        TicketLease.prototype.nonce = "";
+        TicketLease.prototype.remainingMs = 0;
+
+        TicketLease.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.nonce != null && $Object.hasOwnProperty.call(message, "nonce") && message.nonce !== "")
+                writer.uint32(10).string(message.nonce);
+            if (message.remainingMs != null && $Object.hasOwnProperty.call(message, "remainingMs") && !$Object.is(message.remainingMs, 0))
+                writer.uint32(17).double(message.remainingMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        TicketLease.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.quorate.TicketLease();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.nonce = value;
+                        else
+                            delete message.nonce;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 1)
+                            break;
+                        if (!$Object.is(value = reader.double(), 0))
+                            message.remainingMs = value;
+                        else
+                            delete message.remainingMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return TicketLease;
     })();
 
     quorate.FileReport = (function() {
@@ -30762,6 +31793,7 @@ export const quorate = $root.quorate = (() => {
         MemberReport.prototype.incomingMigrations = $util.emptyArray;
         MemberReport.prototype.confirmedFencings = $util.emptyArray;
         MemberReport.prototype.revokedGrants = null;
+        MemberReport.prototype.ticketLeases = null;
 
         let $oneOfFields;
 
@@ -30774,6 +31806,12 @@ export const quorate = $root.quorate = (() => {
         // Virtual OneOf for proto3 optional field
         $Object.defineProperty(MemberReport.prototype, "_revokedGrants", {
             get: $util.oneOfGetter($oneOfFields = ["revokedGrants"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(MemberReport.prototype, "_ticketLeases", {
+            get: $util.oneOfGetter($oneOfFields = ["ticketLeases"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -30816,6 +31854,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(162).string(message.confirmedFencings[i]);
             if (message.revokedGrants != null && $Object.hasOwnProperty.call(message, "revokedGrants"))
                 $root.quorate.NameList.encode(message.revokedGrants, writer.uint32(322).fork(), _depth + 1).ldelim();
+            if (message.ticketLeases != null && $Object.hasOwnProperty.call(message, "ticketLeases"))
+                $root.quorate.TicketLeaseList.encode(message.ticketLeases, writer.uint32(330).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -30948,6 +31988,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.revokedGrants = $root.quorate.NameList.decode(reader, reader.size(), $undefined, _depth + 1, message.revokedGrants);
                         message._revokedGrants = "revokedGrants";
+                        continue;
+                    }
+                case 41: {
+                        if (wireType !== 2)
+                            break;
+                        message.ticketLeases = $root.quorate.TicketLeaseList.decode(reader, reader.size(), $undefined, _depth + 1, message.ticketLeases);
+                        message._ticketLeases = "ticketLeases";
                         continue;
                     }
                 }

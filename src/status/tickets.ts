@@ -17,10 +17,11 @@ export function ticketViews({ status: { tickets }, revision }: ClusterState): Ti
 }
 
 /** For example `waiting, 12s left; holder: east`. `now` is in milliseconds since 1970. */
-export function describeArbitration({ phase, until, holder }: TicketArbitration, now: number): string {
+export function describeArbitration({ phase, until, holder, target }: TicketArbitration, now: number): string {
   const left =
     until !== undefined && until > now ? `, ${formatDuration(Math.ceil((until - now) / 1000) * 1000)} left` : "";
-  return `${phase}${left}${holder === undefined ? "" : `; holder: ${holder}`}`;
+  const next = target === undefined || target === holder ? "" : `; next: ${target}`;
+  return `${phase}${left}${holder === undefined ? "" : `; holder: ${holder}`}${next}`;
 }
 
 /** The tickets that are revoked or in standby although a constraint names them. */

@@ -65,6 +65,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "unregister-files":
     case "get-file":
     case "get-join-tokens":
+    case "switch-ticket":
     case "cancel-wait-for-all":
       return "cib";
   }

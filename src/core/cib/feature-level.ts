@@ -59,6 +59,7 @@ const FEATURES: readonly Feature[] = [
     path: ["configuration", "**", "agent", "type"],
     except: /^(?!routed-vip$)/,
   },
+  { level: MULTI_SITE_LEVEL, name: "automatic tickets", path: ["layout", "tickets"] },
   { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layout", "etcd"] },
   { level: MULTI_SITE_LEVEL, name: "etcd", path: ["layoutBefore", "etcd"] },
 ];

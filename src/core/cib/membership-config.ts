@@ -14,6 +14,8 @@ export interface MembershipConfig {
   /** The DC's automatic adjustments. If absent, all nodes vote and the first listed tie-breaker applies. */
   readonly standing?: QuorumStanding;
   readonly etcd?: EtcdOptions;
+  /** The tickets that are granted automatically through etcd, by name. Absent if there are none. */
+  readonly tickets?: Readonly<Record<string, TicketOptions>>;
 }
 
 /** The etcd that serves as the quorum device or arbitrates tickets. The files are paths on every node. */
@@ -46,6 +48,18 @@ export interface QuorumStanding {
   /** The current tie-breaker if auto_tie_breaker has a node list. If absent, the first node of the list. */
   readonly tieBreaker?: NodeName;
 }
+
+export interface TicketOptions {
+  /** How long the site keeps the ticket without reaching etcd. */
+  readonly leaseMs: Millis;
+  /** The cluster that takes the ticket if no site has it. The ticket never moves back by itself. */
+  readonly preferredSite?: string;
+}
+
+export const DEFAULT_TICKET_LEASE_MS: Millis = 10_000;
+/** etcd grants no lease shorter than about 2 seconds, and an election takes as long. */
+export const MIN_TICKET_LEASE_MS: Millis = 3000;
+export const MAX_TICKET_LEASE_MS: Millis = 3_600_000;
 
 export interface MembershipNode {
   /** 1 to 2^31-1, unique. */

@@ -21,15 +21,19 @@ export interface TicketState {
 export interface TicketStatus extends TicketState {
   /** Identifies the latest grant. It is kept after a revocation, so that a join can tell which grant was revoked. */
   readonly grantId?: string;
-  /** Present for an automatic ticket. For display only. */
+  /** Present for an automatic ticket. */
   readonly arbitration?: TicketArbitration;
 }
 
 export interface TicketArbitration {
   /** The name of the cluster that holds the ticket. Absent if there is none or it is unknown. */
   readonly holder?: string;
-  /** What this site is doing, as one lowercase word, such as `holding` or `waiting`. */
+  /** What this site is doing: `idle`, `waiting`, `holding` or `releasing`. */
   readonly phase: string;
+  /** The site that is about to get the ticket, by a switchover or after its wait. */
+  readonly target?: string;
+  /** How long a takeover waits for the previous holder to stop, in milliseconds. */
+  readonly waitMs?: number;
   /** When the phase ends, in milliseconds since 1970 by the DC's clock. */
   readonly until?: number;
   /** Why this site cannot acquire or renew the ticket, and the remedy. */
@@ -44,6 +48,11 @@ export const REVOKED_TICKET: TicketState = { granted: false, standby: false, att
 /** Uses `hasOwn` because the name is user input and could be `constructor`. */
 export function findTicket<T>(tickets: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
   return tickets && Object.hasOwn(tickets, name) ? tickets[name] : undefined;
+}
+
+/** During a switchover the resources stop as in standby, so that `loss-policy=fence` fences no node. */
+export function schedulingState({ arbitration, ...ticket }: TicketStatus): TicketState {
+  return arbitration?.phase === "releasing" ? { ...ticket, standby: true } : ticket;
 }
 
 /** The state as the attributes of `<ticket_state>`. */

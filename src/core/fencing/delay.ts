@@ -11,7 +11,7 @@ import { FENCE_DEVICE_PARAMS } from "../cib/options/registry.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 
-/** Returns the delay in whole milliseconds. `random` is in the range [0, 1). */
+/** Returns the delay in whole milliseconds. `random` is in the range [0, 1]. */
 export function deviceDelay(params: Values, target: NodeName, random: number): Millis {
   const base = baseDelay(readOption(FENCE_DEVICE_PARAMS, params, "pcmk_delay_base"), target);
   const maxDelay = readOption(FENCE_DEVICE_PARAMS, params, "pcmk_delay_max");

@@ -3,6 +3,7 @@
  *
  * Rules: pacemaker-fenced(7), `pcmk_ACTION_action`, `_timeout`, `_retries`, `pcmk_action_limit`, `pcmk_host_argument`.
  */
+
 import type { Configuration, Resource, Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import { readOption } from "../cib/options/option.js";
@@ -11,6 +12,7 @@ import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/opti
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { FenceAgentSpec } from "./agent-call.js";
+import { deviceDelay } from "./delay.js";
 
 export interface FenceDevice {
   readonly id: ResourceId;
@@ -99,6 +101,12 @@ export function actionLimit(device: FenceDevice): number {
 /** True if the device maps `reboot` to its `off` action. The fencer then does not power the node on again. */
 export function rebootsAsOff(device: FenceDevice): boolean {
   return agentAction(device.params, "reboot") === agentAction(device.params, "off");
+}
+
+/** The longest time that one try of the device takes to fence `target`, including its delay. */
+export function longestFencingMs(device: FenceDevice, configuration: Configuration, target: NodeName): Millis {
+  const timeoutOf = (action: DeviceAction) => actionTimeout(device.params, action) ?? stonithTimeout(configuration);
+  return deviceDelay(device.params, target, 1) + Math.max(timeoutOf("reboot"), timeoutOf("off"));
 }
 
 /** The `stonith-timeout` cluster property: the default timeout of a fencing action. */

@@ -49,6 +49,7 @@ import { handleDcRequest, handleQueuedRequests } from "./requests/dispatch.js";
 import { relayResponse } from "./requests/forwarding.js";
 import { handleRestartGranted, handleRestartRequest } from "./restart.js";
 import { completeShutdown, exitIfOutdated, prepareShutdown, shutDownAfterFencing } from "./shutdown.js";
+import { answerLeaseQuery, mergeLeases } from "./tickets/leases.js";
 import { driveMembership } from "./view-changes.js";
 
 export function handleMessage(context: StepContext, from: NodeName, incarnation: number, message: PeerMessage): void {
@@ -130,6 +131,12 @@ function handleViewMessage(context: StepContext, from: NodeName, message: ViewMe
       return;
     case "reload":
       if (from === message.view.node) queueReload(context, message.resource, { view: message.view, id: message.id });
+      return;
+    case "fetch-ticket-leases":
+      answerLeaseQuery(context, from, message);
+      return;
+    case "ticket-leases":
+      mergeLeases(context, message.leases, message.sentAt);
       return;
     case "grant-shutdown":
       if (from === message.view.node && context.state.stopping) completeShutdown(context);

@@ -41,6 +41,7 @@ import { replicationDeadline } from "./replication/broadcast.js";
 import { historySyncDeadline } from "./replication/history-sync.js";
 import { handleInput } from "./routing.js";
 import { hasVisibleChange } from "./snapshot.js";
+import { ticketsDeadline } from "./tickets/dc.js";
 import { driveMembership, updateExclusions } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
@@ -133,6 +134,7 @@ function computeDeadline(state: NodeState, steppedAt: number): number {
   return Math.min(
     membershipDeadline(state.membership),
     etcdDeadline(state),
+    ticketsDeadline(state),
     witnessDeadline(state, steppedAt),
     executionDeadline(state.execution),
     leaseDeadline(state, steppedAt),

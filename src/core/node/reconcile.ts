@@ -20,6 +20,7 @@ import { releaseCommittedMembers } from "./quorum/uncommitted-members.js";
 import { driveWitnessClient } from "./quorum/witness-client.js";
 import { restoreVotes } from "./replication/state-recovery.js";
 import { advanceRestart, grantNextRestart } from "./restart.js";
+import { maintainTickets } from "./tickets/dc.js";
 import { driveMembership } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
@@ -61,6 +62,7 @@ export function reconcile(context: StepContext): void {
       updateGate(context);
       advanceRollout(context);
     }
+    maintainTickets(context);
     if (context.state.dc) advanceTransition(context);
     if (context.state.dc?.phase === "ready") grantNextRestart(context);
     advanceRestart(context);

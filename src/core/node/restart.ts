@@ -32,6 +32,7 @@ import { grantedWitnessVotes } from "./quorum/witness-client.js";
 import { changeStatus } from "./replication/broadcast.js";
 import { beginShutdown } from "./shutdown.js";
 import type { RestartRequest } from "./shutdown-state.js";
+import { prepareTicketsForRestart } from "./tickets/requests.js";
 import { driveMembership, leaveView } from "./view-changes.js";
 import { setShutdownDcState, setShutdownState } from "./writer.js";
 
@@ -147,7 +148,7 @@ export function handleRestartRequest(context: StepContext, node: NodeName, timeo
 export function grantNextRestart(context: StepContext): void {
   const { restartRequests } = context.dc;
   const request = restartRequests.find((each) => isQuiet(context, each) && !mustWaitForNodes(context, each));
-  if (!request) return;
+  if (!request || !prepareTicketsForRestart(context, request.timeoutMs)) return;
   setShutdownDcState(context, { restartRequests: restartRequests.filter((each) => each !== request) });
   const { node, timeoutMs } = request;
   const status = context.state.status.nodes[node];

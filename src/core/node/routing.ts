@@ -61,6 +61,7 @@ import { handleMoveChecked } from "./requests/resources.js";
 import { beginRestart } from "./restart.js";
 import { beginShutdown, exitIfOutdated, grantNextShutdown } from "./shutdown.js";
 import { clusterState } from "./snapshot.js";
+import { handleTicketResult } from "./tickets/dc.js";
 import { driveMembership, updateExclusions } from "./view-changes.js";
 
 export function handleInput(context: StepContext, input: NodeInput): void {
@@ -125,6 +126,7 @@ export function handleInput(context: StepContext, input: NodeInput): void {
     case "etcd-finished":
       observeEtcdResult(context, input.correlationId, input.result);
       handleEtcdDeviceResult(context, input.correlationId, input.result);
+      handleTicketResult(context, input.correlationId, input.result);
       return;
     case "process-exited":
       context.trace(

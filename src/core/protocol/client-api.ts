@@ -66,6 +66,7 @@ export const REQUEST_CLASSES: Readonly<
   move: "status",
   "set-status-attributes": "status",
   "change-ticket": "status",
+  "switch-ticket": "idempotent",
   cleanup: "idempotent",
   refresh: "idempotent",
   "clear-fencing-history": "idempotent",
@@ -192,6 +193,11 @@ export type RequestBody =
       /** Dampening: delays the change and batches it with other nodes' changes of the same attributes. */
       readonly delayMs?: Millis;
     }
+  /**
+   * Starts to move an automatic ticket to `site`. With `force`, which must be sent to that site, the administrator
+   * confirms that a lost holder is down.
+   */
+  | { readonly kind: "switch-ticket"; readonly ticket: string; readonly site: string; readonly force: boolean }
   /** Changes a ticket by hand. The response has a warning, or an empty message. */
   | ({ readonly kind: "change-ticket" } & TicketChange)
   /** Applies all edits atomically. `force` also permits edits that would be refused as unsafe. */

@@ -150,6 +150,14 @@ export type PeerMessage =
       readonly request: Request;
     }
   | { readonly kind: "response"; readonly view: ViewId; readonly id: number; readonly response: Response }
+  /** A member asks the DC for the leases of automatic tickets. The answer repeats `sentAt`, the member's monotonic time. */
+  | { readonly kind: "fetch-ticket-leases"; readonly view: ViewId; readonly sentAt: number }
+  | {
+      readonly kind: "ticket-leases";
+      readonly view: ViewId;
+      readonly sentAt: number;
+      readonly leases: RemainingTicketLeases;
+    }
   | { readonly kind: "request-shutdown"; readonly view: ViewId }
   | { readonly kind: "grant-shutdown"; readonly view: ViewId }
   /** Announces a restart of the sender's daemon, for which the peers should wait up to `timeoutMs` (node/restart.ts). */
@@ -181,7 +189,11 @@ export interface MemberReport {
   readonly statusNumber: number;
   /** The ticket grants that this node knows to be revoked (cib/tickets.ts). */
   readonly revokedGrants?: readonly string[];
+  readonly ticketLeases?: RemainingTicketLeases;
 }
+
+/** By ticket name (node/tickets/leases.ts). `remainingMs` is negative if the lease has ended. */
+export type RemainingTicketLeases = Readonly<Record<string, { readonly nonce: string; readonly remainingMs: number }>>;
 
 export interface LastSeen {
   readonly node: NodeName;

@@ -14,8 +14,11 @@ import type {
   QuorumOptions,
   TieBreaker,
 } from "../cib/membership-config.js";
+import { MAX_TICKET_LEASE_MS, MIN_TICKET_LEASE_MS, type TicketOptions } from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
+import { ticketNameError } from "../cib/validation/tickets.js";
 import { validateEtcdOptions } from "../etcd/validation.js";
+import { formatDuration } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { RefusalCode } from "../model/refusal.js";
@@ -57,6 +60,8 @@ function applyEdit(config: MembershipConfig, edit: MembershipEdit): MembershipEd
       return changeNode(config, edit.node, { votes: edit.votes });
     case "quorum":
       return changeOptions(config, edit);
+    case "ticket":
+      return changeTicket(config, edit.ticket, edit.options);
     case "etcd":
       return changeEtcd(config, edit.options);
     default:
@@ -189,6 +194,25 @@ function changeEtcd({ etcd, ...config }: MembershipConfig, options: EtcdOptions 
   return editSucceeded({ ...config, etcd: { ...options, clusterId: etcd?.clusterId ?? options.clusterId } });
 }
 
+function changeTicket(
+  { tickets = {}, ...config }: MembershipConfig,
+  ticket: string,
+  options: TicketOptions | undefined,
+): MembershipEditResult {
+  if (!options) {
+    if (!Object.hasOwn(tickets, ticket)) return editRefused("no-such-object", `${ticket} is not an automatic ticket`);
+    const { [ticket]: _removed, ...others } = tickets;
+    return editSucceeded(Object.keys(others).length > 0 ? { ...config, tickets: others } : config);
+  }
+  const nameError = ticketNameError(ticket);
+  if (nameError !== undefined) return editRefused("invalid", nameError);
+  if (!(options.leaseMs >= MIN_TICKET_LEASE_MS && options.leaseMs <= MAX_TICKET_LEASE_MS)) {
+    const range = `${formatDuration(MIN_TICKET_LEASE_MS)} to ${formatDuration(MAX_TICKET_LEASE_MS)}`;
+    return editRefused("invalid", `the lease of ticket ${ticket} must be from ${range}`);
+  }
+  return editSucceeded({ ...config, tickets: { ...tickets, [ticket]: options } });
+}
+
 /** Restores the votes that last_man_standing removed. */
 function restoreAllVoters({ standing, ...config }: MembershipConfig): MembershipConfig {
   return standing?.tieBreaker === undefined ? config : { ...config, standing: { tieBreaker: standing.tieBreaker } };
@@ -224,6 +248,8 @@ export type MembershipEdit =
   | { readonly kind: "remove-node"; readonly node: NodeName }
   | { readonly kind: "node-addresses"; readonly node: NodeName; readonly addresses: readonly string[] }
   | { readonly kind: "node-votes"; readonly node: NodeName; readonly votes: number }
+  /** Makes a ticket automatic, or replaces its options. Without `options`, revokes it and makes it manual. */
+  | { readonly kind: "ticket"; readonly ticket: string; readonly options?: TicketOptions }
   /** Replaces the etcd options, but keeps an existing `clusterId`. Without `options`, stops using etcd. */
   | { readonly kind: "etcd"; readonly options?: EtcdOptions }
   /** Sets options by name (cib/options/quorum-options.ts). The options in `remove` return to their defaults. */

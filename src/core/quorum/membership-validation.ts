@@ -30,7 +30,16 @@ export const MAX_NODE_VOTES = 1000;
 export const MAX_LINKS = 8;
 
 export function validateMembership(config: MembershipConfig): readonly MembershipProblem[] {
-  return [...checkNodes(config), ...checkQuorumOptions(config)];
+  return [...checkNodes(config), ...checkQuorumOptions(config), ...checkTickets(config)];
+}
+
+function checkTickets({ tickets = {}, etcd }: MembershipConfig): readonly MembershipProblem[] {
+  const remedy = "configure it with `crm cluster etcd set`, and keep it until `crm site ticket remove`";
+  const unserved = etcd ? [] : sortedKeys(tickets);
+  return unserved.map((ticket) => ({
+    about: { kind: "nodes" },
+    message: `the automatic ticket ${ticket} needs etcd: ${remedy}`,
+  }));
 }
 
 // --- options --------------------------------------------------------------------------------------------------------

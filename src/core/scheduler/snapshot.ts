@@ -11,9 +11,11 @@ import {
   type OperationRecord,
   operationKey,
 } from "../cib/status.js";
+import { schedulingState } from "../cib/tickets.js";
 import { parseBoolean } from "../model/boolean.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
+import { mapValues } from "../model/records.js";
 import {
   ExecutionStatus,
   type LeaseExpiry,
@@ -74,7 +76,7 @@ export function snapshotToInput({
       const state = toNodeState(name, String(nodeIds[name] ?? name), node);
       return [{ ...state, histories: withShutdownLocks(state.histories, node, configuration) }];
     }),
-    tickets: status.tickets ?? {},
+    tickets: mapValues(status.tickets ?? {}, schedulingState),
     oneShotRequests: status.oneShotRequests,
     quorate,
     ...(dc === undefined ? {} : { dc }),

@@ -3,11 +3,13 @@
  * against the cluster.
  */
 
+import { DEFAULT_TICKET_LEASE_MS } from "../../core/cib/membership-config.js";
 import { SECRET_CHANGES } from "../../core/cib/secret-values.js";
 import type { TicketChange } from "../../core/cib/tickets.js";
 import type { Request } from "../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import { rolloutRequest } from "../checks/managed-files.js";
+import { requireDuration } from "./scenario.js";
 
 export function commandRequest(words: readonly string[]): Request {
   const [level = "", command = "", first = "", second] = words;
@@ -68,7 +70,14 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     change: { kind: "rotate-key", excludeOffline: option === "--exclude-offline" },
     comment: "rotate the cluster key",
   }),
-  "site ticket": changeTicket,
+  "site ticket": (action, ticket = "", [, , ...options]) =>
+    action === "add" || action === "remove" ? configureTicket(action, ticket, options) : changeTicket(action, ticket),
+  "site switchover": (ticket, site = "", [, , force]) => ({
+    kind: "switch-ticket",
+    ticket,
+    site,
+    force: force === "-F",
+  }),
   "cluster health": () => ({ kind: "check-readiness" }),
   "cluster cancel-wait": () => ({ kind: "cancel-wait-for-all" }),
   "configure property": (_first, _second, rest) => ({
@@ -94,6 +103,17 @@ function changeTicket(action: string, ticket = ""): Request {
   const change = TICKET_CHANGES[action];
   if (!change) throw new RangeError(`the ticket command must be one of: ${Object.keys(TICKET_CHANGES).join(", ")}`);
   return { kind: "change-ticket", ticket, set: {}, remove: [], ...change };
+}
+
+/** The options are `lease=10s` and `preferred=SITE`. */
+function configureTicket(action: "add" | "remove", ticket: string, words: readonly string[]): Request {
+  const { lease, preferred } = Object.fromEntries(words.map(parseAssignment));
+  const leaseMs = lease === undefined ? DEFAULT_TICKET_LEASE_MS : requireDuration(lease);
+  const options = { leaseMs, ...(preferred !== undefined && { preferredSite: preferred }) };
+  return changeMembership(
+    [{ kind: "ticket", ticket, ...(action === "add" && { options }) }],
+    `${action} ticket ${ticket}`,
+  );
 }
 
 function nodeAttribute(node: string, set: Readonly<Record<string, string>>): Request {

@@ -25,7 +25,7 @@ import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
 import { fileUpdate, managedFile, managedFiles } from "./managed-files.js";
-import { etcdOptions } from "./membership-config.js";
+import { etcdOptions, ticketOptions } from "./membership-config.js";
 import { operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import { fencingAction } from "./status.js";
@@ -49,6 +49,7 @@ const membershipEdit = union<MembershipEdit>({
   "node-addresses": { node: text, addresses: list(text) },
   "node-votes": { node: text, votes: number },
   quorum: { set: stringMap, remove: list(text) },
+  ticket: { ticket: text, options: optional(ticketOptions) },
   etcd: { options: optional(etcdOptions) },
 });
 
@@ -83,6 +84,7 @@ const requestBody = union<RequestBody>({
   "confirm-fenced": { node: text },
   "set-status-attributes": { node: text, set: stringMap, remove: list(text), delayMs: optional(number) },
   "change-membership": { edits: list(membershipEdit), force: flag, comment: text },
+  "switch-ticket": { ticket: text, site: text, force: flag },
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
   "check-readiness": {},

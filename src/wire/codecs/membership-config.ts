@@ -6,10 +6,23 @@ import type {
   MembershipNode,
   QuorumOptions,
   QuorumStanding,
+  TicketOptions,
   TieBreaker,
   WitnessOptions,
 } from "../../core/cib/membership-config.js";
-import { count, dictionary, enumeration, flag, list, number, optional, record, text, union } from "../codec.js";
+import {
+  count,
+  dictionary,
+  enumeration,
+  flag,
+  list,
+  number,
+  optional,
+  optionalItems,
+  record,
+  text,
+  union,
+} from "../codec.js";
 import { nameList } from "./common.js";
 
 export const tieBreaker = union<TieBreaker>({ lowest: {}, highest: {}, nodes: { nodes: list(text) } });
@@ -33,6 +46,8 @@ export const etcdOptions = record<EtcdOptions>({
   replacesOwner: optional(text),
 });
 
+export const ticketOptions = record<TicketOptions>({ leaseMs: number, preferredSite: optional(text) });
+
 const quorumOptions = record<QuorumOptions>({
   expectedVotes: optional(count),
   twoNode: flag,
@@ -48,4 +63,5 @@ export const membershipConfig = record<MembershipConfig>({
   quorum: quorumOptions,
   standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
   etcd: optional(etcdOptions),
+  tickets: optionalItems(dictionary(ticketOptions)),
 });

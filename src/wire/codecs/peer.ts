@@ -7,18 +7,26 @@ import type { StatusChange } from "../../core/cib/status-changes.js";
 import type { EtcdTest } from "../../core/etcd/connection-test.js";
 import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
 import type { ViewId } from "../../core/model/view-id.js";
-import type { LastSeen, MemberReport, PeerExitReport, PeerMessage } from "../../core/protocol/peer-messages.js";
+import type {
+  LastSeen,
+  MemberReport,
+  PeerExitReport,
+  PeerMessage,
+  RemainingTicketLeases,
+} from "../../core/protocol/peer-messages.js";
 import type { Preflight, PreflightLink, PreflightPeer } from "../../core/protocol/preflight.js";
 import {
   type Codec,
   count,
   DecodeError,
+  dictionary,
   enumeration,
   flag,
   list,
   name,
   number,
   optional,
+  optionalItems,
   record,
   text,
   union,
@@ -40,6 +48,8 @@ import {
   ticketStatus,
 } from "./status.js";
 
+const ticketLeases = dictionary(record<RemainingTicketLeases[string]>({ nonce: text, remainingMs: number }));
+
 const memberReport = record<MemberReport>({
   revision: revisionVersion,
   versions: list(revisionVersion),
@@ -53,6 +63,7 @@ const memberReport = record<MemberReport>({
   confirmedFencings: list(text),
   statusView: optional(viewId),
   revokedGrants: optional(nameList),
+  ticketLeases: optionalItems(ticketLeases),
   statusNumber: count,
 });
 
@@ -131,6 +142,8 @@ const sentMessage = union<SentMessage>({
   "journal-notes": { view: viewId, notes: list(journalNote) },
   request: { view: viewId, id: count, author: text, request },
   response: { view: viewId, id: count, response },
+  "fetch-ticket-leases": { view: viewId, sentAt: number },
+  "ticket-leases": { view: viewId, sentAt: number, leases: ticketLeases },
   "request-shutdown": { view: viewId },
   "grant-shutdown": { view: viewId },
   "request-restart": { view: viewId, timeoutMs: number },

@@ -109,6 +109,8 @@ export const ticketStatus = record<TicketStatus>({
     record<TicketArbitration>({
       holder: optional(text),
       phase: text,
+      target: optional(text),
+      waitMs: optional(number),
       until: optional(number),
       problem: optional(text),
     }),

@@ -233,6 +233,8 @@ const tieBreaker = oneOf<TieBreaker>({
   nodes: fc.record({ nodes: fc.array(text, few) }),
 });
 
+const ticketOptions = withOptional({ leaseMs: number }, { preferredSite: text });
+
 const etcdOptions = withOptional(
   { endpoints: fc.array(text, few), prefix: text, clusterId: text },
   { caFile: text, certFile: text, keyFile: text, user: text, passwordFile: text, replacesOwner: text },
@@ -260,7 +262,11 @@ const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
       },
     ),
   },
-  { etcd: etcdOptions, standing: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }) },
+  {
+    etcd: etcdOptions,
+    tickets: dictionary(ticketOptions),
+    standing: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }),
+  },
 );
 
 const texts = fc.array(text, few);
@@ -377,7 +383,10 @@ const ticketStatus = withOptional(
   {
     lastGranted: number,
     grantId: text,
-    arbitration: withOptional({ phase: text }, { holder: text, until: number, problem: text }),
+    arbitration: withOptional(
+      { phase: text },
+      { holder: text, target: text, waitMs: number, until: number, problem: text },
+    ),
   },
 );
 
@@ -412,6 +421,7 @@ const membershipEdit = oneOf<MembershipEdit>({
   "node-addresses": fc.record({ node: text, addresses: fc.array(text, few) }),
   "node-votes": fc.record({ node: text, votes: number }),
   quorum: fc.record(changes),
+  ticket: withOptional({ ticket: text }, { options: ticketOptions }),
   etcd: withOptional({}, { options: etcdOptions }),
 });
 
@@ -454,6 +464,7 @@ const requestBody = oneOf<Request>({
   "check-readiness": fc.record({}),
   "check-resource": fc.record({ node: text, operation: operationSpec }),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
+  "switch-ticket": fc.record({ ticket: text, site: text, force: fc.boolean() }),
   "cancel-wait-for-all": fc.record({}),
   "query-device": withOptional({ device: text, query: fc.constantFrom("monitor", "list", "status") }, { node: text }),
   "force-operation": withOptional({ resource: text, operation: text }, { timeoutMs: number, level: text }),
@@ -741,6 +752,12 @@ export const peerMessage = oneOf<SentMessage>({
   "journal-notes": fc.record({ view: viewId, notes: fc.array(journalNote, few) }),
   request: fc.record({ view: viewId, id: count, author: text, request }),
   response: fc.record({ view: viewId, id: count, response }),
+  "fetch-ticket-leases": fc.record({ view: viewId, sentAt: number }),
+  "ticket-leases": fc.record({
+    view: viewId,
+    sentAt: number,
+    leases: dictionary(fc.record({ nonce: text, remainingMs: number })),
+  }),
   "request-shutdown": fc.record({ view: viewId }),
   "grant-shutdown": fc.record({ view: viewId }),
   "request-restart": fc.record({ view: viewId, timeoutMs: number }),

@@ -67,7 +67,7 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
   ra: { ...withoutAliases("classes list providers validate"), info: ["meta"] },
   maintenance: withoutAliases("on off action"),
   fence: withoutAliases("test show"),
-  site: withoutAliases("ticket"),
+  site: withoutAliases("ticket switchover"),
   script: withoutAliases("list show verify run"),
   template: withoutAliases("new load edit delete list apply show"),
   assist: withoutAliases("template weak-bond"),

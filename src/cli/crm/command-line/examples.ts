@@ -35,7 +35,12 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "crm configure location l-ban cl-api -inf: lb3",
     "crm configure location reachable g-web rule -inf: not_defined pingd or pingd lt 1",
   ],
-  "site ticket": ["crm site ticket grant web", "crm site ticket standby web"],
+  "site ticket": [
+    "crm site ticket grant web",
+    "crm site ticket standby web",
+    "crm site ticket add web --preferred east",
+  ],
+  "site switchover": ["crm site switchover web west"],
   "configure rsc_ticket": ["crm configure rsc_ticket web-at-site web: g-web loss-policy=stop"],
   "configure colocation": ["crm configure colocation c-web inf: g-web cl-api"],
   "configure order": ["crm configure order o-web Mandatory: cl-api g-web"],

@@ -74,6 +74,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { recordRevisionWrite, setCommittedRevision } from "../replication/revision-store.js";
 import { updateNodeList } from "../replication/status-replica.js";
+import { checkNewTickets } from "../tickets/requests.js";
 import {
   activateRevision,
   commitRevision,
@@ -119,6 +120,7 @@ export function changeMembership(
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
     validateRevision(context, removed.reduce(withoutNode, configuration), target) ??
+    checkNewTickets(context, target) ??
     findAddressObstacle(context, target, request.force);
   if (obstacle) return obstacle;
   assumeDown(context, removed);

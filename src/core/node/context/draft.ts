@@ -67,6 +67,7 @@ function copyNodeState(state: NodeState): Mutable<NodeState> {
     reserveRetryAt: state.reserveRetryAt,
     writes: state.writes,
     etcd: state.etcd,
+    tickets: state.tickets,
     witness: state.witness,
     etcdDevice: state.etcdDevice,
     journal: state.journal,

@@ -54,6 +54,7 @@ import {
   type ShutdownDcSlice,
   type ShutdownSlice,
 } from "../shutdown-state.js";
+import { INITIAL_TICKETS_STATE, type TicketsSlice } from "../tickets/state.js";
 
 export interface NodeState
   extends ContextSlice,
@@ -65,6 +66,7 @@ export interface NodeState
     QuorumSlice,
     ExecutorSlice,
     FencerSlice,
+    TicketsSlice,
     ReadinessSlice,
     ConfigSlice,
     FilesSlice,
@@ -141,6 +143,7 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     ...INITIAL_QUORUM_STATE,
     ...INITIAL_EXECUTOR_STATE,
     ...initialFencerState(settings),
+    ...INITIAL_TICKETS_STATE,
     ...INITIAL_READINESS_STATE,
     ...initialConfigState(settings),
     ...INITIAL_FILES_STATE,

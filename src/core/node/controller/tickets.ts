@@ -1,7 +1,7 @@
 /** Changes the state of tickets on the DC. */
 
 import type { StatusChange } from "../../cib/status-changes.js";
-import { findTicket, REVOKED_TICKET, type TicketStatus } from "../../cib/tickets.js";
+import { findTicket, REVOKED_TICKET, schedulingState, type TicketStatus } from "../../cib/tickets.js";
 import { cause } from "../../model/trace.js";
 import { viewKey } from "../../model/view-id.js";
 import type { StepContext } from "../context/step-context.js";
@@ -24,7 +24,11 @@ export function setTicket(
   const status = ticket && { ...ticket, ...grantFields(context, before, ticket) };
   changeStatus(context, [{ kind: "ticket", name, ...(status && { status }) }, ...extraChanges], continuation);
   const { granted, standby } = status ?? REVOKED_TICKET;
-  if (granted === before.granted && standby === before.standby) return;
+  if (granted === before.granted && standby === before.standby) {
+    if (schedulingState(status ?? REVOKED_TICKET).standby !== schedulingState(before).standby)
+      abortTransition(context, cause("switchover", [name], `the switchover of ticket ${name} began or ended`));
+    return;
+  }
   const state = `${granted ? "granted" : "revoked"}${standby ? " (standby)" : ""}`;
   const message = `ticket ${name} is ${state}`;
   context.trace("info", "ticket.changed", { ticket: name, granted, standby }, message);

@@ -15,6 +15,7 @@ import { peerExitReports } from "../fencer/restart-grace.js";
 import { watchdogReport } from "../fencer/watchdog.js";
 import { versionsOnDisk } from "../replication/revision-store.js";
 import { setOwnStatus } from "../replication/status-replica.js";
+import { remainingTicketLeases } from "../tickets/leases.js";
 
 export function reportToDc(context: StepContext, view: View): void {
   const nodeStatus = ownStatus(context, view);
@@ -32,6 +33,7 @@ export function reportToDc(context: StepContext, view: View): void {
     incomingMigrations: incomingMigrations(context.self, context.state.status.nodes),
     ...(context.state.statusView ? { statusView: context.state.statusView } : {}),
     ...(context.state.status.tickets && { revokedGrants: revokedGrants(context.state.status.tickets) }),
+    ...(context.state.membershipConfig.tickets && { ticketLeases: remainingTicketLeases(context) }),
     statusNumber: context.state.statusSequence,
   };
   context.send([view.id.node], { kind: "report", view: view.id, report });

@@ -16,6 +16,7 @@ import type { StepContext } from "../context/step-context.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
+import { prepareTicketsFor } from "../tickets/requests.js";
 import { requestClient } from "./common.js";
 import { newLeaseError } from "./new-leases.js";
 
@@ -115,6 +116,8 @@ function writeConfiguration(
   };
   const featureObstacle = findFeatureObstacle(context, draft);
   if (featureObstacle) return { code: "invalid", message: featureObstacle };
+  const ticketRefusal = prepareTicketsFor(context, configuration);
+  if (ticketRefusal) return ticketRefusal;
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
   return undefined;
 }

@@ -18,6 +18,7 @@ import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
 import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
+import { switchTicket } from "../tickets/requests.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { refuse, requestClient, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
@@ -135,6 +136,8 @@ function executeRequest(
       return changeMembership(context, queued, request);
     case "change-credentials":
       return changeCredentials(context, queued, request);
+    case "switch-ticket":
+      return switchTicket(context, client, request);
     case "cancel-wait-for-all":
       return cancelWaitForAll(context, client);
     default:

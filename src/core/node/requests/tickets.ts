@@ -31,7 +31,7 @@ export function changeTicket(
   const { tickets } = context.state.status;
   const { ticket: name } = request;
   const before = findTicket(tickets, name);
-  const error = ticketChangeError(tickets, request) ?? automaticTicketError(before, request) ?? upgradeError(context);
+  const error = ticketChangeError(tickets, request) ?? automaticTicketError(context, request) ?? upgradeError(context);
   if (error) return { code: "invalid", message: error };
   const changed = applyTicketChange(before, request);
   const after = changed && { ...changed, ...(before?.arbitration && { arbitration: before.arbitration }) };
@@ -55,8 +55,8 @@ function isRevocationOnly(before: TicketStatus | undefined, change: TicketChange
   return changesGrant(change) && deepEqual(applyTicketChange(before, change), revoked);
 }
 
-function automaticTicketError(before: TicketStatus | undefined, change: TicketChange): string | undefined {
-  if (!before?.arbitration || !changesGrant(change)) return undefined;
+function automaticTicketError({ state }: StepContext, change: TicketChange): string | undefined {
+  if (!findTicket(state.membershipConfig.tickets, change.ticket) || !changesGrant(change)) return undefined;
   const { ticket } = change;
   const advice = `move it with \`crm site switchover ${ticket} SITE\`, or stop its resources with \`crm site ticket standby ${ticket}\``;
   return `ticket ${ticket} is granted and revoked automatically: ${advice}`;

@@ -42,7 +42,8 @@ export function compileTickets(context: CompileContext): TicketRestrictions {
   return restrictions;
 }
 
-function dependentsOf(context: CompileContext, { id, resource, role, sets }: TicketConstraint) {
+/** The instances that a constraint ties to its ticket. With `promotedOnly`, they need it only for that role. */
+export function dependentsOf(context: CompileContext, { id, resource, role, sets }: TicketConstraint) {
   return expandSets(context, resource === undefined ? (sets ?? []) : [{ id, members: [resource], role }]).flatMap(
     (set) =>
       set.members.map((member) => ({

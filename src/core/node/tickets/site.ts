@@ -1,0 +1,98 @@
+/** Describes this site to the arbitration of a ticket. DC only. */
+import type { Configuration } from "../../cib/configuration.js";
+import type { TicketOptions } from "../../cib/membership-config.js";
+import { clusterProperty } from "../../cib/options/registry.js";
+import { findTicket } from "../../cib/tickets.js";
+import type { Millis } from "../../model/duration.js";
+import { viewKey } from "../../model/view-id.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import { snapshotToInput } from "../../scheduler/snapshot.js";
+import { type DependentsReport, examineDependents } from "../../tickets/dependents.js";
+import type { Guarantee } from "../../tickets/records.js";
+import type { Dependents, Site } from "../../tickets/state.js";
+import { waitingTimeMs } from "../../tickets/timing.js";
+import type { StepContext } from "../context/step-context.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import type { Examination } from "./state.js";
+import { setTicketsState } from "./writer.js";
+
+const SCHEDULER_FAILS: DependentsReport = {
+  stopMs: 0,
+  misconfiguration: undefined,
+  suspension: "the scheduler fails",
+  activity: "unknown",
+};
+
+/** Examines the dependents of a ticket under `configuration`, or under the current one. Costs a scheduler view. */
+export function examine(context: StepContext, ticket: string, configuration?: Configuration): DependentsReport {
+  const { timing, status, fileTokenMs } = context.state;
+  const snapshot = { ...currentSchedulerInput(context), ...(configuration && { configuration }) };
+  const view = tryView(snapshot);
+  if (!view) return SCHEDULER_FAILS;
+  return examineDependents({ ...view, input: snapshotToInput(snapshot) }, ticket, {
+    tokenMs: Math.max(timing.maxMs, clusterProperty(snapshot.configuration, "timing") ?? fileTokenMs),
+    watchdogMs: Math.max(0, ...Object.values(status.nodes).map(({ watchdogMs = 0 }) => watchdogMs)),
+  });
+}
+
+/** `restartMs` is the time for which a daemon that is about to restart could not stop anything. */
+export function guaranteeFor(
+  { state }: StepContext,
+  { stopMs, misconfiguration, suspension }: DependentsReport,
+  { leaseMs }: TicketOptions,
+  restartMs: Millis = 0,
+): Guarantee {
+  const restarts = Object.values(state.status.nodes).map(({ restartTimeoutMs = 0 }) => restartTimeoutMs);
+  const schedulerFailure = state.status.schedulerError === undefined ? undefined : SCHEDULER_FAILS.suspension;
+  const blocked = misconfiguration ?? suspension ?? schedulerFailure;
+  const waitMs = waitingTimeMs(leaseMs, stopMs + Math.max(restartMs, ...restarts));
+  return { waitMs, ...(blocked !== undefined && { blocked }) };
+}
+
+/** Rules can depend on the time, so even an idle cluster is examined again after this long. */
+const EXAMINATION_LIFETIME_MS: Millis = 60_000;
+
+/** The current examination, which is repeated only if its inputs have changed. */
+export function currentExamination(context: StepContext, ticket: string): DependentsReport {
+  const { state, dc, now } = context;
+  const inputs = [dc.revision, state.status.nodes, state.status.leases, state.timing];
+  const known = findTicket(state.tickets.examinations, ticket);
+  const isValid = known && now.mono < known.until && inputs.every((input, index) => input === known.inputs[index]);
+  if (isValid) return known.report;
+  const examination: Examination = {
+    report: examine(context, ticket),
+    inputs,
+    until: now.mono + EXAMINATION_LIFETIME_MS,
+  };
+  setTicketsState(context, { examinations: { ...state.tickets.examinations, [ticket]: examination } });
+  return examination.report;
+}
+
+/** The site as of its last examination, which is recent enough for display, but not for a decision. */
+export function lastKnownSite(context: StepContext, ticket: string, options: TicketOptions): Site {
+  const report = findTicket(context.state.tickets.examinations, ticket)?.report ?? currentExamination(context, ticket);
+  return describeSite(context, ticket, options, report);
+}
+
+export function currentSite(context: StepContext, ticket: string, options: TicketOptions): Site {
+  return describeSite(context, ticket, options, currentExamination(context, ticket));
+}
+
+function describeSite(context: StepContext, ticket: string, options: TicketOptions, report: DependentsReport): Site {
+  const { state, dc, now } = context;
+  const clusterId = state.membershipConfig.etcd?.clusterId ?? "";
+  const dependents: Dependents = { guarantee: guaranteeFor(context, report, options), activity: report.activity };
+  const hasAllNodes = Object.keys(state.nodeIds).every((node) => dc.reports[node]);
+  return {
+    name: state.settings.cluster,
+    clusterId,
+    ticket,
+    options,
+    // The wall clock tells apart the views of a cluster that has lost its disks.
+    freshNonce: [clusterId, viewKey(dc.view.id), state.nextCorrelationId, Math.floor(now.wall)].join("/"),
+    standby: findTicket(state.status.tickets, ticket)?.standby ?? false,
+    mayRelease: hasAllNodes || now.mono >= dc.installedAt + waitingTimeMs(options.leaseMs, 0),
+    isReplicated: Object.keys(dc.pendingBroadcasts).length === 0,
+    dependents,
+  };
+}

@@ -1,0 +1,46 @@
+/** State of the automatic tickets. All times are monotonic. */
+
+import type { ViewId } from "../../model/view-id.js";
+import type { DependentsReport } from "../../tickets/dependents.js";
+import type { Arbitration } from "../../tickets/state.js";
+
+export interface TicketsSlice {
+  readonly tickets: TicketsState;
+}
+
+export interface TicketsState {
+  /** On every node: the latest lease of each ticket that was granted here, from which the next DC continues. */
+  readonly leases: Readonly<Record<string, TicketLease>>;
+  /** When this member next asks the DC for the leases. */
+  readonly nextQueryAt: number;
+  /** On the DC. Not part of the DC's state, so that a wait continues in the next view if the DC stays the same. */
+  readonly arbitrations: Readonly<Record<string, Arbitration>>;
+  /** The correlation id of each ticket's request to etcd. */
+  readonly requests: Readonly<Record<string, number>>;
+  readonly examinations: Readonly<Record<string, Examination>>;
+  /** The view for which `arbitrations` were last prepared. */
+  readonly view: ViewId | undefined;
+}
+
+export interface TicketLease {
+  readonly nonce: string;
+  readonly until: number;
+}
+
+/** A cached report on the dependents of a ticket. `inputs` are compared by identity. */
+export interface Examination {
+  readonly report: DependentsReport;
+  readonly inputs: readonly unknown[];
+  readonly until: number;
+}
+
+export const INITIAL_TICKETS_STATE: TicketsSlice = {
+  tickets: {
+    leases: {},
+    nextQueryAt: Number.NEGATIVE_INFINITY,
+    arbitrations: {},
+    requests: {},
+    examinations: {},
+    view: undefined,
+  },
+};

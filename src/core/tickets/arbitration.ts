@@ -1,0 +1,333 @@
+/**
+ * Decides whether this site may use an automatic ticket. The DC runs one state machine per ticket.
+ *
+ * Each poll reads all records of the ticket, and then writes whatever must change. A site claims the ticket with a
+ * compare-and-swap, and waits until the previous holder must have stopped. Every read that shows the claim renews its
+ * lease, counted from sending, so the steady state does not write.
+ *
+ * Never: a claim is resumed after its lease has ended.
+ * Never: a lease is renewed unless the record promises the time that this site needs to stop.
+ * Never: the wait is skipped, except for a release that this site has just seen happen.
+ * Safety argument: docs/internals/tickets.md
+ */
+import {
+  type EtcdCompare,
+  type EtcdOperation,
+  type EtcdRequest,
+  type EtcdResult,
+  type EtcdSuccess,
+  readRequest,
+} from "../etcd/messages.js";
+import { deepEqual } from "../model/deep-equal.js";
+import type { Millis } from "../model/duration.js";
+import {
+  combineGuarantees,
+  covers,
+  findSite,
+  type Guarantee,
+  type HolderRecord,
+  holderKey,
+  isAvailable,
+  type LiveSite,
+  parseRecords,
+  type SiteRecord,
+  type Switchover,
+  siteKey,
+  type TicketRecords,
+  ticketPrefix,
+} from "./records.js";
+import type { Arbitration, ArbitrationStep, Claim, ClaimPhase, Purpose, Site } from "./state.js";
+import { pollIntervalMs } from "./timing.js";
+
+/** During a switchover the service is down until the target notices the release. */
+const SWITCHOVER_POLL_MS: Millis = 200;
+const MAX_REQUEST_TIMEOUT_MS: Millis = 3000;
+
+type Records = NonNullable<Arbitration["records"]>;
+
+/** Short enough for several attempts within one lease. */
+export function requestTimeoutMs(leaseMs: Millis): Millis {
+  return Math.min(leaseMs / 4, MAX_REQUEST_TIMEOUT_MS);
+}
+
+/** Whether the site may run the dependent resources, or is still stopping them for a switchover. */
+export function isGranted({ claim }: Arbitration): boolean {
+  return claim?.phase.kind === "holding" || claim?.phase.kind === "releasing";
+}
+
+/** Drops a claim whose lease has ended. Must be called at `claim.until`, even while the site cannot reach etcd. */
+export function expireClaim(state: Arbitration, now: number): Arbitration {
+  return state.claim && now >= state.claim.until ? { ...state, claim: undefined } : state;
+}
+
+/** Abandons the request in flight, because the site has lost quorum or its DC. */
+export function suspend(state: Arbitration): Arbitration {
+  return state.pending ? { ...state, pending: undefined } : state;
+}
+
+/** When `poll` has work to do. */
+export function pollDeadline({ pending, nextPollAt }: Arbitration): number {
+  return pending ? Number.POSITIVE_INFINITY : nextPollAt;
+}
+
+/** Starts the next poll if it is due. Only the DC of a quorate view may call this. */
+export function poll(state: Arbitration, ticket: string, leaseMs: Millis, now: number): ArbitrationStep {
+  if (now < pollDeadline(state)) return { state };
+  const nextPollAt = now + pollIntervalMs(leaseMs);
+  return send({ ...state, nextPollAt }, "read", readRequest(ticketPrefix(ticket), true), now);
+}
+
+export function handleResult(before: Arbitration, result: EtcdResult, site: Site, now: number): ArbitrationStep {
+  const { pending } = before;
+  if (!pending) return { state: before };
+  const state = { ...expireClaim(before, now), pending: undefined, failure: undefined };
+  if (result.kind === "failed") {
+    if (result.cause === "lease-not-found") return { state: { ...state, liveness: undefined, nextPollAt: now } };
+    const nextPollAt = pending.sentAt + pollIntervalMs(site.options.leaseMs) / 2;
+    return { state: { ...state, failure: result, nextPollAt } };
+  }
+  if (pending.purpose === "lease-grant" || pending.purpose === "lease-keepalive") {
+    // Half the interval, so that the next poll does not just miss it.
+    const keepaliveAt = pending.sentAt + pollIntervalMs(site.options.leaseMs) / 2;
+    const liveness = result.lease && { id: result.lease.id, keepaliveAt };
+    return { state: { ...state, liveness, ...(pending.purpose === "lease-grant" && { nextPollAt: now }) } };
+  }
+  return handleRecords(state, pending, result, site, now);
+}
+
+function handleRecords(
+  before: Arbitration,
+  { purpose, sentAt }: NonNullable<Arbitration["pending"]>,
+  result: EtcdSuccess,
+  site: Site,
+  now: number,
+): ArbitrationStep {
+  const records = { ...parseRecords(site.ticket, result.entries), sentAt };
+  const needed = neededGuarantee(before, site, now);
+  const hasWritten = purpose === "write-holder" && result.succeeded;
+  const confirmed = confirmClaim(before, records, hasWritten, needed, site, now);
+  const claim = confirmed && { ...confirmed, phase: nextPhase(confirmed, records, needed, site) };
+  const state = schedulePoll({ ...remember(before, records, site), claim }, records, now);
+  const wasStopped = before.claim?.phase.kind === "stopped";
+  return nextRequest(state, records, needed, wasStopped, site, now);
+}
+
+function neededGuarantee({ reserved }: Arbitration, { dependents }: Site, now: number): Guarantee {
+  return reserved && now < reserved.until ? combineGuarantees(dependents.guarantee, reserved) : dependents.guarantee;
+}
+
+function remember(state: Arbitration, records: Records, site: Site): Arbitration {
+  const { holder, sites, revision, sentAt } = records;
+  const isSameClaim = holder && holder.nonce === state.records?.holder?.nonce && revision >= state.records.revision;
+  const waits = [holder?.waitMs ?? 0, ...sites.map(({ record }) => record.waitMs)];
+  const isHeld = holder && holder.releasedTo === undefined;
+  const stillSeen = isSameClaim ? state.lastSeenHeld : undefined;
+  return {
+    ...state,
+    records,
+    longestWaitMs: Math.max(isSameClaim ? 0 : state.longestWaitMs, ...waits),
+    lastSeenHeld: isHeld ? { nonce: holder.nonce, until: sentAt + site.options.leaseMs } : stillSeen,
+  };
+}
+
+function schedulePoll(state: Arbitration, records: Records, now: number): Arbitration {
+  const phase = state.claim?.phase;
+  const waitUntil = phase?.kind === "waiting" && phase.waitUntil > records.sentAt ? phase.waitUntil : state.nextPollAt;
+  const soon = switchoverTarget(state, now) === undefined ? state.nextPollAt : now + SWITCHOVER_POLL_MS;
+  return { ...state, nextPollAt: Math.min(state.nextPollAt, waitUntil, soon) };
+}
+
+/** The site to which some site has asked to move the current claim. */
+export function switchoverTarget({ claim, records, requested }: Arbitration, now: number): string | undefined {
+  if (claim && "to" in claim.phase) return claim.phase.to;
+  const own = requested && now < requested.until ? requested : undefined;
+  const requests = [own, ...(records?.sites.map(({ record }) => record.switchover) ?? [])];
+  return requests.find((request) => request && request.nonce === records?.holder?.nonce)?.to;
+}
+
+// --- This site's claim ---
+
+/** Renews the claim if the record still shows it, and drops it otherwise. */
+function confirmClaim(
+  { claim, records: previous }: Arbitration,
+  { holder, revision, sentAt }: Records,
+  hasWritten: boolean,
+  needed: Guarantee,
+  site: Site,
+  now: number,
+): Claim | undefined {
+  if (!claim || holder?.nonce !== claim.nonce || holder.releasedTo !== undefined) return undefined;
+  const unsettled = claim.unsettled && !hasWritten && claim.phase.kind !== "claiming";
+  const isUnchanged = revision === previous?.revision;
+  const isRenewed = !unsettled && covers(holder, needed);
+  const excess = isUnchanged && deepEqual(claim.excess?.needed, needed) ? claim.excess : { since: now, needed };
+  return {
+    nonce: claim.nonce,
+    phase: confirmedPhase(claim.phase, isUnchanged, now),
+    until: isRenewed ? Math.max(claim.until, sentAt + site.options.leaseMs) : claim.until,
+    unsettled,
+    excess: covers(needed, holder) ? undefined : excess,
+  };
+}
+
+function confirmedPhase(phase: ClaimPhase, isUnchanged: boolean, now: number): ClaimPhase {
+  if (phase.kind === "claiming")
+    return { kind: "waiting", waitUntil: phase.delayMs > 0 ? now + phase.delayMs : Number.NEGATIVE_INFINITY };
+  // The members' acknowledgement proves that no later DC exists only for the version of the record read before it.
+  return phase.kind === "stopped" && !isUnchanged ? { kind: "releasing", to: phase.to } : phase;
+}
+
+function nextPhase({ phase, nonce, unsettled }: Claim, records: Records, needed: Guarantee, site: Site): ClaimPhase {
+  if (unsettled || !records.holder || !covers(records.holder, needed)) return phase;
+  if (phase.kind === "claiming") return phase;
+  if (phase.kind === "waiting")
+    return records.sentAt >= phase.waitUntil && !findActiveSite(records, site.name) ? { kind: "holding" } : phase;
+  if (phase.kind === "holding") {
+    const target = records.sites.find(({ name, record }) => deepEqual(record.switchover, { nonce, to: name }));
+    const mayBegin = isAvailable(target) && target.name !== site.name && site.mayRelease;
+    return mayBegin && needed.blocked === undefined ? { kind: "releasing", to: target.name } : phase;
+  }
+  if (!isAvailable(findSite(records, phase.to)) || needed.blocked !== undefined) return { kind: "holding" };
+  return phase.kind === "releasing" && site.dependents.activity === "stopped" ? { ...phase, kind: "stopped" } : phase;
+}
+
+/** A site that reports running resources has broken its guarantee, so waiting for the time alone is not enough. */
+export function findActiveSite({ sites }: TicketRecords, self: string): LiveSite | undefined {
+  return sites.find(({ name, record }) => name !== self && record.active);
+}
+
+/** The guarantee to record next. It grows at once, but shrinks only when nothing can rely on the old one. */
+function nextGuarantee({ phase, excess }: Claim, holder: HolderRecord, needed: Guarantee, site: Site, now: number) {
+  const excessMs = excess ? now - excess.since : 0;
+  // While it waits, the site's record must also cover the previous holder.
+  if (phase.kind !== "waiting" && excessMs >= holder.waitMs) return needed;
+  return combineGuarantees(needed, excessMs >= site.options.leaseMs ? { waitMs: holder.waitMs } : holder);
+}
+
+// --- Requests ---
+
+/** The most urgent request after a transaction has returned `records`. */
+function nextRequest(
+  state: Arbitration,
+  records: Records,
+  needed: Guarantee,
+  wasStopped: boolean,
+  site: Site,
+  now: number,
+): ArbitrationStep {
+  const { claim, liveness } = state;
+  const { holder } = records;
+  if (claim && holder) {
+    const guarantee = nextGuarantee(claim, holder, needed, site, now);
+    if (claim.unsettled || !covers(holder, guarantee) || !covers(guarantee, holder))
+      return writeHolder(state, claim, guarantee, records, site, now);
+  }
+  const ttlSeconds = Math.ceil(site.options.leaseMs / 1000);
+  if (!liveness) return send(state, "lease-grant", { kind: "lease-grant", ttlSeconds }, now);
+  const record = ownRecord(state, records, needed, site, now);
+  const published = findSite(records, site.name);
+  if (published?.lease !== liveness.id || !deepEqual(published.record, record)) {
+    const key = siteKey(site.ticket, site.name);
+    const put = { kind: "put", key, value: JSON.stringify(record), lease: liveness.id } as const;
+    return send(state, "write-site", transaction(site.ticket, [], put), now);
+  }
+  if (!claim && mayClaim(state, records, site, now)) return beginClaim(state, records, needed, site, now);
+  if (claim?.phase.kind === "stopped" && wasStopped && mayFinishRelease(site)) {
+    const released = { waitMs: state.longestWaitMs, releasedTo: claim.phase.to };
+    return writeHolder(state, claim, released, records, site, now);
+  }
+  if (now < liveness.keepaliveAt) return { state };
+  return send(state, "lease-keepalive", { kind: "lease-keepalive", lease: liveness.id }, now);
+}
+
+function mayFinishRelease({ mayRelease, isReplicated, dependents }: Site): boolean {
+  return mayRelease && isReplicated && dependents.activity === "stopped";
+}
+
+function ownRecord(state: Arbitration, records: Records, needed: Guarantee, site: Site, now: number): SiteRecord {
+  const obstacle = state.claim ? undefined : findObstacle(site);
+  const switchover = ownSwitchover(state, records, site, now);
+  return {
+    waitMs: needed.waitMs,
+    preferred: site.options.preferredSite === site.name,
+    granted: isGranted(state),
+    active: isGranted(state) || site.dependents.activity === "active",
+    ...(obstacle !== undefined && { obstacle }),
+    ...(switchover && { switchover }),
+  };
+}
+
+/** Why the site does not want the ticket. */
+export function findObstacle({ dependents, standby }: Site): string | undefined {
+  return dependents.guarantee.blocked ?? (standby ? "the ticket is in standby" : undefined);
+}
+
+/** The target repeats the request of another site. That proves to the holder that it is alive and watching. */
+function ownSwitchover(state: Arbitration, records: Records, site: Site, now: number): Switchover | undefined {
+  const { claim, requested } = state;
+  if (claim && "to" in claim.phase) return { nonce: claim.nonce, to: claim.phase.to };
+  const nonce = records.holder?.nonce;
+  if (nonce === undefined) return undefined;
+  if (requested?.nonce === nonce && now < requested.until) return { nonce, to: requested.to };
+  const toHere = { nonce, to: site.name };
+  const isAsked = records.sites.some(({ name, record }) => name !== site.name && deepEqual(record.switchover, toHere));
+  return isAsked ? toHere : undefined;
+}
+
+function mayClaim({ forcedUntil }: Arbitration, records: Records, site: Site, now: number): boolean {
+  const { holder, sites } = records;
+  const successor = holder?.releasedTo ?? holder?.site;
+  const isOwn = successor === site.name && holder?.clusterId === site.clusterId;
+  // Even a site that cannot stop resumes its own ticket. It records that before it is granted.
+  if (isOwn && !site.standby) return true;
+  if (findObstacle(site) !== undefined) return false;
+  if (successor !== site.name && isAvailable(findSite(records, successor))) return false;
+  if (now < forcedUntil) return true;
+  if (holder?.blocked !== undefined) return false;
+  if (successor === site.name || site.options.preferredSite === site.name) return true;
+  return !sites.some((other) => other.record.preferred && isAvailable(other));
+}
+
+function beginClaim(state: Arbitration, records: Records, needed: Guarantee, site: Site, now: number): ArbitrationStep {
+  const { holder } = records;
+  const { lastSeenHeld: seen } = state;
+  const guarantee = combineGuarantees(needed, { waitMs: state.longestWaitMs });
+  const isPassedOn = holder?.releasedTo === site.name && seen?.nonce === holder.nonce && now < seen.until;
+  const claim: Claim = {
+    nonce: site.freshNonce,
+    phase: { kind: "claiming", delayMs: isPassedOn ? 0 : guarantee.waitMs },
+    until: isPassedOn ? seen.until : now + site.options.leaseMs,
+    unsettled: true,
+  };
+  // A claim that is applied late must not evict a holder that has come back.
+  const predecessor = holder?.releasedTo ?? holder?.site ?? site.name;
+  const revision = findSite(records, predecessor)?.revision ?? 0;
+  const guard: EtcdCompare = { key: siteKey(site.ticket, predecessor), target: "mod", revision };
+  return writeHolder({ ...state, lastSeenHeld: undefined }, claim, guarantee, records, site, now, [guard]);
+}
+
+function writeHolder(
+  state: Arbitration,
+  claim: Claim,
+  content: Guarantee & Pick<HolderRecord, "releasedTo">,
+  { revision }: Records,
+  { name, clusterId, ticket }: Site,
+  now: number,
+  guards: readonly EtcdCompare[] = [],
+): ArbitrationStep {
+  const key = holderKey(ticket);
+  const record: HolderRecord = { site: name, clusterId, nonce: claim.nonce, ...content };
+  const put = { kind: "put", key, value: JSON.stringify(record) } as const;
+  const request = transaction(ticket, [{ key, target: "mod", revision }, ...guards], put);
+  return send({ ...state, claim: { ...claim, unsettled: true } }, "write-holder", request, now);
+}
+
+/** A write that also returns all records, whether or not it succeeds. */
+function transaction(ticket: string, compare: readonly EtcdCompare[], put: EtcdOperation): EtcdRequest {
+  const get = { kind: "get", key: ticketPrefix(ticket), prefix: true } as const;
+  return { kind: "txn", compare, success: [put, get], failure: [get] };
+}
+
+function send(state: Arbitration, purpose: Purpose, request: EtcdRequest, now: number): ArbitrationStep {
+  return { state: { ...state, pending: { purpose, sentAt: now } }, request };
+}

@@ -1,0 +1,238 @@
+/**
+ * Examines the resources that depend on a ticket: whether they are stopped, whether the site would stop them on losing
+ * the ticket, and how long that could take. docs/internals/tickets.md explains each term of the sum.
+ */
+import type { Configuration, TicketConstraint } from "../cib/configuration.js";
+import { fenceDevices, longestFencingMs } from "../fencing/device.js";
+import { findTopologyLevels } from "../fencing/topology.js";
+import { watchdogTimeout } from "../fencing/watchdog.js";
+import { append } from "../model/collections.js";
+import { type Millis, parseDuration } from "../model/duration.js";
+import { type CompileContext, groupIn } from "../scheduler/compile/context.js";
+import { compileLocations } from "../scheduler/compile/locations.js";
+import { orderLinks } from "../scheduler/compile/order-links.js";
+import { findFixedReason } from "../scheduler/compile/policy.js";
+import { dependentsOf } from "../scheduler/compile/tickets.js";
+import type { ObservedInstance } from "../scheduler/observe/observation.js";
+import { type PrimitiveSettings, primitivesIn } from "../scheduler/resolve/settings.js";
+import type { Dependents } from "./state.js";
+
+/** Detecting the loss of the DC, forming a view, and the grace period of a crashed daemon (restart-grace.ts). */
+const REACTION_TOKENS = 4;
+/** The fixed part of that grace period, and a second for the scheduler. */
+const REACTION_MS: Millis = 4000;
+/** The longest delay by which two nodes avoid fencing each other (fencing/race.ts). */
+const RACE_STEPS = 2;
+const RACE_STEP_MS: Millis = 2000;
+
+export interface SiteTiming {
+  readonly tokenMs: Millis;
+  /** The longest timeout of any node's watchdog device; 0 if there is none. */
+  readonly watchdogMs: Millis;
+}
+
+export interface DependentsReport {
+  /** The longest time from the end of the lease until the resources are stopped or their nodes fenced. */
+  readonly stopMs: Millis;
+  /** A setting under which the site would never be sure to stop, and the remedy. */
+  readonly misconfiguration: string | undefined;
+  /** A temporary state in which the site would not stop, such as maintenance. */
+  readonly suspension: string | undefined;
+  readonly activity: Dependents["activity"];
+}
+
+export function examineDependents(context: CompileContext, ticket: string, timing: SiteTiming): DependentsReport {
+  const constraints = context.input.configuration.constraints.flatMap((constraint) =>
+    constraint.kind === "ticket" && constraint.ticket === ticket ? constraint : [],
+  );
+  const uses = constraints.flatMap((constraint) => dependentsOf(context, constraint));
+  const order = stopOrder(context);
+  // A set visits the elements that are added while it is iterated.
+  const affected = new Set(uses.flatMap(({ instances }) => instances.map(({ resource }) => resource)));
+  for (const resource of affected) for (const earlier of order.before.get(resource) ?? []) affected.add(earlier);
+  const resources = [...affected];
+  const reactionMs = REACTION_TOKENS * timing.tokenMs + REACTION_MS;
+  const inFlightMs = longest(resources.map(inFlightOperationMs));
+  return {
+    stopMs: reactionMs + inFlightMs + stopChainMs(context, resources, order.before) + fencingMs(context, timing),
+    misconfiguration:
+      findClusterProblem(context, constraints) ??
+      firstDefined(resources, (resource) => order.problems.get(resource) ?? findResourceProblem(resource)),
+    suspension: findSuspension(context, resources),
+    activity: activityOf(context, uses),
+  };
+}
+
+function longest(durations: readonly Millis[]): Millis {
+  return durations.reduce((a, b) => Math.max(a, b), 0);
+}
+
+function total(durations: readonly Millis[]): Millis {
+  return durations.reduce((a, b) => a + b, 0);
+}
+
+function firstDefined<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
+  return items.map(find).find((found) => found !== undefined);
+}
+
+// --- How long a stop takes ---
+
+type Predecessors = ReadonlyMap<PrimitiveSettings, readonly PrimitiveSettings[]>;
+
+/** For each primitive, the primitives that must be demoted or stopped before it. */
+function stopOrder(context: CompileContext): { before: Predecessors; problems: Map<PrimitiveSettings, string> } {
+  const before = new Map<PrimitiveSettings, PrimitiveSettings[]>();
+  const problems = new Map<PrimitiveSettings, string>();
+  for (const group of context.settings.resources.flatMap((resource) => groupIn(resource) ?? [])) {
+    for (const [index, member] of group.members.entries()) {
+      const next = group.members[index + 1];
+      if (next) append(before, member, next);
+    }
+  }
+  const constraints = context.input.configuration.constraints.flatMap((constraint) =>
+    constraint.kind === "order" || constraint.kind === "order-set" ? constraint : [],
+  );
+  for (const { first, then } of orderLinks(context, constraints)) {
+    if (then.action !== "stop" && then.action !== "demote") continue;
+    const earlier = first.resources.flatMap(primitivesIn);
+    const waitsForActivation = first.action === "start" || first.action === "promote";
+    for (const resource of then.resources.flatMap(primitivesIn)) {
+      for (const other of earlier) append(before, resource, other);
+      if (!waitsForActivation) continue;
+      const problem = `${resource.id} cannot ${then.action} before the ${first.action} of ${earlier[0]?.id}`;
+      problems.set(resource, `${problem}: remove that order constraint`);
+    }
+  }
+  return { before, problems };
+}
+
+/** The longest path through the stop order, or the sum of all stops if they may not run in parallel. */
+function stopChainMs(context: CompileContext, resources: readonly PrimitiveSettings[], before: Predecessors): Millis {
+  const { settings, input } = context;
+  const isSerialized =
+    settings.options["batch-limit"] > 0 ||
+    input.configuration.constraints.some((each) => "orderKind" in each && each.orderKind === "Serialize");
+  const ownMs = (resource: PrimitiveSettings) => {
+    const { clone } = resource;
+    const isSequential = clone && (isSerialized || clone.ordered);
+    return deactivationMs(resource) * (isSequential ? clone.cloneMax : 1);
+  };
+  const sumMs = total(resources.map(ownMs));
+  if (isSerialized) return sumMs;
+  const chains = new Map<PrimitiveSettings, Millis>();
+  const chainMs = (resource: PrimitiveSettings): Millis => {
+    const known = chains.get(resource);
+    if (known !== undefined) return known;
+    // Orders on different actions can form a cycle between resources.
+    chains.set(resource, sumMs);
+    const result = ownMs(resource) + longest((before.get(resource) ?? []).map(chainMs));
+    chains.set(resource, result);
+    return result;
+  };
+  return Math.min(sumMs, longest(resources.map(chainMs)));
+}
+
+function deactivationMs(resource: PrimitiveSettings): Millis {
+  const notificationsMs = resource.clone?.notify ? 2 * operationMs(resource, "notify") : 0;
+  const actions = resource.clone?.promotable ? ["demote", "stop"] : ["stop"];
+  return total(actions.map((action) => operationMs(resource, action) + notificationsMs));
+}
+
+/** A stop waits for the operation that is running, and for both halves of a migration. */
+function inFlightOperationMs(resource: PrimitiveSettings): Millis {
+  return longest([
+    operationMs(resource, "start"),
+    operationMs(resource, "monitor"),
+    resource.clone?.promotable ? operationMs(resource, "promote") : 0,
+    resource.allowMigrate ? operationMs(resource, "migrate_to") + operationMs(resource, "migrate_from") : 0,
+    ...["reload", "reload-agent"].map((name) =>
+      resource.operation(name, 0).configured ? operationMs(resource, name) : 0,
+    ),
+    ...resource.recurring.map(({ timeout }) => timeout),
+  ]);
+}
+
+function operationMs(resource: PrimitiveSettings, name: string): Millis {
+  const { timeout, meta } = resource.operation(name, 0);
+  return timeout + (parseDuration(meta["start-delay"] ?? "0") ?? 0);
+}
+
+/** One round of fencing, in which every device of a node's topology may time out. */
+function fencingMs({ input, settings }: CompileContext, { tokenMs, watchdogMs }: SiteTiming): Millis {
+  const { configuration } = input;
+  const devicesMs = longest(settings.nodes.map(({ name }) => deviceFencingMs(configuration, name)));
+  const raceMs = input.twoNode ? RACE_STEPS * (tokenMs + RACE_STEP_MS) : 0;
+  const delayMs = settings.options["priority-fencing-delay"] + raceMs;
+  return delayMs + devicesMs + watchdogTimeout(configuration, watchdogMs, tokenMs);
+}
+
+function deviceFencingMs(configuration: Configuration, node: string): Millis {
+  const devices = fenceDevices(configuration);
+  const timeOf = (id: string) =>
+    longest(devices.flatMap((device) => (device.id === id ? longestFencingMs(device, configuration, node) : [])));
+  const levels = findTopologyLevels(configuration, node);
+  if (!levels) return longest(devices.map((device) => longestFencingMs(device, configuration, node)));
+  return total(levels.flatMap((level) => level.devices.map(timeOf)));
+}
+
+// --- Whether the site would stop ---
+
+function findClusterProblem(
+  { settings }: CompileContext,
+  constraints: readonly TicketConstraint[],
+): string | undefined {
+  const { options, hasFenceDevice } = settings;
+  const policy = options["no-quorum-policy"];
+  const frozen = constraints.find(({ lossPolicy }) => lossPolicy === "freeze");
+  if (frozen) return `${frozen.id} has loss-policy=freeze: use stop, demote or fence`;
+  if (policy === "ignore" || policy === "freeze") return `no-quorum-policy is ${policy}: use stop, demote or suicide`;
+  if (options["two-node-mode"] === "availability") return "two-node-mode is availability: use consistency";
+  // The fence devices may be configured after the ticket, together with the resources.
+  if (constraints.length === 0) return undefined;
+  if (!options["stonith-enabled"] || !hasFenceDevice)
+    return "a node that fails to stop a resource cannot be fenced: enable fencing, and add a fence device or a watchdog";
+  const disabled = (["startup-fencing", "enable-startup-probes"] as const).find((name) => !options[name]);
+  return disabled && `${disabled} is false, so an active resource could go unnoticed: set it to true`;
+}
+
+function findResourceProblem(resource: PrimitiveSettings): string | undefined {
+  const { id, multipleActive, recurring } = resource;
+  const { onFail } = resource.operation("stop", 0);
+  if (onFail !== "fence") return `the stop of ${id} has on-fail=${onFail}: use on-fail=fence`;
+  const others = ["start", "promote", "demote", "monitor", "migrate_to", "migrate_from"];
+  const operations = [...others.map((name) => resource.operation(name, 0)), ...recurring];
+  const blocking = operations.find((operation) => operation.onFail === "block");
+  if (blocking) return `the ${blocking.name} of ${id} has on-fail=block: choose another value`;
+  return multipleActive === "block" ? `${id} has multiple-active=block: choose another value` : undefined;
+}
+
+function findSuspension(context: CompileContext, resources: readonly PrimitiveSettings[]): string | undefined {
+  const { settings, observation } = context;
+  if (settings.options["maintenance-mode"]) return "maintenance-mode is on";
+  const unmanaged = resources.find(({ managed }) => !managed);
+  if (unmanaged) return `${unmanaged.id} is ${unmanaged.maintenance ? "in maintenance" : "unmanaged"}`;
+  const instances = resources.flatMap(({ id }) => observation.instancesOf.get(id) ?? []);
+  return firstDefined(instances, (instance) => {
+    const node = instance.active.map(({ node }) => observation.nodes[node]).find((each) => each?.maintenance);
+    if (node) return `${instance.resource.id} runs on ${node.name}, which is in maintenance`;
+    const isBlocked = findFixedReason(context, instance)?.kind === "failure";
+    return isBlocked ? `${instance.resource.id} is blocked by a failure` : undefined;
+  });
+}
+
+// --- Whether they have stopped ---
+
+function activityOf(context: CompileContext, uses: ReturnType<typeof dependentsOf>): Dependents["activity"] {
+  const isActive = ({ active }: ObservedInstance, promotedOnly: boolean) =>
+    active.some(({ role, failure }) => !promotedOnly || role === "Promoted" || failure !== undefined);
+  if (uses.some(({ instances, promotedOnly }) => instances.some((each) => isActive(each, promotedOnly))))
+    return "active";
+  if (context.observation.nodes.some(({ unclean, presence }) => unclean || presence === "awaited")) return "unknown";
+  const instances = uses.flatMap((use) => use.instances);
+  if (instances.some(({ probing }) => probing.length > 0)) return "unknown";
+  if (instances.every(({ unprobed }) => unprobed.length === 0)) return "stopped";
+  const locations = compileLocations(context);
+  const needsProbe = ({ unprobed, resource }: ObservedInstance) =>
+    unprobed.some((node) => !locations.get(resource)?.undiscovered.has(node));
+  return instances.some(needsProbe) ? "unknown" : "stopped";
+}
