@@ -17,6 +17,7 @@ import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-i
 import { type NodeCore, productionCore } from "../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
 import { Scenario } from "../../../src/sim/scenario/scenario.js";
+import type { Etcd } from "../../../src/sim/world/etcd.js";
 import { START_WALL_MS } from "../../../src/sim/world/machine.js";
 import type { Precondition } from "../../../src/sim/world/resources.js";
 
@@ -88,6 +89,10 @@ export class SimulatedCluster {
     return state;
   }
 
+  get etcd(): Etcd {
+    return this.scenario.world.etcd;
+  }
+
   /** Without an event, so that only a requested or periodic check notices. */
   setPrecondition(node: string, resource: string, precondition: Precondition): void {
     this.scenario.world.setPrecondition(node, resource, precondition, true);
@@ -123,7 +128,7 @@ export class SimulatedCluster {
     for (let waited = 0; this.clients.has(request) && waited < TIMEOUT_MS; waited += 5) this.scenario.world.runFor(5);
   }
 
-  private runFor(ms: number): void {
+  runFor(ms: number): void {
     this.scenario.world.runFor(ms);
     this.ipc?.changed();
   }
