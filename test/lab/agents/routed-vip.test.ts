@@ -109,7 +109,8 @@ await inLab(import.meta.url, () => {
       const stop = agent("stop", { convergence_time: "30", ...params });
       await untilRouted([]);
       for (const address of ADDRESSES) assert.ok(await answers(address), address);
-      for (const program of ["sh", "sleep"]) node.signalByName(program, "SIGKILL");
+      const stopping = node.processes().filter(({ command }) => /routed-vip stop|sleep 3000e-2/.test(command));
+      for (const { pid } of stopping) process.kill(pid, "SIGKILL");
       assert.notEqual((await stop).code, 0);
       assert.equal((await agent("stop")).code, 0);
       for (const address of ADDRESSES) assert.ok(!(await answers(address)), address);

@@ -15,8 +15,8 @@ import type { NodeState } from "../context/state.js";
 const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
 /** Agents that provide no file or device for a later resource. */
 const NETWORK_SERVICE_AGENT = /^(haproxy|nginx|httpd|apache|ping|check)$/;
-/** Agents and units that create network interfaces. */
-const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-/i;
+/** Agents and units that create network interfaces or announce routes. */
+const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-|^bird/i;
 
 export function isAddress({ type }: AgentName): boolean {
   return ADDRESS_AGENT.test(type);
