@@ -75,6 +75,7 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
     ...blocked.map(({ id, historyId }) => resourceProblem(`blocked resource: ${id}`, historyId, true)),
     ...stoppedResources(model).filter(({ critical }) => critical),
     ...downBackends(model),
+    ...vacantTickets(model),
     ...managedFileProblems(model).filter(({ critical }) => critical),
   ];
 }
@@ -160,6 +161,13 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];
+}
+
+/** A site is passive only while another one is active. That is known only for an automatic ticket. */
+function vacantTickets({ state }: StatusModel): HealthProblem[] {
+  return missingTickets(state)
+    .filter(({ granted, arbitration }) => !granted && arbitration && arbitration.holder === undefined)
+    .map(({ name }) => ({ critical: true, text: `no site is known to hold ticket ${name}` }));
 }
 
 function ticketWarnings({ state }: StatusModel): HealthProblem[] {

@@ -7,12 +7,14 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { additionalAccess } from "../../src/core/access/required-access.js";
 import { newestFeatureUsed } from "../../src/core/cib/feature-level.js";
-import type { TicketChange } from "../../src/core/cib/tickets.js";
+import { REVOKED_TICKET, type TicketArbitration, type TicketChange } from "../../src/core/cib/tickets.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
+import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import { checkHealth } from "../../src/status/health.js";
 import { statusJson } from "../../src/status/json.js";
 import { buildStatusModel } from "../../src/status/model.js";
 import { buildOverview } from "../../src/status/overview.js";
+import { ticketLines } from "../../src/status/text/ticket-lines.js";
 import { renderMetrics } from "../../src/web/metrics.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { runTool } from "./support/run-tool.js";
@@ -66,6 +68,25 @@ test("a passive site reports a resource that could not start even with the ticke
   await run("crm configure location nowhere web rule -inf: defined #uname");
   assert.match(checkHealth(model()).text, /CRIT: stopped resource: web/);
   await run("crm configure delete nowhere");
+});
+
+test("an automatic ticket shows its holder, and is critical without one", () => {
+  const withArbitration = (arbitration: TicketArbitration) => {
+    const tickets = { east: { ...REVOKED_TICKET, arbitration } };
+    return buildStatusModel({ ...cluster.state, status: { ...cluster.state.status, tickets } }, 1000);
+  };
+  const held = withArbitration({ phase: "idle", holder: "paris" });
+  assert.equal(buildOverview(held).verdict.service.text, "Passive for ticket east (held by paris)");
+  assert.doesNotMatch(checkHealth(held).text, /CRIT/);
+  const vacant = withArbitration({ phase: "waiting", until: 12_500, problem: "etcd is unreachable" });
+  assert.match(
+    checkHealth(vacant).text,
+    /CRIT: no site is known to hold ticket east.*ticket east: etcd is unreachable/,
+  );
+  assert.match(
+    JSON.stringify(ticketLines(vacant, DEFAULT_DISPLAY)),
+    /automatic: waiting, 12s left.*etcd is unreachable/,
+  );
 });
 
 test("a grant must be confirmed, starts the resources, and appears in every output", async () => {

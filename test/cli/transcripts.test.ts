@@ -366,7 +366,7 @@ test("show xml prints the configuration as a CIB", async () => {
 test("unknown and unsupported commands are rejected", async () => {
   await expectTranscript(`
 $ crm cluster geo_init
-! ERROR: cluster.geo_init: \`crm cluster geo_init\` is not supported: stretch one cluster across the sites, with a witness at a third site, and place resources with node attribute rules
+! ERROR: cluster.geo_init: \`crm cluster geo_init\` is not supported: etcd takes the place of booth: use \`crm cluster etcd set\` and \`crm site ticket add\`
 exit 3
 $ crm ndoe show
 ! ERROR: crm: unknown command 'ndoe' (did you mean "node"?)

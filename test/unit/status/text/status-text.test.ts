@@ -1,8 +1,10 @@
 /** The output of `crm_mon -1` for healthy and failing clusters. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import type { FencingRecord } from "../../../../src/core/cib/status.js";
+import { REVOKED_TICKET } from "../../../../src/core/cib/tickets.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import {
   DEFAULT_DISPLAY,
@@ -604,7 +606,7 @@ test("every section can be left out", () => {
   const state = {
     ...failing,
     revision: { ...failing.revision, configuration },
-    status: { ...failing.status, fencing: [fencingRecord({ state: "succeeded" })] },
+    status: { ...failing.status, fencing: [fencingRecord({ state: "succeeded" })], tickets: { web: REVOKED_TICKET } },
     links: LINKS,
   };
   const all = withSections(DEFAULT_DISPLAY, SECTIONS);
