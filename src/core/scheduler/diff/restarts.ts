@@ -2,6 +2,7 @@
  * Plans the steps of all instances and propagates restarts along mandatory orders: an instance may not be active while
  * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
  */
+import { isRoutedAddress } from "../../cib/address-agents.js";
 import { append, at } from "../../model/collections.js";
 import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
@@ -45,7 +46,10 @@ export function planSteps(
   placement: Placement,
   { unmigratable, blockedTriggers }: Obstacles,
 ): StepsByInstance {
-  const demands = placement.map((_, index): RestartDemands => (unmigratable.has(index) ? { noMigration: true } : {}));
+  const demands = placement.map(
+    (_, index): RestartDemands =>
+      unmigratable.has(index) || isRouteToFailure(model, index) ? { noMigration: true } : {},
+  );
   const planInstance = (index: number) =>
     lifeCycleSteps({
       model,
@@ -73,6 +77,20 @@ export function planSteps(
     }
   }
   return steps;
+}
+
+/**
+ * Quorate rule: a routed address is withdrawn at once from a node on which a resource that it is ordered after has
+ * failed. A migration would keep sending clients there until the routers have converged.
+ */
+function isRouteToFailure(model: Model, index: number): boolean {
+  const { resource, active, migration } = instanceAt(model, index);
+  if (migration || !isRoutedAddress(resource.agent)) return false;
+  const hasFailedThere = (other: number) =>
+    active.some(({ node }) => activityOn(instanceAt(model, other), node)?.failure !== undefined);
+  return model.orders.some(
+    ({ restarts, first, then }) => restarts && then.instances.includes(index) && first.instances.some(hasFailedThere),
+  );
 }
 
 /** The indexes of the orders that propagate restarts, by first instance. */
