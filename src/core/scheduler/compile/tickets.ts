@@ -63,7 +63,9 @@ export function withTicketFencing(
     const ticket = instanceRestrictions.find(({ effect }) => effect === "fence")?.source.ticket;
     if (ticket !== undefined) for (const { node } of instance.active) lostTicketByNode.set(node, ticket);
   }
-  if (lostTicketByNode.size === 0) return observation;
+  // Quorate rule: a node never fences itself, so the last one stops its resources instead.
+  const isAlone = observation.nodes.filter(({ presence }) => presence === "online").length === 1;
+  if (lostTicketByNode.size === 0 || isAlone) return observation;
   const nodes = observation.nodes.map((node) => {
     const ticket = lostTicketByNode.get(node.index);
     if (ticket === undefined || node.unclean || !canFence(input, settings, observation.nodes, node)) return node;
