@@ -2,16 +2,17 @@
  * Examines the resources that depend on a ticket: whether they are stopped, whether the site would stop them on losing
  * the ticket, and how long that could take. docs/internals/tickets.md explains each term of the sum.
  */
+
 import type { Configuration, TicketConstraint } from "../cib/configuration.js";
 import { fenceDevices, longestFencingMs } from "../fencing/device.js";
 import { findTopologyLevels } from "../fencing/topology.js";
 import { watchdogTimeout } from "../fencing/watchdog.js";
 import { append } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
-import { type CompileContext, groupIn } from "../scheduler/compile/context.js";
+import type { NodeName } from "../model/names.js";
+import { type CompileContext, groupIn, isActiveOn } from "../scheduler/compile/context.js";
 import { compileLocations } from "../scheduler/compile/locations.js";
 import { orderLinks } from "../scheduler/compile/order-links.js";
-import { findFixedReason } from "../scheduler/compile/policy.js";
 import { dependentsOf } from "../scheduler/compile/tickets.js";
 import type { ObservedInstance } from "../scheduler/observe/observation.js";
 import { type PrimitiveSettings, primitivesIn } from "../scheduler/resolve/settings.js";
@@ -39,6 +40,8 @@ export interface DependentsReport {
   /** A temporary state in which the site would not stop, such as maintenance. */
   readonly suspension: string | undefined;
   readonly activity: Dependents["activity"];
+  /** The nodes that must be fenced. With `hasDependents`, a resource that has to stop may be active there. */
+  readonly unclean: readonly { readonly node: NodeName; readonly hasDependents: boolean }[];
 }
 
 export function examineDependents(context: CompileContext, ticket: string, timing: SiteTiming): DependentsReport {
@@ -51,15 +54,20 @@ export function examineDependents(context: CompileContext, ticket: string, timin
   const affected = new Set(uses.flatMap(({ instances }) => instances.map(({ resource }) => resource)));
   for (const resource of affected) for (const earlier of order.before.get(resource) ?? []) affected.add(earlier);
   const resources = [...affected];
+  const instances = resources.flatMap(({ id }) => context.observation.instancesOf.get(id) ?? []);
   const reactionMs = REACTION_TOKENS * timing.tokenMs + REACTION_MS;
   const inFlightMs = longest(resources.map(inFlightOperationMs));
   return {
-    stopMs: reactionMs + inFlightMs + stopChainMs(context, resources, order.before) + fencingMs(context, timing),
+    stopMs:
+      reactionMs + inFlightMs + stopChainMs(context, resources, order.before) + fencingMs(context, constraints, timing),
     misconfiguration:
       findClusterProblem(context, constraints) ??
       firstDefined(resources, (resource) => order.problems.get(resource) ?? findResourceProblem(resource)),
-    suspension: findSuspension(context, resources),
+    suspension: findSuspension(context, instances),
     activity: activityOf(context, uses),
+    unclean: context.observation.nodes
+      .filter(({ unclean }) => unclean)
+      .map(({ name, index }) => ({ node: name, hasDependents: instances.some((each) => isActiveOn(each, index)) })),
   };
 }
 
@@ -157,13 +165,20 @@ function operationMs(resource: PrimitiveSettings, name: string): Millis {
   return timeout + (parseDuration(meta["start-delay"] ?? "0") ?? 0);
 }
 
-/** One round of fencing, in which every device of a node's topology may time out. */
-function fencingMs({ input, settings }: CompileContext, { tokenMs, watchdogMs }: SiteTiming): Millis {
+/** In a round of fencing, every device of a node's topology may time out. */
+function fencingMs(
+  { input, settings }: CompileContext,
+  constraints: readonly TicketConstraint[],
+  { tokenMs, watchdogMs }: SiteTiming,
+): Millis {
   const { configuration } = input;
   const devicesMs = longest(settings.nodes.map(({ name }) => deviceFencingMs(configuration, name)));
   const raceMs = input.twoNode ? RACE_STEPS * (tokenMs + RACE_STEP_MS) : 0;
   const delayMs = settings.options["priority-fencing-delay"] + raceMs;
-  return delayMs + devicesMs + watchdogTimeout(configuration, watchdogMs, tokenMs);
+  // With loss-policy=fence, the DC is fenced after the other nodes.
+  const parallelRounds = constraints.some(({ lossPolicy }) => lossPolicy === "fence") ? 2 : 1;
+  const rounds = settings.options["concurrent-fencing"] ? parallelRounds : settings.nodes.length;
+  return rounds * (delayMs + devicesMs + watchdogTimeout(configuration, watchdogMs, tokenMs));
 }
 
 function deviceFencingMs(configuration: Configuration, node: string): Millis {
@@ -206,17 +221,17 @@ function findResourceProblem(resource: PrimitiveSettings): string | undefined {
   return multipleActive === "block" ? `${id} has multiple-active=block: choose another value` : undefined;
 }
 
-function findSuspension(context: CompileContext, resources: readonly PrimitiveSettings[]): string | undefined {
-  const { settings, observation } = context;
+function findSuspension(
+  { settings, observation }: CompileContext,
+  instances: readonly ObservedInstance[],
+): string | undefined {
   if (settings.options["maintenance-mode"]) return "maintenance-mode is on";
-  const unmanaged = resources.find(({ managed }) => !managed);
-  if (unmanaged) return `${unmanaged.id} is ${unmanaged.maintenance ? "in maintenance" : "unmanaged"}`;
-  const instances = resources.flatMap(({ id }) => observation.instancesOf.get(id) ?? []);
-  return firstDefined(instances, (instance) => {
-    const node = instance.active.map(({ node }) => observation.nodes[node]).find((each) => each?.maintenance);
-    if (node) return `${instance.resource.id} runs on ${node.name}, which is in maintenance`;
-    const isBlocked = findFixedReason(context, instance)?.kind === "failure";
-    return isBlocked ? `${instance.resource.id} is blocked by a failure` : undefined;
+  return firstDefined(instances, ({ resource: { id, managed, maintenance }, active, unprobed, probing, blocked }) => {
+    if (!managed) return `${id} is ${maintenance ? "in maintenance" : "unmanaged"}`;
+    const hosts = [...active.map(({ node }) => node), ...unprobed, ...probing].map((node) => observation.nodes[node]);
+    const host = hosts.find((node) => node?.maintenance);
+    if (host) return `${id} may be active on ${host.name}, which is in maintenance`;
+    return blocked ? `${id} is blocked by a failure` : undefined;
   });
 }
 

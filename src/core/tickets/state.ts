@@ -62,7 +62,7 @@ export interface Site {
   readonly freshNonce: string;
   /** An administrator has put the ticket in standby here. */
   readonly standby: boolean;
-  /** No node outside the view can know of a lease that is still running. */
+  /** No node awaits fencing, and none outside the view can know of a lease that is still running. */
   readonly mayRelease: boolean;
   /** Every member has acknowledged the current state of the ticket. */
   readonly isReplicated: boolean;

@@ -256,6 +256,11 @@ function machineWarnings(
     revision.layout.etcd &&
       !state.layout.etcd &&
       "the old cluster used etcd; when it is gone for good, run: crm --force cluster etcd set ..., then: crm cluster etcd take-over",
+    ...Object.keys(revision.layout.tickets ?? {}).map(
+      (ticket) =>
+        !state.layout.tickets?.[ticket] &&
+        `ticket ${ticket} was automatic; to restore that, run: crm site ticket add ${ticket}`,
+    ),
   ].filter((warning) => typeof warning === "string");
 }
 

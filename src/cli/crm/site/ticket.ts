@@ -1,6 +1,11 @@
 /** The subcommands of `crm site ticket` that query a ticket or change it by hand. */
-import type { TicketChange } from "../../../core/cib/tickets.js";
+
+import { findTicket, type TicketChange } from "../../../core/cib/tickets.js";
+import { formatDuration } from "../../../core/model/duration.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { recoveryBoundMs } from "../../../core/tickets/timing.js";
 import { formatDate } from "../../../status/text/date.js";
+import { describeArbitration } from "../../../status/tickets.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changeTicket, describeTicketRisk, requireTicket } from "../../operations/tickets.js";
 import type { Invocation } from "../command.js";
@@ -13,8 +18,10 @@ export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
   standby: changeCommand("Suspend", { set: { standby: "true" } }),
   activate: changeCommand("Activate", { set: { standby: "false" } }),
   show: async (name, { session }) => {
-    const { granted, standby } = requireTicket(await session.state(), name);
+    const state = await session.state();
+    const { granted, standby } = requireTicket(state, name);
     session.print([`ticket ${name} is ${granted ? "granted" : "revoked"}${standby ? " [standby]" : ""}`]);
+    session.print(arbitrationLines(state, name));
     return ExitCode.ok;
   },
   time: async (name, { session }) => {
@@ -26,6 +33,21 @@ export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
   },
   delete: changeCommand("Delete", { cleanup: true }),
 };
+
+function arbitrationLines({ layout, status }: ClusterState, name: string): readonly string[] {
+  const options = findTicket(layout.tickets, name);
+  const arbitration = findTicket(status.tickets, name)?.arbitration;
+  if (!options || !arbitration) return [];
+  const { waitMs = 0, problem } = arbitration;
+  const seconds = (ms: number) => `${Math.ceil(ms / 1000)}s`;
+  return [
+    `Automatic:    ${describeArbitration(arbitration, Date.now())}`,
+    `Lease:        ${formatDuration(options.leaseMs)}`,
+    `Preferred:    ${options.preferredSite ?? "none"}`,
+    `Waiting time: ${seconds(waitMs)}; another site takes over within ${seconds(recoveryBoundMs(options.leaseMs, waitMs))}`,
+    ...(problem === undefined ? [] : [`Problem:      ${problem}`]),
+  ];
+}
 
 function changeCommand(verb: string, fields: Partial<TicketChange>): TicketCommand {
   return async (ticket, { session }) => {

@@ -1,9 +1,11 @@
 /** Describes this site to the arbitration of a ticket. DC only. */
+
 import type { Configuration } from "../../cib/configuration.js";
 import type { TicketOptions } from "../../cib/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
 import { viewKey } from "../../model/view-id.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { snapshotToInput } from "../../scheduler/snapshot.js";
@@ -21,6 +23,7 @@ const SCHEDULER_FAILS: DependentsReport = {
   misconfiguration: undefined,
   suspension: "the scheduler fails",
   activity: "unknown",
+  unclean: [],
 };
 
 /** Examines the dependents of a ticket under `configuration`, or under the current one. Costs a scheduler view. */
@@ -37,16 +40,24 @@ export function examine(context: StepContext, ticket: string, configuration?: Co
 
 /** `restartMs` is the time for which a daemon that is about to restart could not stop anything. */
 export function guaranteeFor(
-  { state }: StepContext,
-  { stopMs, misconfiguration, suspension }: DependentsReport,
+  context: StepContext,
+  { stopMs, misconfiguration, suspension, unclean }: DependentsReport,
   { leaseMs }: TicketOptions,
   restartMs: Millis = 0,
 ): Guarantee {
+  const { state } = context;
   const restarts = Object.values(state.status.nodes).map(({ restartTimeoutMs = 0 }) => restartTimeoutMs);
   const schedulerFailure = state.status.schedulerError === undefined ? undefined : SCHEDULER_FAILS.suspension;
-  const blocked = misconfiguration ?? suspension ?? schedulerFailure;
+  const unfenced = unclean.find(({ node, hasDependents }) => hasDependents && isUnfenceable(context, node));
+  const blocked =
+    misconfiguration ?? suspension ?? schedulerFailure ?? (unfenced && `${unfenced.node} cannot be fenced`);
   const waitMs = waitingTimeMs(leaseMs, stopMs + Math.max(restartMs, ...restarts));
   return { waitMs, ...(blocked !== undefined && { blocked }) };
+}
+
+function isUnfenceable({ state: { status }, dc, self }: StepContext, node: NodeName): boolean {
+  if (node === self && dc.view.members.length === 1) return true;
+  return status.fencing.findLast(({ target, state }) => target === node && state !== "pending")?.state === "failed";
 }
 
 /** Rules can depend on the time, so even an idle cluster is examined again after this long. */
@@ -91,7 +102,8 @@ function describeSite(context: StepContext, ticket: string, options: TicketOptio
     // The wall clock tells apart the views of a cluster that has lost its disks.
     freshNonce: [clusterId, viewKey(dc.view.id), state.nextCorrelationId, Math.floor(now.wall)].join("/"),
     standby: findTicket(state.status.tickets, ticket)?.standby ?? false,
-    mayRelease: hasAllNodes || now.mono >= dc.installedAt + waitingTimeMs(options.leaseMs, 0),
+    mayRelease:
+      report.unclean.length === 0 && (hasAllNodes || now.mono >= dc.installedAt + waitingTimeMs(options.leaseMs, 0)),
     isReplicated: Object.keys(dc.pendingBroadcasts).length === 0,
     dependents,
   };
