@@ -19,9 +19,9 @@ const [OWN, VIP4, VIP6] = ["198.18.0.2", "198.18.0.100", "fd00:18::100"];
 const SUCCESS: OperationResult = { kind: "exited", rc: 0, exitReason: "", execMs: 0, queueMs: 0 };
 const LONG_MS = 600_000;
 
-function operation(name: string): OperationSpec {
+function operation(name: string, type = "vip"): OperationSpec {
   const params = { ip: `${VIP4},FD00:18:0::100`, CRM_meta_requires: "lease" };
-  const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
+  const agent = { class: "ocf", provider: "quorate", type } as const;
   return { resource: "vip", agent, operation: name, interval: 0, timeoutMs: 20_000, params };
 }
 
@@ -91,6 +91,8 @@ await inLab(import.meta.url, () => {
       renew(LONG_MS);
       await untilOpen();
       await start(0);
+      await gate.around(operation("migrate_to", "routed-vip"), async () => SUCCESS);
+      await assertSilent();
       await gate.around(operation("migrate_to"), async () => SUCCESS);
       await untilOpen();
     });

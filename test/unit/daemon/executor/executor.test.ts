@@ -21,13 +21,17 @@ function setUpExecutor(context: TestContext) {
   const run = temporaryDirectory(context);
   const events = new Inbox<string>();
   const callbacks = { processGone: events.put, addressGone: events.put, handoverData: events.put, warn: events.put };
-  const subject = new Executor(testPaths(run), callbacks);
+  const pausedLeases: string[] = [];
+  const addressesChanged = async (resource: string, addresses: readonly unknown[]) => {
+    if (addresses.length === 0) pausedLeases.push(resource);
+  };
+  const subject = new Executor(testPaths(run), { ...callbacks, addressesChanged });
   context.after(() => subject.close());
   const operate = async (agent: AgentName, operation: string, change: Partial<OperationSpec> = {}) => {
     const common = { resource: "web", agent, operation, interval: 0, timeoutMs: 20_000, params: {} };
     return subject.runOperation({ ...common, ...change });
   };
-  return { subject, events, run, operate };
+  return { subject, events, run, operate, pausedLeases };
 }
 
 function summarize({ kind, rc, exitReason }: OperationResult): string {
@@ -57,6 +61,16 @@ test("a process crash is reported immediately, and a stop is not", async (contex
   assert.equal(summarize(await operate(PROCESS, "stop", { params, resource: "other" })), "exited 0");
   assert.equal(existsSync(join(run, "watch", "other")), false);
   assert.equal(events.size, 0);
+});
+
+test("the lease of a routed address is renewed throughout migrate_to", async (context) => {
+  const { operate, run, pausedLeases } = setUpExecutor(context);
+  const params = { ip: "198.19.0.100" };
+  writeFileSync(join(run, "watch", "web"), "");
+  assert.equal(summarize(await operate({ ...DUMMY, type: "routed-vip" }, "migrate_to", { params })), "exited 0");
+  assert.deepEqual([pausedLeases, existsSync(join(run, "watch", "web"))], [[], true]);
+  await operate(DUMMY, "migrate_to");
+  assert.deepEqual([pausedLeases, existsSync(join(run, "watch", "web"))], [["web"], false]);
 });
 
 test("operations are serialised per resource only", async (context) => {
