@@ -10,6 +10,9 @@ elif [ "${1:-}" = tools ]; then
   scripts/setup.sh
   scripts/setup.sh --peer
   bench=main.js
+elif [ "${1:-}" = etcd ]; then
+  scripts/setup.sh --test
+  bench=main.js
 elif [ "${1:-}" = peers ]; then
   shift
   scripts/setup.sh

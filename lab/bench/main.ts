@@ -3,6 +3,7 @@
  *
  * Exit code: 0 if all checks passed, 1 otherwise, 64 for a usage error.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -14,6 +15,7 @@ import { Lab } from "../lab.js";
 import { insideLab, onShutdownRequest, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
 import type { Bench, BenchResult } from "./bench.js";
 import { detection } from "./detection.js";
+import { etcd } from "./etcd.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
 import { lease } from "./lease.js";
@@ -38,6 +40,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   lease,
   tools,
   heartbeat,
+  etcd,
   "second-outage": secondOutage,
 };
 const DIRECTORY_VARIABLE = "QUORATE_BENCH_DIRECTORY";

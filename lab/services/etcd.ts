@@ -47,6 +47,11 @@ export class EtcdMember {
     return this.child?.exitCode === null && this.child.signalCode === null && this.machine?.alive !== false;
   }
 
+  /** On a machine, this is the pid of its nsenter parent. */
+  get pid(): number | undefined {
+    return this.child?.pid;
+  }
+
   /** Does not wait for the member. Its log is next to its data directory. */
   start(): void {
     if (this.isRunning) return;

@@ -255,7 +255,7 @@ function machineWarnings(
       `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see the restore runbook`,
     revision.layout.etcd &&
       !state.layout.etcd &&
-      "the old cluster used etcd; when it is gone for good, run: crm --force cluster etcd set ..., then: crm cluster etcd take-over",
+      "the old cluster used etcd; to connect this one, run: crm cluster etcd set",
     ...Object.keys(revision.layout.tickets ?? {}).map(
       (ticket) =>
         !state.layout.tickets?.[ticket] &&
