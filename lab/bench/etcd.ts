@@ -10,7 +10,6 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import { DEFAULT_QUORUM, ETCD_WITNESS } from "../../src/core/cib/membership-config.js";
 import type { EtcdRequest } from "../../src/core/etcd/messages.js";
-import type { NodeState } from "../../src/core/node/node.js";
 import { EtcdClient } from "../../src/daemon/etcd/client.js";
 import { productionCore } from "../../src/sim/node-core.js";
 import { commandRequest } from "../../src/sim/scenario/commands.js";
@@ -71,7 +70,7 @@ export const etcd = defineBench(
 
 /** Two simulated clusters that share a ticket. */
 class SitePair {
-  private readonly scenario = new Scenario<NodeState>(productionCore, false);
+  private readonly scenario = new Scenario(productionCore, false);
   private readonly startedAt = performance.now();
   private readonly ticket: string;
 
