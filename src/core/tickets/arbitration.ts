@@ -41,6 +41,8 @@ import { pollIntervalMs } from "./timing.js";
 
 /** During a switchover the service is down until the target notices the release. */
 const SWITCHOVER_POLL_MS: Millis = 200;
+/** Enough for the holder to notice that its etcd lease is gone, and to replace it. */
+const DEFERRAL_POLLS = 2;
 const MAX_REQUEST_TIMEOUT_MS: Millis = 3000;
 
 type Records = NonNullable<Arbitration["records"]>;
@@ -82,7 +84,10 @@ export function handleResult(before: Arbitration, result: EtcdResult, site: Site
   if (!pending) return { state: before };
   const state = { ...expireClaim(before, now), pending: undefined, failure: undefined };
   if (result.kind === "failed") {
-    if (result.cause === "lease-not-found") return { state: { ...state, liveness: undefined, nextPollAt: now } };
+    if (result.cause === "lease-not-found") {
+      const deferUntil = now + DEFERRAL_POLLS * pollIntervalMs(site.options.leaseMs);
+      return { state: { ...state, liveness: undefined, deferUntil, nextPollAt: now } };
+    }
     const nextPollAt = pending.sentAt + pollIntervalMs(site.options.leaseMs) / 2;
     return { state: { ...state, failure: result, nextPollAt } };
   }
@@ -274,7 +279,7 @@ function ownSwitchover(state: Arbitration, records: Records, site: Site, now: nu
   return isAsked ? toHere : undefined;
 }
 
-function mayClaim({ forcedUntil }: Arbitration, records: Records, site: Site, now: number): boolean {
+function mayClaim({ forcedUntil, deferUntil }: Arbitration, records: Records, site: Site, now: number): boolean {
   const { holder, sites } = records;
   const successor = holder?.releasedTo ?? holder?.site;
   const isOwn = successor === site.name && holder?.clusterId === site.clusterId;
@@ -283,6 +288,7 @@ function mayClaim({ forcedUntil }: Arbitration, records: Records, site: Site, no
   if (findObstacle(site) !== undefined) return false;
   if (successor !== site.name && isAvailable(findSite(records, successor))) return false;
   if (now < forcedUntil) return true;
+  if (holder && successor !== site.name && now < deferUntil) return false;
   if (holder?.blocked !== undefined) return false;
   if (successor === site.name || site.options.preferredSite === site.name) return true;
   return !sites.some((other) => other.record.preferred && isAvailable(other));

@@ -15,6 +15,8 @@ export interface Arbitration {
   readonly lastSeenHeld: { readonly nonce: string; readonly until: number } | undefined;
   /** The etcd lease of this site's key. */
   readonly liveness: { readonly id: string; readonly keepaliveAt: number } | undefined;
+  /** etcd has dropped this site's lease, and perhaps the holder's too. Until then, the holder does not count as lost. */
+  readonly deferUntil: number;
   /** The request in flight. */
   readonly pending: { readonly purpose: Purpose; readonly sentAt: number } | undefined;
   readonly nextPollAt: number;
@@ -88,6 +90,7 @@ export const INITIAL_ARBITRATION: Arbitration = {
   longestWaitMs: 0,
   lastSeenHeld: undefined,
   liveness: undefined,
+  deferUntil: Number.NEGATIVE_INFINITY,
   pending: undefined,
   nextPollAt: Number.NEGATIVE_INFINITY,
   failure: undefined,
