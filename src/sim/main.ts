@@ -27,6 +27,7 @@ interface Options
   readonly token?: Millis;
   readonly witness?: string;
   readonly availability?: boolean;
+  readonly sites?: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -88,6 +89,16 @@ function createCommand(): Command {
     .option("--leased", "lease the service address (default: one seed in eight)")
     .option("--routed", "lease the service address, make it a routed-vip, and add a clone of another")
     .option("--availability", "check two nodes in two-node-mode=availability instead")
+    .addOption(
+      new Option("--sites", "check two or three clusters that share an automatic ticket instead").conflicts([
+        "links",
+        "quorum",
+        "witness",
+        "diskLoss",
+        "leased",
+        "availability",
+      ]),
+    )
     .addHelpText("after", EXAMPLES)
     .exitOverride();
 }
@@ -123,6 +134,7 @@ function clusterOptions(options: Options): Omit<FuzzOptions, "seed"> {
     ...(leased ? { leased } : {}),
     ...(options.routed ? { routed: true } : {}),
     ...(options.availability ? { availability: true, nodes: 2 } : {}),
+    ...(options.sites ? { sites: true } : {}),
     ...(token === undefined ? {} : { tokenMs: token }),
     ...(links === undefined ? {} : { links }),
     ...(quorum === undefined ? {} : { quorum }),

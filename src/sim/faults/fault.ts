@@ -8,6 +8,7 @@
 import type { Values } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
+import type { Request } from "../../core/protocol/client-api.js";
 import type { DamagedFile } from "../world/disk.js";
 import type { EtcdLinkCondition, EtcdState } from "../world/etcd.js";
 import type { DeviceBehaviour } from "../world/fence-devices.js";
@@ -24,7 +25,9 @@ export type Fault =
   | MembershipFault
   | ResourceFault
   | WitnessFault
-  | EtcdFault;
+  | EtcdFault
+  /** An administrator's request. `undo` is sent when the fault ends. */
+  | { readonly kind: "command"; readonly request: Request; readonly undo?: Request };
 
 type PowerFault =
   | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskDamage; readonly clockReset?: boolean }

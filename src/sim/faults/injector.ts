@@ -145,6 +145,9 @@ export class FaultInjector<State> {
       case "cleanup":
         this.#request({ kind: "cleanup" });
         return;
+      case "command":
+        this.#request(fault.request);
+        return;
       case "write":
         if (world.machine(fault.via).daemon) world.writeMark(fault.via, fault.mark);
         return;
@@ -240,6 +243,9 @@ export class FaultInjector<State> {
         if (snapshot) world.etcd.store.restore(snapshot, fault.keepsClusterId);
         return;
       }
+      case "command":
+        if (fault.undo) this.#request(fault.undo);
+        return;
       case "etcd-leases-revoked":
       case "etcd-keys-deleted":
       case "votes":

@@ -17,6 +17,8 @@ import { directedPairs } from "./injector.js";
 export interface PlannedFault {
   /** The index in the original plan, which shrinking does not change. */
   readonly number: number;
+  /** With several sites, the index of the affected one. */
+  readonly site?: number;
   readonly at: Millis;
   readonly durationMs: Millis;
   readonly fault: Fault;
@@ -87,10 +89,11 @@ function planTimingChanges({ seed, tokenMs }: PlanOptions, plan: readonly Planne
     }));
 }
 
-export function describeFault({ number, at, durationMs, fault }: PlannedFault): string {
+export function describeFault({ number, site, at, durationMs, fault }: PlannedFault): string {
   const { kind, ...details } = fault;
   const time = `${(at / 1000).toFixed(1)}s`.padStart(7);
-  return `#${number} ${time} for ${formatDuration(Math.round(durationMs))}: ${kind} ${JSON.stringify(details)}`;
+  const text = JSON.stringify({ site, ...details }, (key, value) => (key === "configuration" ? undefined : value));
+  return `#${number} ${time} for ${formatDuration(Math.round(durationMs))}: ${kind} ${text}`;
 }
 
 /**

@@ -33,6 +33,8 @@ export interface FuzzOptions {
   readonly routed?: boolean;
   /** Check two nodes in `two-node-mode=availability` instead (checks/availability.ts). */
   readonly availability?: boolean;
+  /** Check several clusters that share an automatic ticket instead (sites.ts). */
+  readonly sites?: boolean;
 }
 
 export interface FuzzCluster {

@@ -23,9 +23,12 @@ import { type PlannedFault, planFaults } from "../faults/plan.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
 import { formatLogLine } from "../trace-log.js";
+import type { Environment } from "../world/environment.js";
 import { World } from "../world/world.js";
 import { type FuzzOptions, fuzzCluster } from "./cluster.js";
 import { FUZZ_DEVICES, FUZZ_RESOURCES } from "./configuration.js";
+import { planSiteFaults } from "./site-plan.js";
+import { runSites } from "./sites.js";
 
 export interface FuzzResult {
   readonly violation: Violation | undefined;
@@ -47,6 +50,7 @@ const ROLLOUT_SEEDS = 4;
 
 export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
   if (options.availability) return [];
+  if (options.sites) return planSiteFaults(options);
   const { nodes, tokenMs, links, quorum, leased } = fuzzCluster(options);
   return planFaults({
     leased,
@@ -69,6 +73,10 @@ export function fuzz<State>(
   plan: readonly PlannedFault[] = fuzzPlan(options),
 ): FuzzResult {
   if (options.availability) return fuzzAvailability(options, core);
+  if (options.sites) {
+    const { environment, violation } = runSites(options, core, plan);
+    return buildResult(environment, violation, plan);
+  }
   const result = runPlan(options, core, plan, false);
   if (result.violation) return result;
   const liveness = options.nodes < 3 ? undefined : fuzzLiveness(options, core);
@@ -141,13 +149,13 @@ export function fuzzLiveness<State>(options: FuzzOptions, core: NodeCore<State>)
   );
 }
 
-function buildResult<State>(
-  world: World<State>,
+function buildResult(
+  world: Pick<Environment, "queue" | "trace">,
   violation: Violation | undefined,
   plan: readonly PlannedFault[],
 ): FuzzResult {
   const trace = () => world.trace.map((line) => formatLogLine(line, 0, 3));
-  return { violation, plan, simulatedMs: world.now, trace };
+  return { violation, plan, simulatedMs: world.queue.now, trace };
 }
 
 /** Schedules the faults; `from` is the time in the plan that corresponds to now. */
@@ -208,16 +216,9 @@ function newWorld<State>(
   const { configuration, ...cluster } = fuzzCluster(options);
   const world = new World(core, { ...cluster, seed: options.seed, bootMs: BOOT_MS });
   world.clientsRetry = true;
-  preload(world, configure(configuration));
+  world.preload(configure(configuration), "given");
   for (const node of cluster.nodes) world.boot(node);
   return world;
-}
-
-function preload<State>(world: World<State>, configuration: Configuration): void {
-  const version = { epoch: 0, number: 1 };
-  const revision = { version, author: "root", time: 0, comment: "given", configuration };
-  for (const machine of world.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
-  world.invariants.preloaded(revision);
 }
 
 /**

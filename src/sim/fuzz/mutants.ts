@@ -4,23 +4,26 @@
  * Each mutant wraps the production core, which has no switches for this. A mutant that no seed exposes means that an
  * invariant is not really checked.
  */
+import type { Millis } from "../../core/model/duration.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import { mapValues } from "../../core/model/records.js";
 import type { Now } from "../../core/model/step.js";
 import type { NodeState } from "../../core/node/node.js";
 import type { Response } from "../../core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../core/protocol/host-io.js";
+import type { Claim } from "../../core/tickets/state.js";
 import { type NodeCore, productionCore } from "../node-core.js";
 import type { FuzzOptions } from "./cluster.js";
 
 export interface Mutant {
   readonly name: string;
   /** The invariant that the mutant must violate. */
-  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5";
+  readonly invariant: "S1" | "S2" | "S3" | "S4" | "S5" | "S10";
   /** A description of the injected bug. */
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
   /** The fuzzer options that the bug needs in order to show. */
-  readonly options?: Pick<FuzzOptions, "watchdog" | "leased">;
+  readonly options?: Pick<FuzzOptions, "sites" | "watchdog" | "leased">;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
@@ -74,6 +77,19 @@ export const MUTANTS: readonly Mutant[] = [
     before: throttleRescheduling,
     after: alwaysReschedules,
   }),
+  siteMutant("skip-ticket-wait", "uses a ticket as soon as it has claimed it", {
+    before: (state) => withDelay(state, 0),
+  }),
+  siteMutant("keep-ticket", "keeps a ticket that it cannot renew", { before: keepsTicket }),
+  siteMutant("trust-missing-record", "takes a ticket at once if etcd has no record of it", {
+    after: trustsMissingRecord,
+  }),
+  siteMutant("wait-for-lease-only", "waits for the old holder's lease, but not for its stop", {
+    before: waitsForLeaseOnly,
+  }),
+  siteMutant("release-early", "hands over a ticket before its resources have stopped", {
+    after: assumesStopped,
+  }),
 ];
 
 /** `name` is `production` or the name of a mutant. */
@@ -107,6 +123,10 @@ function mutant(name: string, invariant: Mutant["invariant"], defect: string, ho
     },
   };
   return { name, invariant, defect, core };
+}
+
+function siteMutant(name: string, defect: string, hooks: Hooks): Mutant {
+  return { ...mutant(name, "S10", defect, hooks), options: { sites: true } };
 }
 
 // --- S1
@@ -270,4 +290,44 @@ function throttleRescheduling(state: NodeState, now: Now): NodeState {
   const { dc, steppedAt } = state;
   if (dc?.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;
   return { ...state, dc: { ...dc, rescheduleReason: undefined } };
+}
+
+// --- S10
+
+function withClaims(state: NodeState, change: (claim: Claim) => Claim): NodeState {
+  const arbitrations = mapValues(state.tickets.arbitrations, (each) => ({
+    ...each,
+    claim: each.claim && change(each.claim),
+  }));
+  return { ...state, tickets: { ...state.tickets, arbitrations } };
+}
+
+function keepsTicket(state: NodeState, { mono }: Now): NodeState {
+  return withClaims(state, (claim) => ({ ...claim, until: Math.max(claim.until, mono + 1000) }));
+}
+
+function withDelay(state: NodeState, delayMs: Millis): NodeState {
+  return withClaims(state, (claim) =>
+    claim.phase.kind === "claiming" && claim.phase.delayMs > delayMs
+      ? { ...claim, phase: { ...claim.phase, delayMs } }
+      : claim,
+  );
+}
+
+function trustsMissingRecord(step: Step): Step {
+  const isMissing = Object.values(step.state.tickets.arbitrations).some(({ records }) => records && !records.holder);
+  return isMissing ? { ...step, state: withDelay(step.state, 0) } : step;
+}
+
+function waitsForLeaseOnly(state: NodeState): NodeState {
+  const [options] = Object.values(state.membershipConfig.tickets ?? {});
+  return options ? withDelay(state, options.leaseMs) : state;
+}
+
+function assumesStopped({ state, effects }: Step): Step {
+  const examinations = mapValues(state.tickets.examinations, (each) => ({
+    ...each,
+    report: { ...each.report, activity: "stopped" as const },
+  }));
+  return { state: { ...state, tickets: { ...state.tickets, examinations } }, effects };
 }

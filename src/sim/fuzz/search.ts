@@ -11,6 +11,7 @@ import { type FuzzResult, fuzz, fuzzPlan } from "./fuzz.js";
 import { Progress } from "./progress.js";
 import type { SeedOutcome } from "./seed-outcome.js";
 import { runSeeds, type SeedRange } from "./seed-pool.js";
+import { fuzzSites } from "./site-clusters.js";
 
 const SHRINK_TRIES = 200;
 const LAST_LINES = 40;
@@ -70,6 +71,10 @@ function shrinkFailure(options: FuzzOptions, original: FuzzResult): FuzzResult {
 }
 
 function describeWorld(options: FuzzOptions): void {
+  if (options.sites) {
+    console.log(fuzzSites(options).description);
+    return;
+  }
   const { tokenMs, links, configuration } = fuzzCluster(options);
   const { "no-quorum-policy": policy } = configuration.properties;
   const levels = configuration.fencingTopology.length > 0 ? ", a fencing topology" : "";
@@ -88,6 +93,7 @@ function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): s
     ...(leased ? ["--leased"] : []),
     ...(options.routed ? ["--routed"] : []),
     ...(options.availability ? ["--availability"] : []),
+    ...(options.sites ? ["--sites"] : []),
   ];
   return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...clusterArguments, `--only ${only || "none"}`].join(
     " ",

@@ -56,11 +56,8 @@ export class Scenario<State> {
 
   /** Puts the configuration on every disk before the nodes start. */
   preload(configuration: Configuration): void {
-    const version = { epoch: 0, number: 1 };
     const comment = this.world.recordCause("", { code: "initial", text: "initial configuration" });
-    const revision = { version, author: "root", time: 0, comment, configuration };
-    for (const machine of this.world.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
-    this.world.invariants.preloaded(revision);
+    this.world.preload(configuration, comment);
   }
 
   /** Boots all nodes at once. Called by the first `run` step. */

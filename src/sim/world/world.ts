@@ -6,6 +6,7 @@
  * invariants see the true state of the world at every event.
  */
 
+import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { cause } from "../../core/model/trace.js";
@@ -64,6 +65,13 @@ export class World<State> extends WorldState<State> {
     });
     const effects: Effects<State> = new Effects(this, this.#loop, this.#lifecycle, this.#clients, this.devices);
     for (const node of options.nodes) this.machinesByName.set(node, this.#createMachine(node));
+  }
+
+  /** Puts the configuration on every disk. Must be called before the nodes start. */
+  preload(configuration: Configuration, comment: string): void {
+    const revision = { version: { epoch: 0, number: 1 }, author: "root", time: 0, comment, configuration };
+    for (const machine of this.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
+    this.invariants.preloaded(revision);
   }
 
   // --- time
