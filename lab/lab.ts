@@ -114,8 +114,8 @@ export class Lab {
     return disk;
   }
 
-  async startWebServer(name: string): Promise<WebServer> {
-    const server = new WebServer(this.addMachine(name, "web"));
+  async startWebServer(name: string, links?: { readonly subnet: number }): Promise<WebServer> {
+    const server = new WebServer(this.addMachine(name, "web", links));
     await server.machine.powerOn();
     return server;
   }

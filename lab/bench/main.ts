@@ -24,6 +24,7 @@ import { proxy } from "./proxy.js";
 import { race } from "./race.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
+import { routed } from "./routed.js";
 import { secondOutage } from "./second-outage.js";
 import { formatTable, summarize } from "./series.js";
 import { soak } from "./soak.js";
@@ -38,6 +39,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   resources,
   race,
   lease,
+  routed,
   tools,
   heartbeat,
   etcd,

@@ -3,6 +3,7 @@
 import { labToolsMissing } from "../common/tools.js";
 import type { Lab } from "../lab.js";
 import { whyLabUnavailable } from "../namespaces/isolation.js";
+import { bgpAnycast } from "./bgp-anycast.js";
 import type { Example } from "./example.js";
 import { haproxyAsCrmLines } from "./haproxy-as-crm-lines.js";
 import { haproxyMysql } from "./haproxy-mysql.js";
@@ -15,8 +16,9 @@ import { Site } from "./site.js";
 
 export const SETUPS: readonly Example[] = [
   ...[haproxyAsCrmLines, haproxyWithoutFailback, haproxyMysql, haproxyTwoInstances, nginxTwoAddresses, postgresql].map(
-    onOneSubnet,
+    onOneSite,
   ),
+  onOneSite(bgpAnycast),
 ];
 
 /** Returns why the setup cannot run on this host, or undefined if it can. */
@@ -25,7 +27,7 @@ export function whyUnavailable({ name, needsRoot }: Example): string | undefined
   return reason ?? (needsRoot && process.getuid?.() !== 0 ? `${name} must be run as root` : undefined);
 }
 
-function onOneSubnet(setup: Setup): Example {
+function onOneSite(setup: Setup): Example {
   return { ...setup, run: (lab, log) => runSetup(lab, setup, log) };
 }
 

@@ -17,6 +17,7 @@ import { formatMs, formatOutage } from "../measure/outage.js";
 import type { Prober } from "../measure/prober.js";
 import type { Machine } from "../namespaces/machine.js";
 import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
+import { CLIENT_LINK, NODE_SUBNETS, RoutedNetwork } from "../services/routed-network.js";
 import type { Example } from "./example.js";
 
 const REQUESTS_PER_SECOND = 200;
@@ -32,6 +33,8 @@ const STALL_WARNING_MS = 100;
 export interface Setup extends Omit<Example, "run"> {
   /** The number of nodes; default 2. */
   readonly nodes?: number;
+  /** Puts each of three nodes in its own subnet, behind a BGP router (`Site.network`). */
+  readonly routed?: true;
   /** Maps each file in that folder to the subdirectory of /etc where the nodes install it. */
   readonly files: Readonly<Record<string, string>>;
   /** The file with the cluster configuration, in crm syntax or YAML. */
@@ -58,18 +61,20 @@ export class Site {
     readonly cluster: Cluster,
     readonly client: Machine,
     readonly servers: readonly Machine[],
-    private readonly log: (line: string) => void,
+    private readonly routedNetwork: RoutedNetwork | undefined,
+    readonly log: (line: string) => void,
   ) {}
 
   static async build(lab: Lab, setup: Setup, log: (line: string) => void): Promise<Site> {
     const size = setup.nodes ?? 2;
     const [cluster, client, ...servers] = await Promise.all([
-      Cluster.start(lab, { size, twoNode: size === 2 }),
-      lab.startClient("client"),
+      Cluster.start(lab, { size, twoNode: size === 2, ...(setup.routed && { subnets: NODE_SUBNETS }) }),
+      lab.startClient("client", setup.routed && CLIENT_LINK),
       ...setup.servers.map((name, index) => startServer(lab, setup, name, index + 1)),
     ]);
     await Promise.all(cluster.nodes.map(({ machine }) => install(lab, machine, setup)));
-    const site = new Site(lab, cluster, client, servers, log);
+    const network = setup.routed && (await RoutedNetwork.start(lab, cluster));
+    const site = new Site(lab, cluster, client, servers, network, log);
     const names = cluster.nodes.map(({ name }) => name);
     await cluster.waitFor("all nodes are members", (model) => names.every((name) => isMember(model, name)));
     await setup.beforeLoad?.(site);
@@ -77,6 +82,11 @@ export class Site {
     await cluster.load(resources.replaceAll("/usr/lib/quorate", PROJECT), setup.resources);
     await site.waitUntilSettled();
     return site;
+  }
+
+  get network(): RoutedNetwork {
+    if (!this.routedNetwork) throw new LabError("the setup is not routed");
+    return this.routedNetwork;
   }
 
   /** Starts sending requests to the address. */
@@ -166,9 +176,15 @@ export function exampleDirectory({ name }: Pick<Setup, "name">): string {
   return join(PROJECT, "examples", name);
 }
 
-async function startServer(lab: Lab, { startServer: start }: Setup, name: string, number: number): Promise<Machine> {
-  if (!start) return (await lab.startWebServer(name)).machine;
-  const machine = lab.addMachine(name, "web");
+async function startServer(
+  lab: Lab,
+  { startServer: start, routed }: Setup,
+  name: string,
+  number: number,
+): Promise<Machine> {
+  const links = routed && CLIENT_LINK;
+  if (!start) return (await lab.startWebServer(name, links)).machine;
+  const machine = lab.addMachine(name, "web", links);
   await machine.powerOn();
   await start(machine, number);
   return machine;

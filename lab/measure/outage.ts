@@ -4,6 +4,7 @@
  * - A request belongs to the window in which it was sent. It failed unless it got a complete 200 response.
  * - Downtime is the longest gap between two successful responses, or between one and an edge of the window. Without an
  *   outage it is the request interval plus jitter. It includes requests that were delayed but did not fail.
+ * - If only some requests fail, as with ECMP, the gaps stay short. `failingUntilMs` measures such an outage.
  * - A stalled prober sends nothing, which looks like an outage. Downtime below `proberLateMs` is not meaningful.
  */
 import type { Millis } from "../../src/core/model/duration.js";
@@ -19,6 +20,8 @@ export interface Outage {
   readonly requests: number;
   readonly failed: number;
   readonly downtimeMs: Millis;
+  /** The time from the start of the window until the last failed request was sent; 0 if none failed. */
+  readonly failingUntilMs: Millis;
   /** True if a request sent in the last second of the window succeeded. */
   readonly recovered: boolean;
   /** The slowest successful response time. */
@@ -33,11 +36,13 @@ const RECENT_MS = 1000;
 export function measureOutage(results: readonly ProbeResult[], window: Window): Outage {
   const sent = results.filter((each) => each.sentMs >= window.fromMs && each.sentMs < window.toMs);
   const succeeded = sent.filter((each) => each.error === undefined);
-  const firstFailed = sent.filter((each) => each.error !== undefined).sort((a, b) => a.sentMs - b.sentMs)[0];
+  const failed = sent.filter((each) => each.error !== undefined).sort((a, b) => a.sentMs - b.sentMs);
+  const [firstFailed] = failed;
   return {
     requests: sent.length,
-    failed: sent.length - succeeded.length,
+    failed: failed.length,
     downtimeMs: longestGap(results, window),
+    failingUntilMs: maxDuration(failed.map((each) => each.sentMs - window.fromMs)),
     recovered: succeeded.some((each) => each.sentMs >= window.toMs - RECENT_MS),
     slowestMs: maxDuration(succeeded.map((each) => each.endedMs - each.sentMs)),
     proberLateMs: maxDuration(sent.map((each) => each.sentMs - each.dueMs)),

@@ -29,6 +29,8 @@ export class Bird {
 
   /** Starts BIRD on a running machine. Rejects if the configuration is invalid. */
   static async install(machine: Machine, configFile: string): Promise<Bird> {
+    const reason = whyBirdUnavailable();
+    if (reason) throw new LabError(reason);
     await machine.runOrFail(["bird", "-p", "-c", configFile]);
     const bird = new Bird(machine, configFile);
     const { boot } = machine;

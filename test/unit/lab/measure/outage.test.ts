@@ -25,6 +25,7 @@ test("without an outage the gap is the time between two requests", () => {
     requests: 400,
     failed: 0,
     downtimeMs: 5,
+    failingUntilMs: 0,
     recovered: true,
     slowestMs: 1,
     proberLateMs: 0,
@@ -38,6 +39,12 @@ test("an outage lasts from the last response before it to the first response aft
   assert.equal(outage.downtimeMs, 305);
   assert.equal(outage.firstError, "refused");
   assert.equal(outage.recovered, true);
+});
+
+test("an outage of every third request has short gaps, but lasts until the last failure", () => {
+  const results = requests(2000, (sentAt) => (sentAt <= 795 && sentAt % 15 === 0 ? failed(sentAt) : succeeded(sentAt)));
+  const outage = measureOutage(results, { fromMs: 500, toMs: 2000 });
+  assert.deepEqual([outage.downtimeMs, outage.failingUntilMs], [10, 295]);
 });
 
 test("delayed responses count as downtime but not as failures", () => {
