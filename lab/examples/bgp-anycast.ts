@@ -6,7 +6,7 @@ import { TIMING_PROFILES } from "../../src/core/model/timing.js";
 import { activeNode } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
-import { formatMs, type Outage } from "../measure/outage.js";
+import { formatMs, formatStall, type Outage } from "../measure/outage.js";
 import type { Prober } from "../measure/prober.js";
 import { isProgram } from "../namespaces/processes.js";
 import type { Setup, Site } from "./site.js";
@@ -112,7 +112,9 @@ export async function killProxy(site: Site, node: NodeName): Promise<void> {
   const listProxies = () => machine.processes().filter((each) => isProgram(each, "haproxy"));
   const killed = listProxies().map(({ pid }) => pid);
   machine.signalByName("haproxy", "SIGKILL");
-  await site.cluster.waitFor(`HAProxy runs again on ${node}`, () => listProxies().some(({ pid }) => !killed.includes(pid)));
+  await site.cluster.waitFor(`HAProxy runs again on ${node}`, () =>
+    listProxies().some(({ pid }) => !killed.includes(pid)),
+  );
   await site.waitUntilSettled();
 }
 
@@ -163,7 +165,8 @@ export class Traffic {
   }
 }
 
-export function formatFailures({ failed, requests, failingUntilMs, firstError }: Outage): string {
+export function formatFailures(outage: Outage): string {
+  const { failed, requests, failingUntilMs, firstError } = outage;
   const details = failed > 0 ? `, the last after ${formatMs(failingUntilMs)} (${firstError})` : "";
-  return `${failed} of ${requests} requests failed${details}`;
+  return `${failed} of ${requests} requests failed${details}${formatStall(outage)}`;
 }

@@ -13,7 +13,7 @@ import { LabError } from "../common/command.js";
 import { monotonicMs } from "../common/monotonic.js";
 import { PROJECT } from "../common/project.js";
 import type { Lab } from "../lab.js";
-import { formatMs, formatOutage } from "../measure/outage.js";
+import { formatOutage, formatStall } from "../measure/outage.js";
 import type { Prober } from "../measure/prober.js";
 import type { Machine } from "../namespaces/machine.js";
 import { mountPrivateDirectories } from "../namespaces/private-mounts.js";
@@ -26,8 +26,6 @@ const TIMEOUT_MS = 60_000;
 const REQUEST_TIMEOUT_MS = 4000;
 /** Each step is measured for this long after recovery, to catch a second outage. */
 const POST_RECOVERY_MS = 1000;
-/** Prober stalls above this are reported, because they distort the downtime. */
-const STALL_WARNING_MS = 100;
 
 /** One setup in examples/: its files and the steps that exercise it. */
 export interface Setup extends Omit<Example, "run"> {
@@ -104,9 +102,7 @@ export class Site {
     await prober.firstSuccess(monotonicMs(), TIMEOUT_MS);
     await delay(POST_RECOVERY_MS);
     const outage = await prober.measure({ fromMs, toMs: monotonicMs() });
-    const stallNote =
-      outage.proberLateMs > STALL_WARNING_MS ? ` (the test client stalled for ${formatMs(outage.proberLateMs)})` : "";
-    this.log(`* ${label}: ${formatOutage(outage)}${stallNote}`);
+    this.log(`* ${label}: ${formatOutage(outage)}${formatStall(outage)}`);
     if (kind === "planned" && outage.failed > 0) this.recordFailure(`${label}: ${outage.firstError}`);
     if (!outage.recovered) this.recordFailure(`${label}: the service did not recover`);
   }

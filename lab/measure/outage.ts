@@ -32,6 +32,7 @@ export interface Outage {
 }
 
 const RECENT_MS = 1000;
+const STALL_WARNING_MS = 100;
 
 export function measureOutage(results: readonly ProbeResult[], window: Window): Outage {
   const sent = results.filter((each) => each.sentMs >= window.fromMs && each.sentMs < window.toMs);
@@ -52,6 +53,11 @@ export function measureOutage(results: readonly ProbeResult[], window: Window): 
 
 export function formatOutage({ downtimeMs, failed, requests }: Outage): string {
   return `downtime ${formatMs(downtimeMs)}, ${failed} of ${requests} requests failed`;
+}
+
+/** Returns a note to append if the prober stalled for long enough to distort the figures, or else an empty string. */
+export function formatStall({ proberLateMs }: Outage): string {
+  return proberLateMs > STALL_WARNING_MS ? ` (the test client stalled for ${formatMs(proberLateMs)})` : "";
 }
 
 export function formatMs(duration: Millis): string {
