@@ -3,7 +3,7 @@
  * destroyed when the shell exits.
  *
  * In the shell, `on MACHINE COMMAND...` runs a command on a machine, and `power on|off|reboot|status NODE` controls the
- * power switch. `quorated`, `quorate-witness`, `quorate-web`, `crm` and `crm_mon` run this checkout.
+ * power switch. Quorate's commands run this checkout, even if Pacemaker's commands of the same names are installed.
  *
  * With `--systemd`, the nodes boot Debian with systemd, install the package and form a cluster with a fence device.
  * With `--systemd --bare` they only boot, and the package is in /lab/quorate.deb.
@@ -14,7 +14,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { PROJECT, programArgv } from "../common/project.js";
+import { PROGRAMS, PROJECT, programArgv } from "../common/project.js";
 import { labToolsMissing } from "../common/tools.js";
 import { Lab } from "../lab.js";
 import { insideLab, runIsolated, whyLabUnavailable } from "../namespaces/isolation.js";
@@ -77,9 +77,10 @@ async function openShell(directory: string): Promise<number> {
   for (const machine of machines) maintainPidFile(machine, join(directory, "pids", machine.name));
   writeCommands(directory);
   console.log(welcomeText(machines, directory));
+  const path = [join(directory, "bin"), join(PROJECT, "bin/agent"), process.env.PATH].join(":");
   const shell = spawn("bash", ["--norc", ...bashArgs], {
     stdio: "inherit",
-    env: { ...process.env, PATH: `${join(directory, "bin")}:${process.env.PATH}`, PS1: "lab# " },
+    env: { ...process.env, PATH: path, PS1: "lab# " },
   });
   process.on("SIGINT", () => undefined); // the shell handles Ctrl-C
   const [code] = await once(shell, "exit");
@@ -113,7 +114,7 @@ function writeCommands(directory: string): void {
   const bin = join(directory, "bin");
   mkdirSync(bin);
   const scripts: Record<string, string> = { on: ON_SCRIPT, power: POWER_SCRIPT };
-  for (const program of ["quorated", "quorate-witness", "quorate-web", "crm", "crm_mon"] as const) {
+  for (const program of PROGRAMS) {
     const line = programArgv(program).map((word) => `'${word}'`);
     scripts[program] = `#!/bin/sh\nexec ${line.join(" ")} "$@"\n`;
   }
