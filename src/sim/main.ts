@@ -26,6 +26,7 @@ interface Options
   readonly minutes: number;
   readonly token?: Millis;
   readonly witness?: string;
+  readonly etcd?: boolean;
   readonly availability?: boolean;
   readonly sites?: boolean;
 }
@@ -84,6 +85,7 @@ function createCommand(): Command {
     .option("--links <count>", "the number of links between nodes (default: 1 to 3, by seed)", parseCount)
     .option("--quorum <options>", "comma-separated votequorum(5) options (default: by seed)")
     .addOption(new Option("--witness <algorithm>", "add a witness").choices(["ffsplit", "lms"]))
+    .addOption(new Option("--etcd", "use etcd as the witness").implies({ witness: "ffsplit" }))
     .option("--disk-loss", "let power cuts wipe, roll back or damage disks")
     .option("--watchdog", "fence with watchdogs only (default: one seed in eight)")
     .option("--leased", "lease the service address (default: one seed in eight)")
@@ -124,7 +126,7 @@ function scenarioFiles(path: string): readonly string[] {
 
 function clusterOptions(options: Options): Omit<FuzzOptions, "seed"> {
   const { nodes, minutes, token, links, witness, diskLoss, watchdog, leased } = options;
-  const witnessOptions = witness && `witness=198.18.9.9,witness_algorithm=${witness}`;
+  const witnessOptions = witness && `witness=${options.etcd ? "etcd" : "198.18.9.9"},witness_algorithm=${witness}`;
   const quorum = witnessOptions ? [options.quorum ?? [], witnessOptions].flat().join(",") : options.quorum;
   return {
     nodes,

@@ -1,6 +1,7 @@
 /** Queries about the membership: node ids, votes, links, watchdogs and the witness. */
 
 import type { MembershipConfig } from "../core/cib/membership-config.js";
+import { ETCD_WITNESS } from "../core/cib/membership-config.js";
 import { usesWatchdogFencing } from "../core/cib/options/registry.js";
 import type { LinkStatus } from "../core/links/links.js";
 import type { NodeName } from "../core/model/names.js";
@@ -48,9 +49,12 @@ export function hasArmedWatchdog(node: NodeName, { status, revision }: ClusterSt
 /** Returns a warning if the local node cannot reach the witness. */
 export function witnessWarning({ witness, self }: ClusterState): string | undefined {
   if (witness?.contact !== "silent") return undefined;
-  return printable(`${witnessAddress(witness)} is unreachable from ${self} (${witness.reason})`);
+  return printable(
+    `${witnessAddress(witness)} is ${witness.address === ETCD_WITNESS ? "not usable" : "unreachable"} from ${self} (${witness.reason})`,
+  );
 }
 
 export function witnessAddress({ address, port }: WitnessStatus): string {
+  if (address === ETCD_WITNESS) return address;
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }

@@ -1,6 +1,7 @@
 /** Waits for a rotation of the cluster key, which the DC performs. */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { isEtcdWitness } from "../../core/cib/membership-config.js";
 import { keyRotationWarnings } from "../../status/text/key-rotation.js";
 import type { Session } from "./session.js";
 
@@ -29,7 +30,8 @@ export async function waitForRotation(session: Session): Promise<boolean> {
     }
     if (isAnnounced) continue;
     isAnnounced = true;
-    const participants = state.layout.quorum.witness ? "all nodes and the witness" : "all nodes";
+    const { witness } = state.layout.quorum;
+    const participants = witness && !isEtcdWitness(witness) ? "all nodes and the witness" : "all nodes";
     session.info(`waiting for ${participants} to store the new cluster key; it is safe to interrupt this command`);
   }
   session.info("the cluster key was rotated: the old key and earlier join tokens are no longer valid");

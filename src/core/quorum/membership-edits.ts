@@ -14,7 +14,12 @@ import type {
   QuorumOptions,
   TieBreaker,
 } from "../cib/membership-config.js";
-import { MAX_TICKET_LEASE_MS, MIN_TICKET_LEASE_MS, type TicketOptions } from "../cib/membership-config.js";
+import {
+  isEtcdWitness,
+  MAX_TICKET_LEASE_MS,
+  MIN_TICKET_LEASE_MS,
+  type TicketOptions,
+} from "../cib/membership-config.js";
 import { editedQuorumValues, readQuorumOptions } from "../cib/options/quorum-options.js";
 import { ticketNameError } from "../cib/validation/tickets.js";
 import { validateEtcdOptions } from "../etcd/validation.js";
@@ -45,6 +50,15 @@ export function applyMembershipEdits(before: MembershipConfig, edits: readonly M
   }
   const problems = validateMembership(config).map((problem) => problem.message);
   if (problems.length > 0) return editRefused("invalid", problems.join("; "));
+  // Not part of validateMembership: quorate.yaml repeats the quorum options, but only the revisions hold etcd's.
+  if (isEtcdWitness(config.quorum.witness) && !config.etcd) {
+    return editRefused(
+      "invalid",
+      before.etcd
+        ? "etcd is the cluster's witness; first run: crm cluster remove --qdevice"
+        : "witness=etcd needs etcd; first run: crm cluster etcd set",
+    );
+  }
   return { kind: "edited", config, notes };
 }
 

@@ -5,13 +5,7 @@
  * Rules for mutually exclusive options: votequorum(5), corosync-qdevice(8).
  */
 
-import {
-  isEtcdWitness,
-  type MembershipConfig,
-  type MembershipNode,
-  type QuorumOptions,
-  type WitnessOptions,
-} from "../cib/membership-config.js";
+import type { MembershipConfig, MembershipNode, QuorumOptions, WitnessOptions } from "../cib/membership-config.js";
 import type { QuorumOption } from "../cib/options/quorum-options.js";
 import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
 import { isNodeName, type NodeName, sortedKeys } from "../model/names.js";
@@ -56,11 +50,6 @@ function checkQuorumOptions(config: MembershipConfig): readonly MembershipProble
   checkExpectedVotes(quorum, votes, report);
   if (quorum.twoNode) checkTwoNode(quorum, votes, report);
   if (quorum.witness) checkWitness(quorum, quorum.witness, hasWeightedVotes, report);
-  if (isEtcdWitness(quorum.witness) && !config.etcd) {
-    const advice =
-      "add it with `crm cluster etcd set` before you set the option, and remove the option first with `crm cluster remove --qdevice`";
-    report("witness", `witness=etcd needs etcd in the running cluster: ${advice}`);
-  }
   if (quorum.lastManStanding && hasWeightedVotes) {
     report("last_man_standing", "last_man_standing needs every node to have one vote");
   }

@@ -5,6 +5,7 @@
  */
 
 import type { Configuration } from "../../core/cib/configuration.js";
+import { isEtcdWitness } from "../../core/cib/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import { checkAvailability, withAvailabilityMode } from "../checks/availability.js";
 import {
@@ -62,7 +63,8 @@ export function fuzzPlan(options: FuzzOptions): readonly PlannedFault[] {
     duration: options.minutes * 60_000,
     resources: FUZZ_RESOURCES,
     devices: FUZZ_DEVICES,
-    witness: quorum.witness !== undefined,
+    witness: quorum.witness !== undefined && !isEtcdWitness(quorum.witness),
+    etcd: isEtcdWitness(quorum.witness),
   });
 }
 

@@ -23,7 +23,7 @@ export interface Mutant {
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
   /** The fuzzer options that the bug needs in order to show. */
-  readonly options?: Pick<FuzzOptions, "sites" | "watchdog" | "leased">;
+  readonly options?: Partial<Pick<FuzzOptions, "sites" | "watchdog" | "leased" | "nodes" | "quorum">>;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
@@ -68,6 +68,12 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: keepsActing }),
   mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: inflateOwnVotes }),
+  {
+    ...mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
+      input: hidesPresence, before: skipsEtcdWaits,
+    }),
+    options: { nodes: 2, quorum: "witness=etcd" },
+  },
   mutant("skip-stall-check", "S4", "ignores its own stalls", { before: ignoresStalls }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
     input: keepsOldIncarnation,
@@ -254,6 +260,19 @@ function inflateOwnVotes(settings: NodeSettings): NodeSettings {
   const ownNode = settings.layout.nodes[settings.self];
   const nodes = ownNode ? { ...settings.layout.nodes, [settings.self]: { ...ownNode, votes: 100 } } : {};
   return { ...settings, layout: { ...settings.layout, nodes } };
+}
+
+function hidesPresence(input: NodeInput, { settings }: NodeState): NodeInput {
+  if (input.kind !== "etcd-finished" || input.result.kind !== "ok") return input;
+  const entries = input.result.entries.filter(({ key }) => !key.includes("/nodes/") || key.endsWith(settings.self));
+  return { ...input, result: { ...input.result, entries } };
+}
+
+function skipsEtcdWaits(state: NodeState): NodeState {
+  const { etcdDevice } = state;
+  if (!etcdDevice.state.observation) return state;
+  const observation = { ...etcdDevice.state.observation, formerHolders: [], holderSeenAt: 0 };
+  return { ...state, etcdDevice: { ...etcdDevice, state: { ...etcdDevice.state, observation } } };
 }
 
 // --- S4

@@ -1,5 +1,10 @@
 /** The parameters of a simulated cluster. */
-import { DEFAULT_ETCD_PREFIX, type MembershipConfig, type QuorumOptions } from "../../core/cib/membership-config.js";
+import {
+  DEFAULT_ETCD_PREFIX,
+  isEtcdWitness,
+  type MembershipConfig,
+  type QuorumOptions,
+} from "../../core/cib/membership-config.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 
@@ -41,6 +46,6 @@ export function membershipConfig(options: WorldOptions, members: readonly NodeNa
   return {
     nodes: Object.fromEntries(entries.filter(([name]) => members.includes(name))),
     quorum,
-    ...(options.etcd && { etcd }),
+    ...((options.etcd || isEtcdWitness(options.quorum.witness)) && { etcd }),
   };
 }

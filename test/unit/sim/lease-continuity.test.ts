@@ -12,10 +12,12 @@ const CASES: readonly (readonly [cluster: string, fault: string])[] = [
   ["a b c d e", "crash a c"],
   ["a b witness=198.18.9.9", "crash a"],
   ["a b witness=198.18.9.9", "witness crash"],
+  ["a b witness=etcd", "run for=1s\ncrash a"],
+  ["a b witness=etcd", "etcd powered-off"],
 ];
 
 for (const [cluster, fault] of CASES) {
-  test(`cluster ${cluster}: no outage after ${fault}`, () => {
+  test(`cluster ${cluster}: no outage after ${fault.replace("\n", ", ")}`, () => {
     for (const gate of ["works", "broken"]) {
       for (const phaseMs of [0, 11, 23]) {
         const steps = [

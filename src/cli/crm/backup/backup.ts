@@ -1,9 +1,10 @@
 /** `crm cluster backup`: saves everything that `crm cluster restore` needs, or verifies such a file. */
+
 import { isatty } from "node:tty";
 import { type Backup, formatBackup } from "../../../client/backup-file.js";
 import { primitivesOf } from "../../../core/cib/configuration.js";
 import type { ManagedFile, ManagedFiles } from "../../../core/cib/managed-files.js";
-import { nodesById } from "../../../core/cib/membership-config.js";
+import { isEtcdWitness, nodesById } from "../../../core/cib/membership-config.js";
 import { formatVersion } from "../../../core/cib/revision.js";
 import { referencedSecrets } from "../../../core/cib/secret-values.js";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
@@ -108,7 +109,10 @@ export function describeBackup(backup: Backup): readonly string[] {
     ["Cluster:", `${clusterName(backup)}, revision ${formatVersion(version)}`],
     ["Created:", `${formatDate(backup.created)} on ${backup.node}, by Quorate ${backup.version}`],
     ["Nodes:", list(nodesById(layout).map((node) => `${node} (${layout.nodes[node]?.addresses.join(" ")})`))],
-    ["Witness:", witness ? `${witness.address} port ${witness.port}` : "none"],
+    [
+      "Witness:",
+      witness && !isEtcdWitness(witness) ? `${witness.address} port ${witness.port}` : (witness?.address ?? "none"),
+    ],
     ["Resources:", list(configuration.resources.flatMap(primitivesOf).map(({ id }) => id))],
     ["Secrets:", list(secretNames)],
     ["Managed files:", list((files?.current ?? []).map(({ path }) => path))],

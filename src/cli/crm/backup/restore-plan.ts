@@ -1,10 +1,16 @@
 /** Adapts a backup to the cluster that it is restored into. Performs no I/O. */
+
 import type { Backup } from "../../../client/backup-file.js";
 import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nodeReferences, withoutNode } from "../../../core/cib/editing/node-references.js";
 import { renameNodes } from "../../../core/cib/editing/node-renaming.js";
-import { type MembershipConfig, nodesById, type TieBreaker } from "../../../core/cib/membership-config.js";
+import {
+  isEtcdWitness,
+  type MembershipConfig,
+  nodesById,
+  type TieBreaker,
+} from "../../../core/cib/membership-config.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../../core/cib/options/quorum-options.js";
 import { mapParams } from "../../../core/cib/passwords.js";
 import { fenceDevices } from "../../../core/fencing/device.js";
@@ -155,10 +161,12 @@ function planMembership(
   });
   const skip = (warning: string) => ({ edits: [], warnings: [warning] });
   if (witness && !target.quorum.witness) {
+    const [need, device] = isEtcdWitness(witness)
+      ? ["etcd", "--etcd"]
+      : ["the key of this cluster", `--qnetd-hostname ${address} --qdevice-port ${port}`];
     return skip(
-      "the witness needs the key of this cluster, and leased addresses may not start or fail over without it; to add it, run: " +
-        `crm cluster init qdevice --qnetd-hostname ${address} --qdevice-port ${port} ` +
-        `--qdevice-algo ${witness.algorithm} --qdevice-tie-breaker ${set.witness_tie_breaker}`,
+      `the witness needs ${need}, and leased addresses may not start or fail over without it; to add it, run: ` +
+        `crm cluster init qdevice ${device} --qdevice-algo ${witness.algorithm} --qdevice-tie-breaker ${set.witness_tie_breaker}`,
     );
   }
   const edits: MembershipEdit[] = [

@@ -7,11 +7,12 @@
  * Never: anything changes before the backup has been verified and validated.
  * Never: resources start while a node of the old cluster is known to run.
  */
+
 import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
 import type { Backup } from "../../../client/backup-file.js";
 import { fileState } from "../../../core/cib/file-status.js";
-import { linkCount, type MembershipConfig, nodesById } from "../../../core/cib/membership-config.js";
+import { isEtcdWitness, linkCount, type MembershipConfig, nodesById } from "../../../core/cib/membership-config.js";
 import { formatVersion } from "../../../core/cib/revision.js";
 import { referencedSecrets } from "../../../core/cib/secret-values.js";
 import { isError, validateConfiguration } from "../../../core/cib/validation/validate.js";
@@ -251,6 +252,7 @@ function machineWarnings(
     linkCount(revision.layout) > linkCount(state.layout) &&
       `the old cluster had ${linkCount(revision.layout)} links; to add one, run: crm corosync link add NODE=ADDRESS...`,
     revision.layout.quorum.witness &&
+      !isEtcdWitness(revision.layout.quorum.witness) &&
       state.cluster === cluster &&
       `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see the restore runbook`,
     revision.layout.etcd &&

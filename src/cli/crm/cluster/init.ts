@@ -82,6 +82,7 @@ export const INIT: Command = {
     { flags: "-q, --quiet", summary: "Print only the join command." },
     { flags: "--dry-run", summary: "Show the steps without performing them." },
     { flags: "--qnetd-hostname <host>", summary: "Stage qdevice: host of the witness." },
+    { flags: "--etcd", summary: "Stage qdevice: use the cluster's etcd instead of a witness host." },
     { flags: "--qdevice-port <port>", summary: "Stage qdevice: port of the witness (default: 5403)." },
     { flags: "--qdevice-algo <name>", summary: "Stage qdevice: ffsplit (default) or lms." },
     { flags: "--qdevice-tie-breaker <node>", summary: "Stage qdevice: lowest (default), highest or a node." },
@@ -99,7 +100,7 @@ async function init(call: Invocation): Promise<number> {
   const [stage] = args;
   if (stage === "qdevice") return addWitness(call);
   if (stage !== undefined) throw notSupported(`the stage ${stage}`, STAGE_ADVICE);
-  if (options.qnetdHostname !== undefined)
+  if (options.qnetdHostname !== undefined || options.etcd !== undefined)
     throw usageError(`add the witness after all nodes have joined: ${ADD_WITNESS_COMMAND}`);
   const timing = options.timing === undefined ? undefined : String(options.timing);
   if (timing !== undefined) requireTiming(timing);

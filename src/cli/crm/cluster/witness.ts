@@ -1,5 +1,6 @@
 /**
- * `crm cluster init qdevice` and `crm cluster remove --qdevice`: start or stop using a quorate-witness for quorum.
+ * `crm cluster init qdevice` and `crm cluster remove --qdevice`: start or stop using a quorate-witness or etcd for
+ * quorum.
  *
  * The command does not log in to the witness host. It prints the commands to run there, and changes the quorum options
  * once the administrator confirms that the witness is running.
@@ -7,6 +8,7 @@
 import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { promisify } from "node:util";
+import { ETCD_WITNESS } from "../../../core/cib/membership-config.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
@@ -20,9 +22,14 @@ const QUORUM_OPTION_NAMES = {
   qdeviceTieBreaker: "witness_tie_breaker",
 } as const;
 
-export async function addWitness({ options, session, line }: Invocation): Promise<number> {
+export async function addWitness(call: Invocation): Promise<number> {
+  const { options, session } = call;
   const host = options.qnetdHostname;
-  if (typeof host !== "string") throw usageError("specify the witness host with --qnetd-hostname HOST");
+  if (options.etcd === true) {
+    if (host !== undefined) throw usageError("specify either --etcd or --qnetd-hostname");
+    return setWitness(call, ETCD_WITNESS, "etcd is now the witness");
+  }
+  if (typeof host !== "string") throw usageError("specify the witness host with --qnetd-hostname HOST, or use --etcd");
   const { address } = await lookup(host).catch(() => {
     throw noSuchObject(`cannot resolve the host name ${host}; check its spelling, or specify an IP address`);
   });
@@ -33,6 +40,10 @@ export async function addWitness({ options, session, line }: Invocation): Promis
     session.info("the witness was not added; run this command again once it is running");
     return ExitCode.error;
   }
+  return setWitness(call, address, `added the witness on ${host}`);
+}
+
+async function setWitness({ options, session, line }: Invocation, address: string, summary: string): Promise<number> {
   const givenOptions = Object.entries(QUORUM_OPTION_NAMES).filter(([option]) => options[option] !== undefined);
   const settings = Object.fromEntries(givenOptions.map(([option, name]) => [name, String(options[option])]));
   // two_node applies only to two nodes without a third vote.
@@ -40,7 +51,7 @@ export async function addWitness({ options, session, line }: Invocation): Promis
   const message = await session.request(
     membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, line, session.options.force),
   );
-  session.info(message || `added the witness on ${host}; to see its votes, run: crm corosync status qdevice`);
+  session.info(message || `${summary}; to see its votes, run: crm corosync status qdevice`);
   return ExitCode.ok;
 }
 

@@ -70,8 +70,11 @@ export function startPreflight(context: StepContext, change: MembershipChange, f
       : undefined;
   const options = change.target.etcd;
   const isRegistered = findEtcdObstacle(context.state) === undefined;
+  const isNewDevice = isEtcdWitness(witness) && !isEtcdWitness(current.quorum.witness);
   const newEtcd =
-    options && !force && !deepEqual(options, current.etcd) ? { etcd: { options, isRegistered } } : undefined;
+    options && !force && (isNewDevice || !deepEqual(options, current.etcd))
+      ? { etcd: { options, isRegistered } }
+      : undefined;
   const tests = members
     .map((node) => ({ node, links: changedLinks(node, members, current, change.target) }))
     .filter(({ links }) => links.length > 0 || newWitness || newEtcd);

@@ -29,6 +29,8 @@ const ROLLBACK_DISPLAY_MS: Millis = 3_600_000;
 /** The problem must fit into a heartbeat. */
 const MAX_PROBLEM_LENGTH = 320;
 
+export const AWAITING_REGISTRATION = "waiting for the first response from etcd";
+
 /**
  * Why this node must not ask etcd for votes or tickets, or undefined if it may. An outage that begins after the
  * registration is no obstacle: the requests just fail.
@@ -36,8 +38,7 @@ const MAX_PROBLEM_LENGTH = 320;
 export function findEtcdObstacle({ etcd: { options, registration }, settings }: NodeState): string | undefined {
   if (!options) return "etcd is not configured; run: crm cluster etcd set";
   if (isRegistered(registration, options)) return undefined;
-  if (otherOwner(registration, options) === undefined)
-    return registration.failure?.reason ?? "waiting for the first response from etcd";
+  if (otherOwner(registration, options) === undefined) return registration.failure?.reason ?? AWAITING_REGISTRATION;
   return (
     `another cluster has registered the name ${settings.cluster} in etcd, so this one gets no votes or tickets; ` +
     "give each cluster its own name or, if the other one no longer exists, run: crm cluster etcd take-over"

@@ -6,13 +6,16 @@ import type { WitnessClientInput } from "../../witness/client.js";
 import { type EtcdDeviceInput, stepEtcdDevice } from "../../witness/etcd/device.js";
 import type { WitnessRequest } from "../../witness/messages.js";
 import type { StepContext } from "../context/step-context.js";
-import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
+import { AWAITING_REGISTRATION, findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
 import { setQuorumState } from "./writer.js";
 
 /** Returns the outcome if the request fails at once. */
 export function askEtcdDevice(context: StepContext, request: WitnessRequest): WitnessClientInput | undefined {
   const { options } = context.state.etcd;
   const reason = findEtcdObstacle(context.state);
+  const withheld = reason === AWAITING_REGISTRATION ? request : undefined;
+  setQuorumState(context, { etcdDevice: { ...context.state.etcdDevice, withheld } });
+  if (withheld) return undefined;
   if (reason !== undefined) return { kind: "failed", number: request.number, reason };
   return options && driveDevice(context, options, { kind: "request", request });
 }
@@ -25,6 +28,7 @@ export function continueEtcdDevice(
 ): WitnessClientInput | undefined {
   const { etcd, etcdDevice, witness } = context.state;
   const { votes, presence } = etcdDevice.awaited;
+  if (etcdDevice.withheld && correlationId !== presence) return askEtcdDevice(context, etcdDevice.withheld);
   if (!etcd.options || (correlationId !== votes && correlationId !== presence)) return undefined;
   if (correlationId === presence)
     return driveDevice(context, etcd.options, { kind: "finished", channel: "presence", result });

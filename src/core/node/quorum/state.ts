@@ -6,6 +6,7 @@ import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import { INITIAL_WITNESS_CLIENT, type WitnessClientState } from "../../witness/client.js";
 import { type EtcdChannel, type EtcdDeviceState, INITIAL_ETCD_DEVICE } from "../../witness/etcd/device.js";
+import type { WitnessRequest } from "../../witness/messages.js";
 
 export interface QuorumSlice {
   readonly witness: WitnessClientState;
@@ -13,6 +14,8 @@ export interface QuorumSlice {
     readonly state: EtcdDeviceState;
     /** The correlation id of the latest request on each channel. */
     readonly awaited: Readonly<Partial<Record<EtcdChannel, number>>>;
+    /** The latest request, while it waits for the registration of the cluster's name. */
+    readonly withheld?: WitnessRequest | undefined;
   };
   readonly heartbeatAcks: HeartbeatAckState;
 }
