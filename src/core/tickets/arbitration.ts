@@ -82,7 +82,7 @@ export function poll(state: Arbitration, ticket: string, leaseMs: Millis, now: n
 export function handleResult(before: Arbitration, result: EtcdResult, site: Site, now: number): ArbitrationStep {
   const { pending } = before;
   if (!pending) return { state: before };
-  const state = { ...expireClaim(before, now), pending: undefined, failure: undefined };
+  const state = { ...expireRequests(expireClaim(before, now), site, now), pending: undefined, failure: undefined };
   if (result.kind === "failed") {
     if (result.cause === "lease-not-found") {
       const deferUntil = now + DEFERRAL_POLLS * pollIntervalMs(site.options.leaseMs);
@@ -98,6 +98,12 @@ export function handleResult(before: Arbitration, result: EtcdResult, site: Site
     return { state: { ...state, liveness, ...(pending.purpose === "lease-grant" && { nextPollAt: now }) } };
   }
   return handleRecords(state, pending, result, site, now);
+}
+
+/** The switchover command reports a failure once the records are a lease old, so its request must not act later. */
+function expireRequests(state: Arbitration, { options }: Site, now: number): Arbitration {
+  const isCurrent = state.records !== undefined && now < state.records.sentAt + options.leaseMs;
+  return isCurrent ? state : { ...state, requested: undefined, forcedUntil: Number.NEGATIVE_INFINITY };
 }
 
 function handleRecords(
