@@ -27,6 +27,7 @@ import { restart } from "./restart.js";
 import { routed } from "./routed.js";
 import { secondOutage } from "./second-outage.js";
 import { formatTable, summarize } from "./series.js";
+import { sites } from "./sites.js";
 import { soak } from "./soak.js";
 import { tools } from "./tools.js";
 
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   proxy,
   handover,
   soak,
+  sites,
   restart,
   resources,
   race,

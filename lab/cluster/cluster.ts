@@ -15,6 +15,8 @@ import { RunningCluster } from "./running-cluster.js";
 export { activeNode, isMember } from "./running-cluster.js";
 
 export interface ClusterSettings {
+  /** Default `lab`. */
+  readonly name?: string;
   /** The number of nodes; default 3. */
   readonly size?: number;
   /** The prefix of the node names; default `lb`. Needed for a second cluster in the same lab. */
@@ -98,7 +100,7 @@ function watchdogYaml(watchdog: LabWatchdog | undefined, timeoutMs: Millis = 0):
 function commonYaml(settings: ClusterSettings, nodes: readonly object[]) {
   const { witness } = settings;
   return {
-    cluster: "lab",
+    cluster: settings.name ?? "lab",
     token: formatDuration(settings.tokenMs ?? 1000),
     port: 5405,
     link_mode: settings.linkMode ?? "passive",

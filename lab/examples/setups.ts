@@ -13,12 +13,14 @@ import { nginxTwoAddresses } from "./nginx-two-addresses.js";
 import { postgresql } from "./postgresql.js";
 import type { Setup } from "./site.js";
 import { Site } from "./site.js";
+import { twoSites } from "./two-sites.js";
 
 export const SETUPS: readonly Example[] = [
   ...[haproxyAsCrmLines, haproxyWithoutFailback, haproxyMysql, haproxyTwoInstances, nginxTwoAddresses, postgresql].map(
     onOneSite,
   ),
   onOneSite(bgpAnycast),
+  twoSites,
 ];
 
 /** Returns why the setup cannot run on this host, or undefined if it can. */

@@ -70,7 +70,7 @@ export class Site {
       lab.startClient("client", setup.routed && CLIENT_LINK),
       ...setup.servers.map((name, index) => startServer(lab, setup, name, index + 1)),
     ]);
-    await Promise.all(cluster.nodes.map(({ machine }) => install(lab, machine, setup)));
+    await Promise.all(cluster.nodes.map(({ machine }) => installFiles(lab, machine, setup)));
     const network = setup.routed && (await RoutedNetwork.start(lab, cluster));
     const site = new Site(lab, cluster, client, servers, network, log);
     const names = cluster.nodes.map(({ name }) => name);
@@ -187,7 +187,11 @@ async function startServer(
 }
 
 /** Installs the files on the machine's disk, and repeats the mounts at every boot. */
-async function install(lab: Lab, machine: Machine, setup: Setup): Promise<void> {
+export async function installFiles(
+  lab: Lab,
+  machine: Machine,
+  setup: Pick<Setup, "name" | "files" | "boot" | "prepare">,
+): Promise<void> {
   const { boot } = machine;
   machine.boot = async () => {
     await mountPrivateDirectories(machine, lab);

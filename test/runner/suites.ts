@@ -4,7 +4,8 @@ import { readdirSync } from "node:fs";
 const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/two-node.test.ts"];
 
 /** These start first, so that a run does not end with one long file and an idle core. */
-const LONGEST = /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd)\.test\.ts$/;
+const LONGEST =
+  /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
 
 export function suiteFiles(suite: "fast" | "full"): string[] {
   return readdirSync("test", { recursive: true, encoding: "utf8" })
