@@ -13,6 +13,7 @@
  */
 
 import { includesVersion } from "../../cib/revision.js";
+import { findTicket } from "../../cib/tickets.js";
 import { buildMonitorSpec } from "../../fencing/device.js";
 import {
   describeFault,
@@ -50,6 +51,8 @@ const DISK_TIMEOUT_MS: Millis = 12_000;
 const REPLY_TIMEOUT_MS: Millis = 30_000;
 /** For starting an agent and killing it, in addition to its own timeout. */
 const AGENT_GRACE_MS: Millis = 15_000;
+/** Replaces the two above while another site may be counting down to a takeover, which does not allow for them. */
+const EVACUATION_TIMEOUT_MS: Millis = 5000;
 /** How long each concurrent agent run can keep another one waiting for a slot. */
 const AGENT_QUEUE_MS: Millis = 200;
 /** Connections that break together time out up to a keepalive interval and two heartbeats apart. In token timeouts. */
@@ -217,10 +220,11 @@ function advancePendingTasks(context: StepContext): Record<"warned" | "expired",
   const waitedMs: Record<string, Millis> = {};
   const warned: NodeFault[] = [];
   const expired: NodeFault[] = [];
+  const isUrgent = isEvacuating(state, now.mono);
   for (const { key, fault, warnMs, timeoutMs } of [
     ...pendingDiskWrites(state),
-    ...pendingAgentRuns(state),
-    ...pendingMemberReplies(state),
+    ...pendingAgentRuns(state, isUrgent),
+    ...pendingMemberReplies(state, isUrgent),
   ]) {
     const previous = state.progress.waitedMs[key];
     const totalMs = previous === undefined ? 0 : previous + elapsedMs;
@@ -230,6 +234,14 @@ function advancePendingTasks(context: StepContext): Record<"warned" | "expired",
   }
   updateProgress(context, { waitedMs, checkedAt: now.mono });
   return { warned, expired };
+}
+
+/** Whether the site has just lost an automatic ticket, and may be unable to tell the other sites what still runs here. */
+function isEvacuating({ tickets, status }: NodeState, now: number): boolean {
+  return Object.entries(tickets.leases).some(([ticket, { until }]) => {
+    const { problem, waitMs = 0 } = findTicket(status.tickets, ticket)?.arbitration ?? {};
+    return problem !== undefined && now >= until && now < until + waitMs;
+  });
 }
 
 /** Only the oldest write is timed, so a backlog is not a fault. A slow journal write only causes a warning. */
@@ -243,8 +255,8 @@ function pendingDiskWrites(state: NodeState): readonly PendingTask[] {
 }
 
 /** The operations of a resource run one after another, so only the first is timed. */
-function pendingAgentRuns(state: NodeState): readonly PendingTask[] {
-  const graceMs = scaledTimeout(AGENT_GRACE_MS, state);
+function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly PendingTask[] {
+  const graceMs = scaledTimeout(isUrgent ? EVACUATION_TIMEOUT_MS : AGENT_GRACE_MS, state);
   const firstByQueue = new Map<string, PendingTask>();
   for (const [key, { queue, timeoutMs }] of Object.entries(state.progress.runs)) {
     if (firstByQueue.has(queue)) continue;
@@ -255,10 +267,12 @@ function pendingAgentRuns(state: NodeState): readonly PendingTask[] {
 }
 
 /** The oldest reply that the DC is still waiting for from each member. */
-function pendingMemberReplies(state: NodeState): readonly PendingTask[] {
+function pendingMemberReplies(state: NodeState, isUrgent: boolean): readonly PendingTask[] {
   const { dc, progress, settings } = state;
   if (!dc) return NONE;
-  const timeoutMs = Math.max(REPLY_TIMEOUT_MS, 2 * baseConnectionTimeout(state));
+  const timeoutMs = isUrgent
+    ? scaledTimeout(EVACUATION_TIMEOUT_MS, state)
+    : Math.max(REPLY_TIMEOUT_MS, 2 * baseConnectionTimeout(state));
   const broadcasts = Object.entries(dc.pendingBroadcasts);
   return memberNames(dc.view).flatMap((node): PendingTask[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
