@@ -117,7 +117,7 @@ function handleRecords(
   const needed = neededGuarantee(before, site, now);
   const hasWritten = purpose === "write-holder" && result.succeeded;
   const confirmed = confirmClaim(before, records, hasWritten, needed, site, now);
-  const claim = confirmed && { ...confirmed, phase: nextPhase(confirmed, records, needed, site) };
+  const claim = confirmed && { ...confirmed, phase: nextPhase(confirmed, records, needed, site, now) };
   const state = schedulePoll({ ...remember(before, records, site), claim }, records, now);
   const wasStopped = before.claim?.phase.kind === "stopped";
   return nextRequest(state, records, needed, wasStopped, site, now);
@@ -185,10 +185,16 @@ function confirmedPhase(phase: ClaimPhase, isUnchanged: boolean, now: number): C
   if (phase.kind === "claiming")
     return { kind: "waiting", waitUntil: phase.delayMs > 0 ? now + phase.delayMs : Number.NEGATIVE_INFINITY };
   // The members' acknowledgement proves that no later DC exists only for the version of the record read before it.
-  return phase.kind === "stopped" && !isUnchanged ? { kind: "releasing", to: phase.to } : phase;
+  return phase.kind === "stopped" && !isUnchanged ? { kind: "releasing", to: phase.to, revoked: true } : phase;
 }
 
-function nextPhase({ phase, nonce, unsettled }: Claim, records: Records, needed: Guarantee, site: Site): ClaimPhase {
+function nextPhase(
+  { phase, nonce, unsettled }: Claim,
+  records: Records,
+  needed: Guarantee,
+  site: Site,
+  now: number,
+): ClaimPhase {
   if (unsettled || !records.holder || !covers(records.holder, needed)) return phase;
   if (phase.kind === "claiming") return phase;
   if (phase.kind === "waiting")
@@ -198,8 +204,14 @@ function nextPhase({ phase, nonce, unsettled }: Claim, records: Records, needed:
     const mayBegin = isAvailable(target) && target.name !== site.name && site.mayRelease;
     return mayBegin && needed.blocked === undefined ? { kind: "releasing", to: target.name } : phase;
   }
-  if (!isAvailable(findSite(records, phase.to)) || needed.blocked !== undefined) return { kind: "holding" };
-  return phase.kind === "releasing" && site.dependents.activity === "stopped" ? { ...phase, kind: "stopped" } : phase;
+  if (!isAvailable(findSite(records, phase.to)) || needed.blocked !== undefined) {
+    // An unanswered release may have been used by the target, and then undone by a restored snapshot.
+    const isRevoked = phase.kind === "stopped" || phase.revoked;
+    return isRevoked ? { kind: "waiting", waitUntil: now + records.holder.waitMs } : { kind: "holding" };
+  }
+  return phase.kind === "releasing" && site.dependents.activity === "stopped"
+    ? { kind: "stopped", to: phase.to }
+    : phase;
 }
 
 /** A site that reports running resources has broken its guarantee, so waiting for the time alone is not enough. */

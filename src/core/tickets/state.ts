@@ -38,8 +38,8 @@ export type ClaimPhase =
   /** The previous holder may be active until `waitUntil`. */
   | { readonly kind: "waiting"; readonly waitUntil: number }
   | { readonly kind: "holding" }
-  /** The resources are stopping for a switchover. */
-  | { readonly kind: "releasing"; readonly to: string }
+  /** The resources are stopping for a switchover. If `revoked`, they had stopped, and a release may have been sent. */
+  | { readonly kind: "releasing"; readonly to: string; readonly revoked?: boolean }
   /** The resources have stopped, and the members are being told that the ticket is revoked. */
   | { readonly kind: "stopped"; readonly to: string };
 

@@ -85,7 +85,8 @@ function inheritedClaim({ status, tickets }: NodeState, ticket: string): Claim |
   const lease = findTicket(tickets.leases, ticket);
   if (!lease || !arbitration) return undefined;
   const { phase, target: to } = arbitration;
-  if (phase === "releasing" && to !== undefined) return { ...lease, phase: { kind: "releasing", to }, unsettled: true };
+  if (phase === "releasing" && to !== undefined)
+    return { ...lease, phase: { kind: "releasing", to, revoked: !granted }, unsettled: true };
   return granted ? { ...lease, phase: { kind: "holding" }, unsettled: true } : undefined;
 }
 

@@ -126,6 +126,21 @@ test("a site that finds its old claim in a restored snapshot waits again", () =>
   assert.ok(runUntil(() => east.granted) >= WAIT_MS);
 });
 
+test("a site waits again if a snapshot undoes its unanswered release", () => {
+  east.hold = /releasedTo/;
+  east.switchTo("west");
+  runUntil(() => east.held !== undefined);
+  east.connected = false;
+  const snapshot = store.snapshot();
+  assert.ok(east.applyHeld());
+  runUntil(() => west.granted);
+  west.connected = false;
+  store.restore(snapshot, true);
+  store.revokeAllLeases();
+  east.connected = true;
+  assert.ok(runUntil(() => east.state.claim?.phase.kind === "holding") >= WAIT_MS);
+});
+
 test("a release that a snapshot brings back is not trusted", () => {
   east.activity = "active";
   east.switchTo("west");
