@@ -216,9 +216,10 @@ test("disjoint views never have the votes at once, and the holder waits for ever
   assert.ok(grants > SEEDS && takeovers > SEEDS, `only ${grants} grants and ${takeovers} takeovers`);
 });
 
-/** Both nodes have been in one view for so long that nothing is unknown to them. */
+/** a and b have been in one view for so long that nothing is unknown to them. c is absent. */
 function settledPair(): Simulation {
   const simulation = new Simulation(1);
+  simulation.etcd.setCondition("c", "cut");
   simulation.installView(["a", "b"]);
   simulation.run(25_000);
   return simulation;
