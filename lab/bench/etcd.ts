@@ -23,7 +23,7 @@ import type { Series } from "./series.js";
 
 const TICK_MS = 10;
 /** Spreads the logins and the requests of the clusters over time. */
-const START_INTERVAL_MS = 97;
+const START_INTERVAL_MS = 197;
 const READY_TIMEOUT_MS = 300_000;
 const WITNESS = { address: ETCD_WITNESS, port: 0, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
 
@@ -52,13 +52,17 @@ export const etcd = defineBench(
     if (reason) throw new LabError(reason);
     const server = await Etcd.start({ directory: join(lab.settings.directory, "etcd"), members: 1 });
     const samples: Sample[] = [];
-    const pairs: SitePair[] = [];
+    const pairs = Array.from({ length: Math.ceil(clusters / 2) }, (_, index) => new SitePair(index, tokenMs));
+    const connected: SitePair[] = [];
     const ticker = setInterval(() => {
-      for (const pair of pairs) pair.catchUp();
+      for (const pair of connected) pair.catchUp();
     }, TICK_MS);
     try {
-      for (; 2 * pairs.length < clusters; await delay(START_INTERVAL_MS))
-        pairs.push(new SitePair(pairs.length, tokenMs, server, samples));
+      for (const pair of pairs) {
+        pair.connect(server, samples);
+        connected.push(pair);
+        await delay(START_INTERVAL_MS);
+      }
       await waitUntilReady(pairs, samples, log);
       return await measure(server, pairs, samples, seconds);
     } finally {
@@ -71,10 +75,12 @@ export const etcd = defineBench(
 /** Two simulated clusters that share a ticket. */
 class SitePair {
   private readonly scenario = new Scenario(productionCore, false);
-  private readonly startedAt = performance.now();
+  /** The real time that corresponds to the virtual time 0. */
+  private startedAt = 0;
   private readonly ticket: string;
 
-  constructor(index: number, tokenMs: number, server: Etcd, samples: Sample[]) {
+  /** Forms and configures the clusters in virtual time, without etcd, because that would stall the other clusters. */
+  constructor(index: number, tokenMs: number) {
     const { scenario } = this;
     this.ticket = `ticket${index}`;
     const configuration = [
@@ -82,16 +88,29 @@ class SitePair {
       "op_defaults timeout=2s",
       "primitive fence-all stonith:fence_sim",
       "primitive db ocf:test:Dummy",
-      `rsc_ticket db-at-site ${this.ticket}: db loss-policy=fence`,
+      `rsc_ticket db-at-site ${this.ticket}: db`,
     ];
-    const clients = new Map<string, EtcdClient>();
     for (const name of [`east${index}`, `west${index}`]) {
       const nodes = [`${name}a`, `${name}b`];
       const quorum = { ...DEFAULT_QUORUM, witness: WITNESS };
       scenario.createWorld({ seed: index, name, etcd: true, nodes, tokenMs, quorum, bootMs: 10_000 }, []);
       scenario.preload(readConfiguration(configuration, Object.fromEntries(nodes.map((node, id) => [node, id + 1]))));
-      for (const node of nodes) clients.set(node, new EtcdClient({ ...server.options, clusterId: name }));
     }
+    scenario.world.etcd.setState("stopped");
+    scenario.runFor(2 * tokenMs);
+    const request = commandRequest(["site", "ticket", "add", this.ticket]);
+    for (const world of scenario.worlds) world.request(`${world.name}a`, "add ticket", request);
+    scenario.runFor(tokenMs);
+    if (!scenario.worlds.every((world) => world.stateOf(`${world.name}a`)?.layout.tickets))
+      throw new LabError(`the clusters refused ${this.ticket}`);
+  }
+
+  /** Replaces the simulated etcd with the real one. From now on, `catchUp` must be called regularly. */
+  connect(server: Etcd, samples: Sample[]): void {
+    const { scenario } = this;
+    const nodes = scenario.worlds.flatMap(({ options }) => options.nodes);
+    const clients = new Map(nodes.map((node) => [node, new EtcdClient({ ...server.options, clusterId: node })]));
+    this.startedAt = performance.now() - scenario.world.now;
     scenario.world.etcd.request = async (node, _prefix, request, timeoutMs, done) => {
       const sentAt = performance.now();
       const result = await clients.get(node)?.request(request, timeoutMs);
@@ -104,21 +123,12 @@ class SitePair {
       this.catchUp();
       done(result);
     };
-    scenario.begin();
   }
 
   /** Advances the virtual time to the real time. Throws if an invariant is violated. */
   catchUp(): void {
     const { world } = this.scenario;
     world.runFor(Math.max(0, performance.now() - this.startedAt - world.now));
-  }
-
-  addTicketIfMissing(): void {
-    for (const world of this.scenario.worlds) {
-      const [node = ""] = world.options.nodes;
-      if (world.stateOf(node)?.layout.tickets) continue;
-      world.request(node, "add ticket", commandRequest(["site", "ticket", "add", this.ticket]));
-    }
   }
 
   /** Whether both clusters have the vote of etcd, and one of them runs the resource. */
@@ -139,7 +149,6 @@ function purposeOf(request: EtcdRequest): Purpose {
 
 async function waitUntilReady(pairs: readonly SitePair[], samples: Sample[], log: Log): Promise<void> {
   for (const deadline = performance.now() + READY_TIMEOUT_MS; performance.now() < deadline; await delay(5000)) {
-    for (const pair of pairs) pair.addTicketIfMissing();
     const ready = pairs.filter(({ isHealthy }) => isHealthy).length;
     const recent = samples.splice(0);
     const failed = recent.filter((sample) => sample.failed).length;
