@@ -64,7 +64,11 @@ export const etcd = defineBench(
         await delay(START_INTERVAL_MS);
       }
       await waitUntilReady(pairs, samples, log);
-      return await measure(server, pairs, samples, seconds);
+      const result = await measure(server, pairs, samples, seconds);
+      for (const { label, unit, values } of result.series) log(`${label}: ${values[0]?.toFixed(1)} ${unit}`);
+      const recoverySeconds = await measureRestart(server, pairs, samples, log);
+      result.series.push({ label: "recovery from a restart of etcd", unit: "s", values: [recoverySeconds] });
+      return result;
     } finally {
       clearInterval(ticker);
       await server.stop();
@@ -156,6 +160,16 @@ async function waitUntilReady(pairs: readonly SitePair[], samples: Sample[], log
     if (ready === pairs.length) return;
   }
   throw new LabError("the clusters did not get their votes and tickets: use fewer clusters or a longer token");
+}
+
+/** A restart invalidates all tokens, so every node logs in at once. Includes the waiting time of the tickets. */
+async function measureRestart(server: Etcd, pairs: readonly SitePair[], samples: Sample[], log: Log): Promise<number> {
+  await server.stop();
+  while (pairs.some(({ isHealthy }) => isHealthy)) await delay(1000);
+  const startedAt = performance.now();
+  await server.startAll();
+  await waitUntilReady(pairs, samples, log);
+  return (performance.now() - startedAt) / 1000;
 }
 
 async function measure(server: Etcd, pairs: readonly SitePair[], samples: Sample[], seconds: number) {

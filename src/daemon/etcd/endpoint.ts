@@ -24,11 +24,21 @@ const MAX_RESPONSE_BYTES = 1024 * 1024;
 const GRACE_MS = 3000;
 /** Checking a password costs etcd about 100 ms of CPU time, so a wrong one is not repeated at once. */
 const LOGIN_BACKOFF_MS = 5000;
+/**
+ * How long a login may take once its connection is established. When many nodes log in at once, etcd completes the
+ * abandoned password checks too, so retrying sooner would keep it overloaded.
+ */
+const LOGIN_TIMEOUT_MS = 120_000;
+/** Detects a member that is lost during a login. */
+const TCP_KEEPALIVE_MS = 1000;
+/** For the same reason, a timeout discards a token only once it is this many times as old as its login took. */
+const MIN_TOKEN_AGE_FACTOR = 4;
 
 export class Endpoint {
   private readonly agent: http.Agent;
   /** Shared by concurrent requests. The token is undefined if etcd needs none. */
   private login: Promise<string | undefined> | undefined;
+  private keepTokenUntil = 0;
 
   constructor(
     readonly url: string,
@@ -55,6 +65,10 @@ export class Endpoint {
   /** Closes each connection as soon as it is idle. */
   close(): void {
     this.agent.maxFreeSockets = 0;
+    this.closeIdleSockets();
+  }
+
+  private closeIdleSockets(): void {
     for (const sockets of Object.values(this.agent.freeSockets)) for (const socket of sockets ?? []) socket.destroy();
   }
 
@@ -75,7 +89,8 @@ export class Endpoint {
       const needsLogin = error instanceof StaleTokenError || (token === undefined && failureCause === "permission");
       // A token contains a log index. An etcd that was restored to an earlier one does not reject the token, but lets
       // the request wait for that index.
-      const mayBeRestored = failureCause === "timeout" || failureCause === "unreachable";
+      const mayBeRestored =
+        (failureCause === "timeout" || failureCause === "unreachable") && performance.now() >= this.keepTokenUntil;
       if ((needsLogin || mayBeRestored) && this.login === login) this.login = undefined;
       if (!needsLogin || !mayRepeat) throw error;
       return this.callWithLogin(call, deadline, false);
@@ -85,11 +100,14 @@ export class Endpoint {
   private async logIn(deadline: number): Promise<string | undefined> {
     const { user } = this.options;
     if (user === undefined) return undefined;
+    const startedAt = performance.now();
+    // Only a new connection shows that the member is alive, and worth waiting for.
+    this.closeIdleSockets();
     try {
-      const token = decodeToken(
-        await this.call(encodeLogin(user, this.credentials.password ?? ""), undefined, deadline),
-      );
+      const login = encodeLogin(user, this.credentials.password ?? "");
+      const token = decodeToken(await this.call(login, undefined, deadline, LOGIN_TIMEOUT_MS));
       if (token === undefined) throw invalidResponse(this.url, "no token");
+      this.keepTokenUntil = performance.now() + MIN_TOKEN_AGE_FACTOR * (performance.now() - startedAt);
       return token;
     } catch (error) {
       // Like etcdctl, so that authentication can be turned on or off without an outage.
@@ -105,8 +123,14 @@ export class Endpoint {
     }
   }
 
-  private async call(call: GatewayCall, token: string | undefined, deadline: number): Promise<unknown> {
-    const { status, text } = await this.post(call, token, deadline + GRACE_MS - performance.now());
+  /** `connectedLimitMs` replaces the deadline from the moment when a new connection is established. */
+  private async call(
+    call: GatewayCall,
+    token: string | undefined,
+    deadline: number,
+    connectedLimitMs?: number,
+  ): Promise<unknown> {
+    const { status, text } = await this.post(call, token, deadline + GRACE_MS - performance.now(), connectedLimitMs);
     const json = parseJson(text);
     const message = decodeError(json) ?? (status === 400 ? text : undefined);
     if (message !== undefined && message !== "Not Found") throw serverError(message, this.url, this.options);
@@ -114,7 +138,7 @@ export class Endpoint {
     return json;
   }
 
-  private post({ path, body }: GatewayCall, token: string | undefined, limitMs: number) {
+  private post({ path, body }: GatewayCall, token: string | undefined, limitMs: number, connectedLimitMs?: number) {
     return new Promise<{ status: number; text: string }>((resolve, reject) => {
       // Without the second header, a member that has lost its leader would let the request wait.
       const headers = {
@@ -131,7 +155,8 @@ export class Endpoint {
         reject(error);
         request.destroy();
       };
-      const timer = setTimeout(() => abort(this.timeoutError()), limitMs).unref();
+      const abortAfter = (delayMs: number) => setTimeout(() => abort(this.timeoutError()), delayMs).unref();
+      let timer = abortAfter(limitMs);
       let wasConnected = false;
       const onError = (error: Error) =>
         void connectionError(error, wasConnected, this.url, this.options, this.credentials).then(reject, reject);
@@ -140,6 +165,10 @@ export class Endpoint {
         if (wasConnected) return;
         socket.once("connect", () => {
           wasConnected = true;
+          if (connectedLimitMs === undefined) return;
+          socket.setKeepAlive(true, TCP_KEEPALIVE_MS);
+          clearTimeout(timer);
+          timer = abortAfter(connectedLimitMs);
         });
       });
       request.on("error", onError).on("close", () => clearTimeout(timer));

@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, type TestContext, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { CertificateAuthority } from "../../../../lab/services/certificate-authority.js";
 import { Etcd, whyEtcdUnavailable } from "../../../../lab/services/etcd.js";
 import type { EtcdOptions } from "../../../../src/core/cib/membership-config.js";
@@ -180,6 +181,31 @@ test("a write that may have been applied is not repeated at another member", asy
   assert.equal(received, 1);
   await assertFails(client, "unreachable", /ECONNRESET/);
   assert.equal(received, 3);
+});
+
+test("an overloaded etcd gets one login, however many requests time out", async (context) => {
+  const directory = mkdtempSync(join(tmpdir(), "quorate-etcd-"));
+  context.after(() => rmSync(directory, { recursive: true }));
+  const passwordFile = join(directory, "password");
+  writeFileSync(passwordFile, "secret");
+  let logins = 0;
+  let requests = 0;
+  const endpoint = await serve(context, async (request, response) => {
+    if (!request.url?.endsWith("/authenticate")) {
+      requests++;
+      return request.socket.destroy();
+    }
+    logins++;
+    // Longer than a request and its grace period.
+    await delay(4000);
+    return response.end('{"token":"t"}');
+  });
+  const client = new EtcdClient({ endpoints: [endpoint], prefix: "/", clusterId: "id", user: "u", passwordFile });
+  await eventually("requests follow the login", async () => {
+    await client.request(READ, 200);
+    return requests >= 3 || logins > 1;
+  });
+  assert.equal(logins, 1);
 });
 
 test("responses that are not etcd's are refused", async (context) => {
