@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { API, CONFIGURATION, clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 import { checkTranscript } from "./support/transcript.js";
@@ -55,6 +56,24 @@ $ crm resource utilization vip show cpu
 $ crm resource utilization vip set memory 512
 Set 'vip' option: id=vip-utilization-memory set=vip-utilization name=memory value=512
 > {"kind":"edit","edit":{"kind":"resource-utilization","resource":"vip","set":{"memory":"512"},"remove":[]},"comment":"crm resource utilization vip set memory 512"}
+`,
+  );
+});
+
+test("a meta-attribute of a cloned resource is changed there, because it overrides that of the clone", async (t) => {
+  const child = { ...API, meta: { "migration-threshold": "2" } };
+  const configuration = { ...CONFIGURATION, resources: [{ kind: "clone", id: "cl-api", child, meta: {} } as const] };
+  const cloned = await cannedDaemon(clusterState({ configuration }), () => doneResponse(""));
+  t.after(() => cloned.close());
+  await checkTranscript(
+    { daemon: cloned },
+    `
+$ crm resource meta api set migration-threshold 1
+Set 'api' option: id=api-meta_attributes-migration-threshold set=api-meta_attributes name=migration-threshold value=1
+> {"kind":"edit","edit":{"kind":"resource-meta","resource":"api","set":{"migration-threshold":"1"},"remove":[]},"comment":"crm resource meta api set migration-threshold 1"}
+$ crm resource meta api delete migration-threshold
+Deleted 'api' option: id=api-meta_attributes-migration-threshold name=migration-threshold
+> {"kind":"edit","edit":{"kind":"resource-meta","resource":"api","set":{},"remove":["migration-threshold"]},"comment":"crm resource meta api delete migration-threshold"}
 `,
   );
 });

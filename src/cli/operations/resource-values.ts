@@ -60,7 +60,9 @@ export async function changeValue(session: Session, change: ValueChange, comment
   const name = kind === "meta" && value === undefined ? currentMetaName(change.name) : change.name;
   const state = await session.state();
   const requestedId = requireResource(state, change.id);
-  const id = kind === "meta" ? (findParentCloneId(state, requestedId) ?? requestedId) : requestedId;
+  // A resource's own meta-attribute overrides that of its clone, so changing the clone would have no effect.
+  const prefersClone = kind === "meta" && !isConfigured(state, { kind, id: requestedId, name: currentMetaName(name) });
+  const id = prefersClone ? (findParentCloneId(state, requestedId) ?? requestedId) : requestedId;
   if (id !== requestedId) session.info(`using ${name} of ${id}, the clone that contains ${requestedId}`);
   if (value === undefined && !isConfigured(state, { kind, id, name })) {
     await session.request(confirmationRequest(state));
