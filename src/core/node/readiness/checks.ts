@@ -17,6 +17,10 @@ import { setReadinessState } from "./writer.js";
 const MAX_CONCURRENT_CHECKS = 4;
 /** The longest time between two checks of a resource that has a problem. A repaired file causes no event. */
 const PROBLEM_INTERVAL_MS: Millis = 10_000;
+/** The shortest time between two checks of a blocked resource. */
+const BLOCKED_INTERVAL_MS: Millis = 1000;
+/** Limits the checks of blocked resources to ten per second, so that all of them get a turn. */
+const BLOCKED_SPACING_MS: Millis = 100;
 /** Network events come in bursts. */
 const NETWORK_SETTLE_MS: Millis = 50;
 
@@ -91,7 +95,16 @@ export function startCheck(context: StepContext, resource: ResourceId): void {
   context.emit({ kind: "check-readiness", correlationId, ...(operation && { operation }) });
 }
 
-export function nextDue({ state, now }: StepContext, problem: ReadinessProblem | undefined): number {
-  const intervalMs = state.readinessPlan?.intervalMs ?? Infinity;
-  return now.mono + (problem && problem.state !== "warning" ? Math.min(intervalMs, PROBLEM_INTERVAL_MS) : intervalMs);
+export function nextDue(context: StepContext, problem: ReadinessProblem | undefined): number {
+  const intervalMs = context.state.readinessPlan?.intervalMs ?? Infinity;
+  if (!problem || problem.state === "warning") return context.now.mono + intervalMs;
+  const backoffMs = problem.state === "blocked" ? blockedBackoff(context, problem) : Infinity;
+  return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);
+}
+
+/** A service may be down until a block ends, so the wait for the next check adds at most a tenth to a long outage. */
+function blockedBackoff({ state, now }: StepContext, { since }: ReadinessProblem): Millis {
+  const blocked = Object.values(state.readinessChecks).filter(({ problem }) => problem?.state === "blocked");
+  const ageMs = now.wall - since * 1000;
+  return Math.max(BLOCKED_INTERVAL_MS, blocked.length * BLOCKED_SPACING_MS, Math.floor(ageMs / 10));
 }
