@@ -8,9 +8,12 @@
 
 # ask_bird COMMAND...: sets $bird_output. Fails the action if BIRD does not answer.
 ask_bird() {
-  bird_output=$(timeout 2 birdc -r -s "$OCF_RESKEY_socket" "$@" 2>&1 </dev/null)
+  # quorated waits two seconds for the ready action that explains a failure, and otherwise retries on the same node.
+  bird_timeout=2
+  [ "$ocf_action" != ready ] || bird_timeout=1
+  bird_output=$(timeout "$bird_timeout" birdc -r -s "$OCF_RESKEY_socket" "$@" 2>&1 </dev/null)
   case $?,$bird_output in
-    124,*) fail "$OCF_ERR_GENERIC" "BIRD does not respond on $OCF_RESKEY_socket: check it with 'birdc show status'" ;;
+    124,*) fail "$OCF_ERR_GENERIC" "BIRD does not respond within $bird_timeout s on $OCF_RESKEY_socket: check its process" ;;
     127,*) fail "$OCF_ERR_INSTALLED" "birdc is not installed on this node: install the package bird2" ;;
     *,BIRD\ 1.*) fail "$OCF_ERR_INSTALLED" "BIRD 1 is not supported: install the package bird2" ;;
     *,BIRD\ *) ;;

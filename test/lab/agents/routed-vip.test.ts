@@ -121,7 +121,11 @@ await inLab(import.meta.url, () => {
     await assertFails("start", 6, /omit the prefix length/, { ip: "198.19.0.100/32" });
     await assertFails("start", 6, /globally-unique=false/, { CRM_meta_globally_unique: "true" });
     await assertFails("ready", 5, /no BGP protocol uplink/, { protocols: "peer,uplink" });
-    await assertFails("ready", 1, /in the network of eth0/, { ip: "198.18.0.100" });
+    for (const action of ["ready", "start", "migrate_from"])
+      await assertFails(action, 1, /in the network of eth0/, { ip: `${ip} ${router.address}` });
+    assert.equal((await agent("monitor", { ip: `${ip} ${router.address}` })).code, 7);
+    await assertFails("start", 1, /in the network of eth0/, { ip: "fd00:18::1" });
+    await node.runOrFail(["ip", "route", "add", "198.19.0.0/16", "dev", "eth0"]);
     assert.equal((await agent("ready", { protocols: "peer" })).code, 0);
   });
 
@@ -155,6 +159,8 @@ await inLab(import.meta.url, () => {
     bird.start();
     await eventually("BIRD answers", async () => (await bird.command("show status")).includes("running"));
     node.signalByName("bird", "SIGSTOP");
-    await assertFails("monitor", 1, /BIRD does not respond/);
+    await assertFails("monitor", 1, /BIRD does not respond within 2 s/);
+    // The daemon waits only two seconds for the check that explains the failure.
+    await assertFails("ready", 1, /BIRD does not respond within 1 s/);
   });
 });
