@@ -70,7 +70,8 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: inflateOwnVotes }),
   {
     ...mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
-      input: hidesPresence, before: skipsEtcdWaits,
+      input: hidesPresence,
+      before: skipsEtcdWaits,
     }),
     options: { nodes: 2, quorum: "witness=etcd" },
   },
