@@ -10,7 +10,7 @@ elif [ "${1:-}" = tools ]; then
   scripts/setup.sh
   scripts/setup.sh --peer
   bench=main.js
-elif [ "${1:-}" = etcd ]; then
+elif [[ ${1:-} =~ ^(etcd|routed|sites)$ ]]; then
   scripts/setup.sh --test
   bench=main.js
 elif [ "${1:-}" = peers ]; then
