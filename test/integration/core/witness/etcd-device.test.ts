@@ -260,6 +260,28 @@ test("a rollback between two reads cannot hide a holder that had the votes", () 
   }
 });
 
+test("a claim is not acknowledged while a former holder that excludes the node may have the votes", () => {
+  const simulation = settledPair();
+  const { etcd, nodes } = simulation;
+  const [a, b] = nodes;
+  assert.ok(a && b);
+  simulation.installView(["a"]);
+  simulation.run(3000);
+  assert.ok(a.hasVotes && b.claimed.until < simulation.queue.now);
+  // The key under nodes/ ends early, so b becomes the holder while the lease of a is running.
+  etcd.setCondition("a", "cut");
+  etcd.store.revokeAllLeases();
+  simulation.installView(["b"]);
+  let overlapMs = 0;
+  for (; a.hasVotes; simulation.run(10)) {
+    assert.ok(b.claimed.until < simulation.queue.now, "b has a claim while a has the votes");
+    if (b.device.observation?.records.holder?.value.view.id.node === "b") overlapMs += 10;
+  }
+  assert.ok(overlapMs > TOKEN_MS, `b was the holder for only ${overlapMs} ms of the lease of a`);
+  simulation.run(3000);
+  assert.ok(b.claimed.until > simulation.queue.now);
+});
+
 test("a lone holder keeps its votes through an election in etcd", () => {
   const simulation = settledPair();
   simulation.installView(["a"]);
