@@ -8,13 +8,13 @@ import { witnessAddress, witnessWarning } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { item, type Line, printable, styled, underlined } from "./lines.js";
 
-/** Shows the witness if it is unreachable or if details are requested. */
+/** Shows the witness if it is unreachable, if the partition has no quorum, or if details are requested. */
 export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
   const { witness } = state;
   if (!witness) return [];
   const warning = witnessWarning(state);
   if (warning !== undefined) return [item(1, "Witness: ", styled(warning, "warning"))];
-  return detail
+  return detail || !state.quorate
     ? [item(1, `Witness: ${witnessAddress(witness)} (${witness.algorithm}) ${describeVotes(witness)}`)]
     : [];
 }

@@ -58,6 +58,11 @@ test("the summary shows an unreachable witness always, and a reachable one only 
   assert.deepEqual([renderSummary(UNREACHABLE, false), renderSummary(UNREACHABLE, true)], [silent, silent]);
 });
 
+test("without quorum, the summary says why the witness grants no votes", () => {
+  const screen = statusText(buildStatusModel({ ...stateWith(REFUSED), quorate: false }, NOW), DEFAULT_DISPLAY);
+  assert.match(screen.map(plainText).join("\n"), /Witness: .* grants 0 of 1 votes: view 2@lb3/);
+});
+
 test("an unreachable witness is a warning in crm_mon -s", () => {
   const health = (witness: WitnessStatus) => checkHealth(buildStatusModel(stateWith(witness), NOW)).text;
   assert.match(health(UNREACHABLE), /witness: 198.18.0.9:5403 is unreachable from lb1/);
