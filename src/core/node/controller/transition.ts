@@ -10,6 +10,7 @@
  */
 
 import { type Configuration, primitivesOf } from "../../cib/configuration.js";
+import { isProbe } from "../../cib/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
 import { isAvailabilityMode } from "../../cib/two-node.js";
@@ -32,6 +33,7 @@ import {
 } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
+import { usesLeases } from "../executor/address-leases.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";
 import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
@@ -111,7 +113,7 @@ function startSchedulerRun(context: StepContext, reason: string): void {
   // no-quorum-policy is suspended. The end of the wait, or the next view, runs the scheduler again.
   if (!input.quorate && awaitsRestartForQuorum(context)) return;
   const waitMs = remainingDeadtimeMs(context, input);
-  if (waitMs > 0) {
+  if (waitMs > 0 && !usesLeases(context.state)) {
     setControllerState(context, { recheckAt: context.now.mono + waitMs });
     return;
   }
@@ -130,11 +132,29 @@ function startSchedulerRun(context: StepContext, reason: string): void {
  */
 export function handleTransitionPlan(context: StepContext, correlationId: number, plan: TransitionPlan): boolean {
   if (handleRevalidationResult(context, correlationId, plan)) return false;
-  const { schedulerRun, rescheduleReason } = context.dc;
+  const { schedulerRun, rescheduleReason, lastSchedulerInput } = context.dc;
   if (schedulerRun?.correlationId !== correlationId) return false;
   setControllerState(context, { schedulerRun: undefined, schedulerFailures: 0 });
   reportSchedulerError(context, plan.error);
-  return rescheduleReason === undefined && startTransition(context, plan, schedulerRun.reason);
+  if (rescheduleReason !== undefined) return false;
+  const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
+  if (waitMs <= 0) return startTransition(context, plan, schedulerRun.reason);
+  setControllerState(context, { recheckAt: context.now.mono + waitMs });
+  executeProbes(context, plan, schedulerRun.reason);
+  return false;
+}
+
+/**
+ * Executes only the plan's probes. A restarted daemon renews an inherited lease once a probe has found the address, and
+ * the lease would not outlast dc-deadtime. The other resources are probed too, because the address may depend on them.
+ */
+function executeProbes(context: StepContext, plan: TransitionPlan, reason: string): void {
+  const { leased } = context.state.leases;
+  const actions = plan.graph.actions
+    .filter((action) => action.kind === "resource")
+    .filter((action) => isProbe(action) && (action.after.length === 0 || leased.includes(action.resource)))
+    .map((action) => ({ ...action, after: [] }));
+  if (actions.length > 0) executePlan(context, { ...plan, graph: { ...plan.graph, actions }, summary: [] }, reason);
 }
 
 /** Leaves all resources as they are. The scheduler runs again after the next change, or after a backoff. */
@@ -175,11 +195,16 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
   publishRetries(context, plan.retries);
   pruneStartDelays(context, plan.graph.actions);
   if (plan.graph.actions.length === 0) return !clearOneShotRequests(context, plan);
+  const transition = executePlan(context, plan, reason);
+  return waitsOnlyForFencing(context, transition) && !clearOneShotRequests(context, plan);
+}
+
+function executePlan(context: StepContext, plan: TransitionPlan, reason: string): Transition {
   const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
   setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
   logTransitionStart(context, transition, plan, reason);
   journalTransitionStart(context, transition, plan, reason);
-  return waitsOnlyForFencing(context, transition) && !clearOneShotRequests(context, plan);
+  return transition;
 }
 
 /** Time until the scheduler runs again without an event; Infinity for never. */
