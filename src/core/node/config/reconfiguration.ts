@@ -236,7 +236,10 @@ function checkQuorumForChange(context: StepContext, target: MembershipConfig, fo
   const result = evaluateViewQuorum(context, target, isWitnessReplaced ? oldConfig : undefined);
   if (result.quorate) return undefined;
   const reason = `${result.note}${isWitnessReplaced ? "; the witness has no votes while it is being replaced" : ""}`;
-  const message = `the online nodes would have no quorum after this change (${reason}): start the other nodes first`;
+  const members = memberNames(context.dc.view);
+  const isAnyOffline = sortedKeys(target.nodes).some((node) => !members.includes(node));
+  const remedy = isAnyOffline ? "start the other nodes first" : "add a node first, or change the votes";
+  const message = `the online nodes would have no quorum after this change (${reason}): ${remedy}`;
   return { code: "unsafe", message };
 }
 
