@@ -23,7 +23,12 @@ test("every level and command has help or is reported as unsupported", async () 
 });
 
 test("help for an unsupported command suggests an alternative", async () => {
-  for (const words of [["site"], ["script", "run"], ["configure", "rsctest"], ["corosync", "push"]]) {
+  for (const words of [
+    ["cluster", "geo_init"],
+    ["script", "run"],
+    ["configure", "rsctest"],
+    ["corosync", "push"],
+  ]) {
     assert.match((await formatHelp(words)).join(), /^`crm [\w ]+` is not supported: \w/);
   }
 });
