@@ -4483,6 +4483,7 @@ export namespace quorate {
         problem?: (string|null);
         target?: (string|null);
         waitMs?: (number|null);
+        sites?: (quorate.NameList.$Properties|null);
         static encode(message: quorate.TicketArbitration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.TicketArbitration & quorate.TicketArbitration.$Shape;
     }
@@ -4495,6 +4496,7 @@ export namespace quorate {
             problem?: (string|null);
             target?: (string|null);
             waitMs?: (number|null);
+            sites?: (quorate.NameList.$Properties|null);
             $unknowns?: Uint8Array[];
         }
         type $Shape = quorate.TicketArbitration.$Properties;

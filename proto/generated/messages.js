@@ -19382,6 +19382,7 @@ export const quorate = $root.quorate = (() => {
         TicketArbitration.prototype.problem = null;
         TicketArbitration.prototype.target = null;
         TicketArbitration.prototype.waitMs = null;
+        TicketArbitration.prototype.sites = null;
 
         let $oneOfFields;
 
@@ -19415,6 +19416,12 @@ export const quorate = $root.quorate = (() => {
             set: $util.oneOfSetter($oneOfFields)
         });
 
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(TicketArbitration.prototype, "_sites", {
+            get: $util.oneOfGetter($oneOfFields = ["sites"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
         TicketArbitration.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
@@ -19434,6 +19441,8 @@ export const quorate = $root.quorate = (() => {
                 writer.uint32(42).string(message.target);
             if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs"))
                 writer.uint32(49).double(message.waitMs);
+            if (message.sites != null && $Object.hasOwnProperty.call(message, "sites"))
+                $root.quorate.NameList.encode(message.sites, writer.uint32(58).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -19509,6 +19518,13 @@ export const quorate = $root.quorate = (() => {
                             break;
                         message.waitMs = reader.double();
                         message._waitMs = "waitMs";
+                        continue;
+                    }
+                case 7: {
+                        if (wireType !== 2)
+                            break;
+                        message.sites = $root.quorate.NameList.decode(reader, reader.size(), $undefined, _depth + 1, message.sites);
+                        message._sites = "sites";
                         continue;
                     }
                 }

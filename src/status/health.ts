@@ -23,6 +23,7 @@ import type { StatusModel } from "./model.js";
 import { passiveResources } from "./passive-resources.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
 import { pluralize, printable, type Subject } from "./text/lines.js";
+import { ticketWarnings } from "./ticket-warnings.js";
 import { missingTickets, ticketViews } from "./tickets.js";
 import { twoNodeWarnings, usesAvailabilityMode } from "./two-node.js";
 
@@ -94,7 +95,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...stoppedResources(model).filter(({ critical }) => !critical),
     ...recoveryWarnings(model),
     ...readinessWarnings(model),
-    ...ticketWarnings(model),
+    ...ticketProblems(model),
     ...managedFileProblems(model).filter(({ critical }) => !critical),
     ...state.stalls.map(({ node, lateMs, tokenMs }) =>
       nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
@@ -170,9 +171,9 @@ function vacantTickets({ state }: StatusModel): HealthProblem[] {
     .map(({ name }) => ({ critical: true, text: `no site is known to hold ticket ${name}` }));
 }
 
-function ticketWarnings({ state }: StatusModel): HealthProblem[] {
-  return ticketViews(state).flatMap(({ name, arbitration }) =>
-    arbitration?.problem ? [clusterWarning(`ticket ${name}: ${arbitration.problem}`)] : [],
+function ticketProblems({ state, now }: StatusModel): HealthProblem[] {
+  return ticketViews(state).flatMap((ticket) =>
+    ticketWarnings(state, ticket, now).map((text) => clusterWarning(`ticket ${ticket.name}: ${text}`)),
   );
 }
 

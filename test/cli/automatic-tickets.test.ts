@@ -61,6 +61,18 @@ test("a switchover waits for the grant, and needs a site that is online", async 
   await fails("site switchover web west", /site west is offline.*online sites: sim/);
 });
 
+test("the status warns of a missing second site, and of resources that the ticket does not protect", async () => {
+  assert.match(await succeeds("site ticket show web"), /Online sites: sim\n.*no other site is online/s);
+  assert.doesNotMatch(await succeeds("status"), /only colocated|no resource depends/);
+  await succeeds("configure primitive app ocf:quorate:Dummy");
+  await succeeds("configure colocation app-with-db inf: app db");
+  assert.match(await succeeds("status"), /app is only colocated with a dependent/);
+  await succeeds("configure delete app-with-db");
+  assert.match(await succeeds("site ticket add wbe"), /no resource depends on the ticket/);
+  assert.match((await runner.run("crm_mon", ["-s"])).stdout, /ticket wbe: no resource depends on the ticket/);
+  await succeeds("--yes site ticket remove wbe");
+});
+
 test("maintenance suspends automatic takeover until it ends", async () => {
   await succeeds("configure property maintenance-mode=true");
   assert.match(await succeeds("status"), /automatic takeover is suspended.*maintenance-mode is on/);

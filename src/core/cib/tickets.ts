@@ -38,6 +38,8 @@ export interface TicketArbitration {
   readonly until?: number;
   /** Why this site cannot acquire or renew the ticket, and the remedy. */
   readonly problem?: string;
+  /** The sites that are online and have the ticket as an automatic one. Absent while etcd cannot be read. */
+  readonly sites?: readonly string[];
 }
 
 /** By ticket name. */

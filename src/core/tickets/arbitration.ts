@@ -282,7 +282,7 @@ function ownRecord(state: Arbitration, records: Records, needed: Guarantee, site
 
 /** Why the site does not want the ticket. */
 export function findObstacle({ dependents, standby }: Site): string | undefined {
-  return dependents.guarantee.blocked ?? (standby ? "the ticket is in standby" : undefined);
+  return dependents.guarantee.blocked ?? (standby ? "the ticket is in standby" : dependents.obstacle);
 }
 
 /** The target repeats the request of another site. That proves to the holder that it is alive and watching. */

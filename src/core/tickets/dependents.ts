@@ -9,13 +9,16 @@ import { findTopologyLevels } from "../fencing/topology.js";
 import { watchdogTimeout } from "../fencing/watchdog.js";
 import { append } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
-import type { NodeName } from "../model/names.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { INFINITY } from "../model/score.js";
+import { compileColocations } from "../scheduler/compile/colocations.js";
 import { type CompileContext, groupIn, isActiveOn } from "../scheduler/compile/context.js";
 import { compileLocations } from "../scheduler/compile/locations.js";
 import { orderLinks } from "../scheduler/compile/order-links.js";
 import { dependentsOf } from "../scheduler/compile/tickets.js";
 import type { ObservedInstance } from "../scheduler/observe/observation.js";
 import { type PrimitiveSettings, primitivesIn } from "../scheduler/resolve/settings.js";
+import type { Selector } from "../scheduler/solve/problem.js";
 import type { Dependents } from "./state.js";
 
 /** Detecting the loss of the DC, forming a view, and the grace period of a crashed daemon (restart-grace.ts). */
@@ -39,20 +42,14 @@ export interface DependentsReport {
   readonly misconfiguration: string | undefined;
   /** A temporary state in which the site would not stop, such as maintenance. */
   readonly suspension: string | undefined;
+  readonly obstacle: Dependents["obstacle"];
   readonly activity: Dependents["activity"];
   /** The nodes that must be fenced. With `hasDependents`, a resource that has to stop may be active there. */
   readonly unclean: readonly { readonly node: NodeName; readonly hasDependents: boolean }[];
 }
 
 export function examineDependents(context: CompileContext, ticket: string, timing: SiteTiming): DependentsReport {
-  const constraints = context.input.configuration.constraints.flatMap((constraint) =>
-    constraint.kind === "ticket" && constraint.ticket === ticket ? constraint : [],
-  );
-  const uses = constraints.flatMap((constraint) => dependentsOf(context, constraint));
-  const order = stopOrder(context);
-  // A set visits the elements that are added while it is iterated.
-  const affected = new Set(uses.flatMap(({ instances }) => instances.map(({ resource }) => resource)));
-  for (const resource of affected) for (const earlier of order.before.get(resource) ?? []) affected.add(earlier);
+  const { constraints, uses, order, affected } = findDependents(context, ticket);
   const resources = [...affected];
   const instances = resources.flatMap(({ id }) => context.observation.instancesOf.get(id) ?? []);
   const reactionMs = REACTION_TOKENS * timing.tokenMs + REACTION_MS;
@@ -64,11 +61,46 @@ export function examineDependents(context: CompileContext, ticket: string, timin
       findClusterProblem(context, constraints) ??
       firstDefined(resources, (resource) => order.problems.get(resource) ?? findResourceProblem(resource)),
     suspension: findSuspension(context, instances),
+    obstacle: constraints.length > 0 && isInStandby(context) ? "all its online nodes are in standby" : undefined,
     activity: activityOf(context, uses),
     unclean: context.observation.nodes
       .filter(({ unclean }) => unclean)
       .map(({ name, index }) => ({ node: name, hasDependents: instances.some((each) => isActiveOn(each, index)) })),
   };
+}
+
+/** `affected` has the dependents, and the primitives that stop before them. */
+function findDependents(context: CompileContext, ticket: string) {
+  const constraints = context.input.configuration.constraints.flatMap((constraint) =>
+    constraint.kind === "ticket" && constraint.ticket === ticket ? constraint : [],
+  );
+  const uses = constraints.flatMap((constraint) => dependentsOf(context, constraint));
+  const order = stopOrder(context);
+  // A set visits the elements that are added while it is iterated.
+  const affected = new Set(uses.flatMap(({ instances }) => instances.map(({ resource }) => resource)));
+  for (const resource of affected) for (const earlier of order.before.get(resource) ?? []) affected.add(earlier);
+  return { constraints, uses, order, affected };
+}
+
+/** The primitives that a colocation stops when the ticket is lost, but that no other site waits for. */
+export function findUnprotected(context: CompileContext, ticket: string): readonly ResourceId[] {
+  const { uses, affected } = findDependents(context, ticket);
+  const onlyDemoted = new Set(uses.flatMap(({ instances, promotedOnly }) => (promotedOnly ? instances : [])));
+  const instancesOf = ({ variables }: Selector) =>
+    variables.flatMap((index) => context.observation.instances[index] ?? []);
+  const needsTicket = (primary: Selector) =>
+    instancesOf(primary).some(
+      (each) => affected.has(each.resource) && (primary.role === "promoted" || !onlyDemoted.has(each)),
+    );
+  const followers = compileColocations(context)
+    .filter(({ score, primary }) => score >= INFINITY && needsTicket(primary))
+    .flatMap(({ dependent }) => instancesOf(dependent));
+  return [...new Set(followers.flatMap(({ resource }) => (affected.has(resource) ? [] : resource.id)))];
+}
+
+function isInStandby({ observation }: CompileContext): boolean {
+  const online = observation.nodes.filter(({ presence }) => presence === "online");
+  return online.length > 0 && online.every(({ standby }) => standby);
 }
 
 function longest(durations: readonly Millis[]): Millis {

@@ -28,6 +28,7 @@ export function describeArbitration(
   const target =
     switchoverTarget(current, now.mono) ?? (holder === undefined ? findSuccessor(current, site) : undefined);
   const problem = outage ?? state.failure?.reason ?? findProblem(current, site, now.mono);
+  const sites = current.records?.sites.map(({ name }) => name) ?? [];
   const isCounting = phase?.kind === "waiting" && phase.waitUntil > now.mono;
   return {
     phase: phase ? DISPLAYED_PHASES[phase.kind] : "idle",
@@ -36,6 +37,7 @@ export function describeArbitration(
     ...(target !== undefined && { target }),
     ...(isCounting && { until: Math.round(now.wall + phase.waitUntil - now.mono) }),
     ...(problem !== undefined && { problem }),
+    ...(sites.length > 0 && { sites }),
   };
 }
 

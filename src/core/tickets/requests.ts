@@ -1,7 +1,7 @@
 /** Requests to the arbitration of a ticket from outside: switchovers, and changes that need a longer guarantee. */
 import type { Millis } from "../model/duration.js";
 import type { Refusal } from "../model/refusal.js";
-import { findObstacle } from "./arbitration.js";
+import { findObstacle, switchoverTarget } from "./arbitration.js";
 import { combineGuarantees, covers, findSite, type Guarantee, isAvailable } from "./records.js";
 import type { Arbitration, Site } from "./state.js";
 
@@ -48,6 +48,9 @@ export function requestSwitchover(
   if (obstacle !== undefined)
     return { code: "unsafe", message: `site ${to} cannot take ticket ${ticket}: ${obstacle}` };
   const { holder } = records;
+  const rival = findSite(records, switchoverTarget(state, now));
+  if (isAvailable(rival) && rival.name !== to && holder?.blocked === undefined)
+    return { code: "conflict", message: `ticket ${ticket} is moving to ${rival.name}: try again when it has arrived` };
   if (holder && (holder.releasedTo ?? holder.site) === to && holder.blocked === undefined) return state;
   const until = now + REQUEST_LEASES * options.leaseMs;
   const source = findSite(records, holder?.site);

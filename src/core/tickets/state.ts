@@ -74,6 +74,8 @@ export interface Site {
 /** The resources that depend on the ticket. */
 export interface Dependents {
   readonly guarantee: Guarantee;
+  /** Why the site could not start them. */
+  readonly obstacle?: string | undefined;
   /** `unknown`: none is known to be active, but a node has yet to be probed or fenced. */
   readonly activity: "active" | "unknown" | "stopped";
 }

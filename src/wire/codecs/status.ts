@@ -113,6 +113,7 @@ export const ticketStatus = record<TicketStatus>({
       waitMs: optional(number),
       until: optional(number),
       problem: optional(text),
+      sites: optional(nameList),
     }),
   ),
 });

@@ -385,7 +385,7 @@ const ticketStatus = withOptional(
     grantId: text,
     arbitration: withOptional(
       { phase: text },
-      { holder: text, target: text, waitMs: number, until: number, problem: text },
+      { holder: text, target: text, waitMs: number, until: number, problem: text, sites: fc.array(text, few) },
     ),
   },
 );

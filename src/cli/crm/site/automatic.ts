@@ -4,6 +4,7 @@ import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
 import { findTicket } from "../../../core/cib/tickets.js";
 import { formatDuration, parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { constraintWarnings } from "../../../status/ticket-warnings.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
@@ -23,16 +24,20 @@ export const AUTOMATIC_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> 
     const { session } = call;
     await configureTicket(call, ticket, parseOptions(call.options));
     session.info(`ticket ${ticket} is now granted automatically; add it at every other site too`);
-    if (!usesWatchdogFencing((await session.state()).revision.configuration))
+    const state = await session.state();
+    for (const warning of constraintWarnings(state, ticket, Date.now())) session.warn(warning);
+    if (!usesWatchdogFencing(state.revision.configuration))
       session.warn("without watchdog fencing, nothing stops the resources of a hung node in a site that has no quorum");
     return ExitCode.ok;
   },
   remove: async (ticket, call) => {
     const { session } = call;
     const isGranted = findTicket((await session.liveState()).status.tickets, ticket)?.granted;
-    const warning = "WARNING: this revokes the ticket; to avoid an outage, first run `crm site switchover`";
+    const warning =
+      "WARNING: this revokes the ticket and applies its loss policies; to avoid that, first run `crm site switchover`";
     if (isGranted && !(await session.confirm(`Remove ticket ${ticket}`, [warning]))) return ExitCode.error;
     await configureTicket(call, ticket, undefined);
+    session.info(`ticket ${ticket} is now manual at this site; do not grant it while it is automatic at another one`);
     return ExitCode.ok;
   },
 };

@@ -5,7 +5,8 @@ import { formatDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { recoveryBoundMs } from "../../../core/tickets/timing.js";
 import { formatDate } from "../../../status/text/date.js";
-import { describeArbitration } from "../../../status/tickets.js";
+import { ticketWarnings } from "../../../status/ticket-warnings.js";
+import { describeArbitration, type TicketView } from "../../../status/tickets.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { changeTicket, describeTicketRisk, requireTicket } from "../../operations/tickets.js";
 import type { Invocation } from "../command.js";
@@ -19,9 +20,10 @@ export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
   activate: changeCommand("Activate", { set: { standby: "false" } }),
   show: async (name, { session }) => {
     const state = await session.state();
-    const { granted, standby } = requireTicket(state, name);
+    const ticket = requireTicket(state, name);
+    const { granted, standby } = ticket;
     session.print([`ticket ${name} is ${granted ? "granted" : "revoked"}${standby ? " [standby]" : ""}`]);
-    session.print(arbitrationLines(state, name));
+    session.print(arbitrationLines(state, ticket));
     return ExitCode.ok;
   },
   time: async (name, { session }) => {
@@ -34,18 +36,19 @@ export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
   delete: changeCommand("Delete", { cleanup: true }),
 };
 
-function arbitrationLines({ layout, status }: ClusterState, name: string): readonly string[] {
-  const options = findTicket(layout.tickets, name);
-  const arbitration = findTicket(status.tickets, name)?.arbitration;
+function arbitrationLines(state: ClusterState, ticket: TicketView): readonly string[] {
+  const options = findTicket(state.layout.tickets, ticket.name);
+  const { arbitration } = ticket;
   if (!options || !arbitration) return [];
-  const { waitMs = 0, problem } = arbitration;
+  const { waitMs = 0, sites } = arbitration;
   const seconds = (ms: number) => `${Math.ceil(ms / 1000)}s`;
   return [
     `Automatic:    ${describeArbitration(arbitration, Date.now())}`,
+    `Online sites: ${sites?.join(", ") ?? "unknown"}`,
     `Lease:        ${formatDuration(options.leaseMs)}`,
     `Preferred:    ${options.preferredSite ?? "none"}`,
     `Waiting time: ${seconds(waitMs)}; another site takes over within ${seconds(recoveryBoundMs(options.leaseMs, waitMs))}`,
-    ...(problem === undefined ? [] : [`Problem:      ${problem}`]),
+    ...ticketWarnings(state, ticket, Date.now()).map((text) => `Problem:      ${text}`),
   ];
 }
 

@@ -22,6 +22,7 @@ const SCHEDULER_FAILS: DependentsReport = {
   stopMs: 0,
   misconfiguration: undefined,
   suspension: "the scheduler fails",
+  obstacle: undefined,
   activity: "unknown",
   unclean: [],
 };
@@ -92,7 +93,8 @@ export function currentSite(context: StepContext, ticket: string, options: Ticke
 function describeSite(context: StepContext, ticket: string, options: TicketOptions, report: DependentsReport): Site {
   const { state, dc, now } = context;
   const clusterId = state.membershipConfig.etcd?.clusterId ?? "";
-  const dependents: Dependents = { guarantee: guaranteeFor(context, report, options), activity: report.activity };
+  const { obstacle, activity } = report;
+  const dependents: Dependents = { guarantee: guaranteeFor(context, report, options), obstacle, activity };
   const hasAllNodes = Object.keys(state.nodeIds).every((node) => dc.reports[node]);
   return {
     name: state.settings.cluster,

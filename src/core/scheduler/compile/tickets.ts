@@ -6,8 +6,8 @@
 import type { TicketConstraint } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
 import { canFence } from "../observe/nodes.js";
-import type { Observation, ObservedInstance } from "../observe/observation.js";
-import { type CompileContext, cloneOf, expandSets, instancesIn, isPromoted } from "./context.js";
+import type { Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
+import { type CompileContext, cloneOf, expandSets, instancesIn, isActiveOn, isPromoted } from "./context.js";
 import type { Source } from "./source.js";
 
 export interface TicketRestriction {
@@ -63,13 +63,25 @@ export function withTicketFencing(
     const ticket = instanceRestrictions.find(({ effect }) => effect === "fence")?.source.ticket;
     if (ticket !== undefined) for (const { node } of instance.active) lostTicketByNode.set(node, ticket);
   }
-  // Quorate rule: a node never fences itself, so the last one stops its resources instead.
-  const isAlone = observation.nodes.filter(({ presence }) => presence === "online").length === 1;
-  if (lostTicketByNode.size === 0 || isAlone) return observation;
+  const [first, second] = observation.nodes.filter(({ presence }) => presence === "online");
+  if (first && !second) return withoutSelfFencing(observation, first, restrictions);
+  if (lostTicketByNode.size === 0) return observation;
   const nodes = observation.nodes.map((node) => {
     const ticket = lostTicketByNode.get(node.index);
     if (ticket === undefined || node.unclean || !canFence(input, settings, observation.nodes, node)) return node;
     return { ...node, unclean: { kind: "ticket", ticket } as const, fence: true, available: false };
   });
   return { ...observation, nodes };
+}
+
+/**
+ * Quorate rule: a node never fences itself, so the last one stops its resources instead. If it is unclean for another
+ * reason, such as a failed stop, the dependents of a lost ticket must not wait for its fencing either.
+ */
+function withoutSelfFencing(observation: Observation, last: ObservedNode, restrictions: TicketRestrictions) {
+  const mustLeave = ([instance, each]: readonly [ObservedInstance, readonly TicketRestriction[]]) =>
+    isActiveOn(instance, last.index) &&
+    each.some(({ effect }) => effect !== "freeze" && (effect !== "demote" || isPromoted(instance)));
+  if (!last.fence || ![...restrictions].some(mustLeave)) return observation;
+  return { ...observation, nodes: observation.nodes.with(last.index, { ...last, fence: false }) };
 }

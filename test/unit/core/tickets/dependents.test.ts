@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
 import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
-import { examineDependents } from "../../../../src/core/tickets/dependents.js";
+import { examineDependents, findUnprotected } from "../../../../src/core/tickets/dependents.js";
 import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 
 const nodeIds = { a: 1, b: 2, c: 3 };
@@ -13,15 +13,17 @@ const WEB = "primitive web ocf:test:Dummy op stop timeout=5s";
 const TICKET = "rsc_ticket at-site t: db";
 
 /** Three online nodes on which nothing has been probed yet. */
-function examine(...lines: readonly string[]) {
+function contextOf(...lines: readonly string[]) {
   const base = ["op_defaults timeout=2s", "primitive power stonith:fence_sim"];
   const member = { ...NEW_NODE_STATUS, state: "member" } as const;
   const status = { nodes: { a: member, b: member, c: member }, fencing: [], oneShotRequests: [] };
   const configuration = readConfiguration([...base, ...lines], nodeIds);
   const snapshot = { configuration, status, nodeIds, quorate: true, now: 0 };
-  const context = { ...checkedView(snapshot), input: snapshotToInput(snapshot) };
-  return examineDependents(context, "t", { tokenMs: 1000, watchdogMs: 0 });
+  return { ...checkedView(snapshot), input: snapshotToInput(snapshot) };
 }
+
+const examine = (...lines: readonly string[]) =>
+  examineDependents(contextOf(...lines), "t", { tokenMs: 1000, watchdogMs: 0 });
 
 const addedMs = (...lines: readonly string[]) => examine(...lines).stopMs - examine(DB, TICKET).stopMs;
 
@@ -81,4 +83,17 @@ test("a resource is not known to be stopped before it is probed, except where pr
   assert.equal(examine(DB, TICKET).activity, "unknown");
   const bans = Object.keys(nodeIds).map((node) => `location no-${node} db resource-discovery=never -inf: ${node}`);
   assert.equal(examine(DB, TICKET, ...bans).activity, "stopped");
+});
+
+test("a resource that is only colocated with a dependent is unprotected", () => {
+  const unprotected = (...lines: readonly string[]) => findUnprotected(contextOf(DB, APP, ...lines), "t");
+  const withDb = "colocation c inf: app db";
+  assert.deepEqual(unprotected(TICKET, withDb), ["app"]);
+  assert.deepEqual(unprotected(TICKET, withDb, "order o Mandatory: db app"), []);
+  assert.deepEqual(unprotected(TICKET, withDb, "rsc_ticket own t: app"), []);
+  for (const other of ["100: app db", "-inf: app db", "inf: db app"])
+    assert.deepEqual(unprotected(TICKET, `colocation c ${other}`), []);
+  const promotable = ["clone c-db db meta promotable=true", "rsc_ticket at-site t: c-db:Promoted loss-policy=demote"];
+  assert.deepEqual(unprotected(...promotable, "colocation c inf: app c-db:Promoted"), ["app"]);
+  assert.deepEqual(unprotected(...promotable, "colocation c inf: app c-db"), []);
 });

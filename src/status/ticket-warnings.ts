@@ -1,0 +1,32 @@
+/** Finds the mistakes that let a service with an automatic ticket run at two sites, or leave it without a second one. */
+
+import { extractSchedulerInput } from "../core/client/scheduler-input.js";
+import type { ClusterState } from "../core/protocol/client-api.js";
+import { tryView } from "../core/scheduler/checked-view.js";
+import { snapshotToInput } from "../core/scheduler/snapshot.js";
+import { findUnprotected } from "../core/tickets/dependents.js";
+import type { TicketView } from "./tickets.js";
+
+/** The problem that the DC reports comes first. `now` is in milliseconds since 1970. */
+export function ticketWarnings(state: ClusterState, { name, arbitration }: TicketView, now: number): string[] {
+  if (!arbitration) return [];
+  const { problem, sites } = arbitration;
+  const isAlone = sites?.every((site) => site === state.cluster);
+  return [
+    ...(problem === undefined ? [] : [problem]),
+    ...constraintWarnings(state, name, now),
+    ...(isAlone ? ["no other site is online with this ticket, in the same etcd and under the same prefix"] : []),
+  ];
+}
+
+/** Costs a scheduler view. */
+export function constraintWarnings(state: ClusterState, ticket: string, now: number): string[] {
+  if (!state.revision.configuration.constraints.some((each) => each.kind === "ticket" && each.ticket === ticket))
+    return ["no resource depends on the ticket, so it stops nothing at this site: add an rsc_ticket constraint"];
+  const snapshot = extractSchedulerInput(state, now);
+  const view = tryView(snapshot);
+  const unprotected = view ? findUnprotected({ ...view, input: snapshotToInput(snapshot) }, ticket) : [];
+  return unprotected.map(
+    (id) => `${id} is only colocated with a dependent, so no other site waits for its stop: give it an rsc_ticket`,
+  );
+}
