@@ -233,7 +233,6 @@ property stonth-enabled=true
     ["a role given in two ways", `${A}colocation c inf: ( a b:Stopped role=Started ) z`, /4:23: write either role=/],
     ["the lifetime of an order", `${A}order o a b lifetime date lt 2030-01-01`, /4:13: lifetime is supported only/],
     ["the lifetime of sets", `${A}colocation c 1: a b z lifetime date lt 2030-01-01`, /lifetime is supported only/],
-    ["a ticket", `${A}rsc_ticket t east: a`, /4:12: rsc_ticket t: tickets are not supported yet/],
     [
       "an invalid property next to a second property set",
       "property custom: a=b\nproperty batch-limit=many",
