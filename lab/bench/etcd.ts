@@ -44,8 +44,8 @@ export const etcd = defineBench(
       min: 2,
       max: 2000,
     },
-    token: { description: "token timeout in ms", defaults: [1000], min: 100, max: 60_000 },
-    seconds: { description: "duration of the measurement", defaults: [60], min: 5, max: 3600 },
+    token: { description: "token timeout in ms", defaults: [5000], min: 100, max: 60_000 },
+    seconds: { description: "duration of the measurement", defaults: [30], min: 5, max: 3600 },
   },
   async (lab, { clusters: [clusters = 0], token: [tokenMs = 0], seconds: [seconds = 0] }, log) => {
     const reason = whyEtcdUnavailable();
