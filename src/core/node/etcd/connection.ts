@@ -84,12 +84,11 @@ function observeHeader(context: StepContext, known: EtcdHeader | undefined, head
 }
 
 function recordRollback(context: StepContext, reason: string): void {
-  const { rollbacks, registration } = context.state.etcd;
+  const { registration } = context.state.etcd;
   context.trace("error", "etcd.rolled-back", {}, reason);
   update(context, {
     // The other transactions in flight would report the same rollback again.
     sent: {},
-    rollbacks: rollbacks + 1,
     rollback: { reason, until: context.now.mono + ROLLBACK_DISPLAY_MS },
     registration: { ...registration, dueAt: context.now.mono },
     registering: undefined,
@@ -124,7 +123,7 @@ export function maintainEtcd(context: StepContext): void {
 }
 
 function applyOptions(context: StepContext, options: EtcdOptions | undefined): void {
-  const { options: before, registration, rollbacks } = context.state.etcd;
+  const { options: before, registration } = context.state.etcd;
   if (options && before?.prefix === options.prefix && before.clusterId === options.clusterId) {
     const { dueAt } = INITIAL_REGISTRATION;
     update(context, { options, registration: { ...registration, dueAt }, registering: undefined });
@@ -132,7 +131,7 @@ function applyOptions(context: StepContext, options: EtcdOptions | undefined): v
   }
   const request = before && deregistrationRequest(registration, before);
   if (request) sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS);
-  update(context, { ...INITIAL_ETCD_STATE.etcd, options, rollbacks });
+  update(context, { ...INITIAL_ETCD_STATE.etcd, options });
 }
 
 /** Monotonic time at which `maintainEtcd` has work to do; Infinity without etcd. */

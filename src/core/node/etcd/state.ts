@@ -18,8 +18,6 @@ export interface EtcdState {
   readonly newest: EtcdHeader | undefined;
   /** The value of `newest` when each transaction in flight was sent, by correlation id. */
   readonly sent: Readonly<Record<number, EtcdHeader | undefined>>;
-  /** The number of rollbacks that this daemon has detected. Nothing read before a change of it is still valid. */
-  readonly rollbacks: number;
   /** The last rollback, while it is displayed. `until` is monotonic. */
   readonly rollback: { readonly reason: string; readonly until: number } | undefined;
   /** The problem that this node shows and announces to its peers. */
@@ -33,7 +31,6 @@ export const INITIAL_ETCD_STATE: EtcdSlice = {
     registering: undefined,
     newest: undefined,
     sent: {},
-    rollbacks: 0,
     rollback: undefined,
     problem: undefined,
   },
