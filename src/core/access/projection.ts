@@ -77,7 +77,7 @@ export function projectState(state: ClusterState, projection: Projection): Clust
 
 function projectMembership(membership: MembershipConfig): MembershipConfig {
   const nodes = mapValues(membership.nodes, (node) => pick(node, "id", "addresses", "votes"));
-  return { ...pick(membership, "quorum", "standing", "etcd"), nodes };
+  return { ...pick(membership, "quorum", "standing", "etcd", "tickets"), nodes };
 }
 
 function projectRevision(revision: Revision, projection: Projection): Revision {
