@@ -11,7 +11,15 @@ import { actingView } from "../../membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import { sameViewId } from "../../model/view-id.js";
-import { expireClaim, handleResult, poll, pollDeadline, requestTimeoutMs, suspend } from "../../tickets/arbitration.js";
+import {
+  expireClaim,
+  handleResult,
+  isGranted,
+  poll,
+  pollDeadline,
+  requestTimeoutMs,
+  suspend,
+} from "../../tickets/arbitration.js";
 import { describeArbitration } from "../../tickets/report.js";
 import { type Arbitration, type ArbitrationStep, type Claim, INITIAL_ARBITRATION } from "../../tickets/state.js";
 import { isQuorate } from "../context/queries.js";
@@ -20,6 +28,7 @@ import type { StepContext } from "../context/step-context.js";
 import { setTicket } from "../controller/tickets.js";
 import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
 import { leaseQueryDeadline, mergeLeases, queryLeases, recordLease } from "./leases.js";
+import { resetIfUnableToStop } from "./self-reset.js";
 import { currentSite, lastKnownSite } from "./site.js";
 import { INITIAL_TICKETS_STATE } from "./state.js";
 import { setTicketsState } from "./writer.js";
@@ -105,6 +114,7 @@ function advance(context: StepContext, ticket: string, options: TicketOptions): 
     options,
     mayPoll ? poll(arbitration, ticket, options.leaseMs, now.mono) : { state: suspend(arbitration) },
   );
+  if (!isGranted(arbitration)) resetIfUnableToStop(context, ticket);
 }
 
 /** Does nothing if the result belongs to another subsystem, or to a request that was abandoned. */
