@@ -28,7 +28,7 @@ export interface TicketStatus extends TicketState {
 export interface TicketArbitration {
   /** The name of the cluster that holds the ticket. Absent if there is none or it is unknown. */
   readonly holder?: string;
-  /** What this site is doing: `idle`, `waiting`, `holding` or `releasing`. */
+  /** The state of this site: `idle`, `waiting`, `holding` or `releasing`. */
   readonly phase: string;
   /** The site that is about to get the ticket, by a switchover or after its wait. */
   readonly target?: string;
