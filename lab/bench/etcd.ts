@@ -50,7 +50,9 @@ export const etcd = defineBench(
   async (lab, { clusters: [clusters = 0], token: [tokenMs = 0], seconds: [seconds = 0] }, log) => {
     const reason = whyEtcdUnavailable();
     if (reason) throw new LabError(reason);
-    const server = await Etcd.start({ directory: join(lab.settings.directory, "etcd"), members: 1 });
+    // The lab normally makes logins cheap. This is etcd's default.
+    const flags = ["--bcrypt-cost=10"];
+    const server = await Etcd.start({ directory: join(lab.settings.directory, "etcd"), members: 1, flags });
     const samples: Sample[] = [];
     const pairs = Array.from({ length: Math.ceil(clusters / 2) }, (_, index) => new SitePair(index, tokenMs));
     const connected: SitePair[] = [];
