@@ -14,6 +14,8 @@ const USER = "quorate";
 const PASSWORD = "lab-password";
 const ROOT_LOGIN = "root:lab-root-password";
 const READY_TIMEOUT_MS = 60_000;
+/** Outgoing connections come from 127.0.0.1, and could take the ports of a stopped member there. */
+const LOOPBACK_ADDRESS = "127.0.0.2";
 
 /** Returns why etcd cannot run on this host, or undefined if it can. */
 export function whyEtcdUnavailable(): string | undefined {
@@ -24,7 +26,7 @@ export function whyEtcdUnavailable(): string | undefined {
 export interface EtcdSettings {
   /** For the data, logs and credentials. The clients' machines must be able to read it. */
   readonly directory: string;
-  /** Running machines, each of which starts its member at every boot. Or the number of members on 127.0.0.1. */
+  /** Running machines, each of which starts its member at every boot. Or the number of members on the loopback interface. */
   readonly members: readonly Machine[] | number;
   /** Further options of etcd(1). */
   readonly flags?: readonly string[];
@@ -214,11 +216,13 @@ async function placeMembers(directory: string, places: EtcdSettings["members"]):
     new EtcdMember(name, `https://${address}:${client}`, `http://${address}:${peer}`, join(directory, name), machine);
   if (typeof places !== "number") return places.map((each) => place(each.name, each.address, [2379, 2380], each));
   const ports = await freePorts(2 * places);
-  return Array.from({ length: places }, (_, index) => place(`etcd${index + 1}`, "127.0.0.1", ports.slice(2 * index)));
+  return Array.from({ length: places }, (_, index) =>
+    place(`etcd${index + 1}`, LOOPBACK_ADDRESS, ports.slice(2 * index)),
+  );
 }
 
 async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
+  const servers = Array.from({ length: count }, () => createServer().listen(0, LOOPBACK_ADDRESS));
   await Promise.all(servers.map((server) => once(server, "listening")));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);
   await Promise.all(servers.map((server) => once(server.close(), "close")));

@@ -111,11 +111,12 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
   test("an expired certificate of one member is named, and the other members are used", async () => {
     const [member] = etcd.members;
     assert.ok(member);
-    const addresses = ["127.0.0.1"];
+    const addresses = [new URL(member.clientUrl).hostname];
     const issue = async (expired: boolean) => {
       await member.kill();
       await etcd.authority.issue(member.name, { addresses, expired });
-      await etcd.startAll();
+      // Not startAll: this member may become the leader, and etcdctl cannot verify an expired certificate.
+      member.start();
     };
     await issue(true);
     const client = connect({ endpoints: [member.clientUrl] });
@@ -123,7 +124,7 @@ describe("with a real etcd", { skip: whyEtcdUnavailable() }, () => {
       /expired/.test(JSON.stringify(await client.request(READ, TIMEOUT_MS))),
     );
     await assertFails(client, "certificate", /the certificate of etcd at https:.* expired on 2020-01-31/);
-    await succeed(connect(), put("key"));
+    await recovers(connect());
     await issue(false);
     await recovers(client);
   });
