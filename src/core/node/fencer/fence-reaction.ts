@@ -80,19 +80,16 @@ export function isNewFenceNotification(context: StepContext, incarnation: number
   return incarnation === context.state.settings.incarnation && !context.state.fenced;
 }
 
-/**
- * Applies fence-reaction after `from` has reported that this node was fenced. A node that must reset itself
- * (tickets/self-reset.ts) is its own sender, and reboots if it can.
- */
+/** Applies fence-reaction after `from` has reported that this node was fenced. */
 export function reactToOwnFencing(context: StepContext, from: NodeName): void {
   setFencerState(context, { fenced: true });
-  const isSelfReset = from === context.self;
-  const text = isSelfReset
-    ? "resetting this node"
-    : `${from} reports that this node was fenced: stopping all resources and exiting`;
-  context.trace("error", "fencing.self-fenced", { by: from }, text);
-  const mustReboot = isSelfReset && context.state.settings.canReboot;
-  if (mustReboot || isPanicConfigured(newestRevision(context.state).configuration)) panic(context);
+  context.trace(
+    "error",
+    "fencing.self-fenced",
+    { by: from },
+    `${from} reports that this node was fenced: stopping all resources and exiting`,
+  );
+  if (isPanicConfigured(newestRevision(context.state).configuration)) panic(context);
   stopAllResources(context);
   exitIfStopped(context);
 }

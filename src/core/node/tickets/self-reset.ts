@@ -18,5 +18,7 @@ export function resetIfUnableToStop(context: StepContext, ticket: string): void 
   if (suspension !== undefined || !unclean.some(({ node, hasDependents }) => node === self && hasDependents)) return;
   const text = `ticket ${ticket} is lost, but this node cannot stop its resources, and no peer is left to fence it`;
   context.trace("error", "ticket.self-reset", { ticket }, text);
+  if (state.settings.canReboot) context.emit({ kind: "reboot" });
+  // A fenced node stops feeding its watchdog, and tries its stops once more.
   context.send([self], { kind: "notify-fenced", incarnation: state.settings.incarnation });
 }
