@@ -39,11 +39,10 @@ export class DrainAttributes {
     if (this.ownReport === undefined) return false;
     const report = flags.join(",");
     const { published } = this;
-    // A restarted daemon has lost both attributes.
-    const lost = this.ownReport === "" && report !== "";
-    const due = !published || (count !== published.count && (count === 0 || now >= published.at + COUNT_INTERVAL_MS));
+    // An unchanged count is sent too, because a restarted daemon has lost it. The DC ignores a repeated value.
+    const due = !published || now >= published.at + COUNT_INTERVAL_MS || (count === 0 && published.count > 0);
     if (report !== this.ownReport && !this.set("handover.", report)) return false;
-    if (!lost && !due) return true;
+    if (!due) return true;
     this.published = this.set("held-connections.", count > 0 ? String(count) : "") ? { count, at: now } : undefined;
     return this.published !== undefined;
   }
