@@ -16,6 +16,7 @@ import type { ClusterNode } from "./cluster-node.js";
 
 const TIMEOUT_MS: Millis = 60_000;
 const POLL_MS: Millis = 20;
+const REPORTED_EVENTS = 25;
 
 export class RunningCluster<Node extends ClusterNode> {
   constructor(readonly nodes: readonly Node[]) {}
@@ -53,7 +54,7 @@ export class RunningCluster<Node extends ClusterNode> {
     return state && buildStatusModel(state, Date.now());
   }
 
-  /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status seen. */
+  /** Polls until the condition holds for the DC's status. On timeout, rejects with the last status and events. */
   async waitFor(
     description: string,
     condition: (model: StatusModel) => boolean,
@@ -64,9 +65,10 @@ export class RunningCluster<Node extends ClusterNode> {
       last = (await this.dcStatus()) ?? last;
       if (last && condition(last)) return last;
     }
-    throw new LabError(
-      `timed out after ${formatDuration(timeoutMs)} waiting for: ${description}; last seen: ${summarizeStatus(last)}`,
-    );
+    const problem = `timed out after ${formatDuration(timeoutMs)} waiting for: ${description}`;
+    const journal = await this.crm("history", "log").catch((error: Error) => error.message);
+    const events = journal.trimEnd().split("\n").slice(-REPORTED_EVENTS);
+    throw new LabError([`${problem}; last seen: ${summarizeStatus(last)}`, ...events].join("\n"));
   }
 
   /** Waits until all nodes are members, no resource is failed or pending, and the DC is idle. */
