@@ -101,7 +101,10 @@ await inLab(import.meta.url, () => {
       copyFileSync(join(cs1.disk, file), join(cs2.disk, file));
     }
     await Promise.all([cs1, cs2].map((machine) => crm(machine, "cluster", "start")));
-    assert.match(await crm(cs2, "cluster", "quorum"), /2 of 2 votes \(two_node\), 1 needed/);
+    // `crm cluster start` returns when the daemon responds, which is before the nodes have met.
+    const quorum = () => crm(cs2, "cluster", "quorum");
+    await eventually("both nodes are members", async () => (await quorum()).includes("2 of 2 votes"));
+    assert.match(await quorum(), /2 of 2 votes \(two_node\), 1 needed/);
   });
 
   test("with systemd, crm cluster manages the daemon as a service", async () => {

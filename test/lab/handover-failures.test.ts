@@ -15,6 +15,7 @@ import type { Machine } from "../../lab/namespaces/machine.js";
 import { signalProcess } from "../../lab/namespaces/processes.js";
 import { proxiedSite } from "../../lab/services/proxied-site.js";
 import { SITE_ADDRESS } from "../../lab/services/site.js";
+import type { StatusModel } from "../../src/status/model.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
@@ -52,12 +53,11 @@ await inLab(import.meta.url, () => {
 
   /** Applies the fault and waits until a new daemon on that node has joined. */
   async function failAndRejoin(node: LabNode, injectFault: (node: LabNode) => unknown): Promise<void> {
-    const incarnation = async () => {
-      return (await cluster.dcStatus())?.state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
-    };
-    const before = await incarnation();
+    const incarnation = ({ state }: StatusModel) =>
+      state.view?.members.find((each) => each.node === node.name)?.incarnation ?? 0;
+    const before = incarnation(await cluster.waitFor(`${node.name} is a member`, (model) => incarnation(model) > 0));
     await injectFault(node);
-    await eventually(`${node.name} is back`, async () => (await incarnation()) > before);
+    await cluster.waitFor(`${node.name} is back`, (model) => incarnation(model) > before);
     await cluster.waitUntilSettled();
   }
 
@@ -80,7 +80,6 @@ await inLab(import.meta.url, () => {
   }
 
   test("set-up: three nodes with a proxy each", { skip }, async () => {
-    // Peers wait two token timeouts for a killed daemon, which must be enough for a restart on a busy machine.
     cluster = await Cluster.start(lab(), { size: 3, tokenMs: 3000, restartMs: 200 });
     client = await lab().startClient("client");
     const machines = cluster.nodes.map((node) => node.machine);
@@ -162,6 +161,8 @@ await inLab(import.meta.url, () => {
       cluster.waitFor("the old holder reports its connection count", ({ state }) => {
         return state.status.nodes[move.source.name]?.attributes["held-connections.vip"] === String(CONNECTION_COUNT);
       });
+    // Peers wait two token timeouts for a killed daemon. Fencing after a slow restart would end the connections.
+    await cluster.crm("cluster", "timing", "10s");
     await setDrainTimeout(300);
     await moveTo(move.target);
     await waitForConnectionCount();
