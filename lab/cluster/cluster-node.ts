@@ -32,9 +32,9 @@ export abstract class ClusterNode {
     return ClusterClient.open({ socket: this.socket });
   }
 
-  /** Returns the node's cluster state, or undefined if its daemon does not respond. */
-  async state(): Promise<ClusterState | undefined> {
-    const response = await this.tryRequest({ kind: "get-state" });
+  /** Returns the node's cluster state, or undefined if its daemon does not respond. The default timeout suits polling. */
+  async state(timeoutMs?: Millis): Promise<ClusterState | undefined> {
+    const response = await this.tryRequest({ kind: "get-state" }, timeoutMs);
     return response?.kind === "state" ? response.state : undefined;
   }
 
@@ -44,14 +44,12 @@ export abstract class ClusterNode {
     return response?.kind === "journal" ? response.entries : undefined;
   }
 
-  private async tryRequest(request: Request): Promise<Response | undefined> {
+  private async tryRequest(request: Request, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<Response | undefined> {
     if (!this.machine.powered) return undefined;
     try {
       const client = await this.connect();
       const response = client.request(request);
-      return await Promise.race([response, delay(RESPONSE_TIMEOUT_MS, undefined, { ref: false })]).finally(() =>
-        client.close(),
-      );
+      return await Promise.race([response, delay(timeoutMs, undefined, { ref: false })]).finally(() => client.close());
     } catch (error) {
       if (error instanceof NotConnected || error instanceof LabError) return undefined;
       throw error;

@@ -36,7 +36,7 @@ await inLab(import.meta.url, () => {
   }
 
   async function failedLinks(node: LabNode): Promise<readonly string[]> {
-    const links = (await node.state())?.links ?? [];
+    const links = (await node.state(60_000))?.links ?? [];
     return links.filter(({ up }) => !up).map(({ peer, link }) => `${link} to ${peer}`);
   }
 
@@ -163,7 +163,7 @@ await inLab(import.meta.url, () => {
     client.close();
     await waitForFailedLinks(dc, []);
     assert.equal(
-      (await dc.state())?.links.find(({ peer, link }) => peer === readdressed.name && link === 1)?.address,
+      (await dc.state(60_000))?.links.find(({ peer, link }) => peer === readdressed.name && link === 1)?.address,
       newAddress,
     );
 

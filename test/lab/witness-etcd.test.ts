@@ -14,7 +14,7 @@ await inLab(import.meta.url, () => {
   let etcd: Etcd;
   let snapshot: string;
 
-  const readState = (name: string) => cluster.node(name).state();
+  const readState = (name: string) => cluster.node(name).state(60_000);
 
   function waitForVotes(name: string, votes: string): Promise<unknown> {
     return eventually(`${name} has ${votes}`, async () => (await readState(name))?.quorumNote === votes);
