@@ -65,6 +65,7 @@ import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { markFenced } from "../fencer/dispatch.js";
 import { journalRefusal } from "../journal/dc-events.js";
+import { findFeatureObstacle } from "../peers/compatibility.js";
 import { reconfigureLinks } from "../peers/links.js";
 import { markAllSeen } from "../peers/membership.js";
 import { restartMemberClaims } from "../quorum/membership-lease.js";
@@ -117,6 +118,8 @@ export function changeMembership(
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
   const client: RequestOrigin = { node: queued.from, id: queued.id };
   if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
+  const featureObstacle = findFeatureObstacle(context, { layout: target });
+  if (featureObstacle) return { code: "invalid", message: featureObstacle };
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
     validateRevision(context, removed.reduce(withoutNode, configuration), target) ??

@@ -39,14 +39,25 @@ const REQUEST_LEVELS: Readonly<Partial<Record<Request["kind"], number>>> = {
   "unregister-files": MANAGED_FILES_LEVEL,
   "restore-backup": MANAGED_FILES_LEVEL,
   "change-ticket": MULTI_SITE_LEVEL,
+  "switch-ticket": MULTI_SITE_LEVEL,
 };
 
 /** Why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */
-export function findRequestObstacle(context: StepContext, dc: NodeName, { kind }: Request): string | undefined {
-  const required = REQUEST_LEVELS[kind] ?? BASE_FEATURE_LEVEL;
-  const level = context.state.peerInfo[dc]?.featureLevel;
-  if (level === undefined || level >= required) return undefined;
-  return `the DC does not support ${kind} (feature level ${required}): upgrade Quorate on ${dc} first`;
+export function findRequestObstacle(context: StepContext, dc: NodeName, request: Request): string | undefined {
+  const { peerInfo, settings } = context.state;
+  const level = peerInfo[dc]?.featureLevel;
+  if (level === undefined) return undefined;
+  const requirements = [
+    { name: request.kind, level: REQUEST_LEVELS[request.kind] ?? BASE_FEATURE_LEVEL },
+    // An older DC cannot recognize a feature that is only a new value in a known field, such as the name of an agent.
+    "configuration" in request && level < supportedLevel(settings.features)
+      ? newestFeatureUsed({ configuration: request.configuration }, settings.features)
+      : undefined,
+  ];
+  const unmet = requirements.find((each) => each && each.level > level);
+  return (
+    unmet && `the DC does not support ${unmet.name} (feature level ${unmet.level}): upgrade Quorate on ${dc} first`
+  );
 }
 
 /** The DC's other members whose feature level is lower than `level`. */

@@ -13,12 +13,12 @@ const ZONES: Feature = { level: 2, name: "zones", path: ["configuration", "nodes
 /** Field 1000, varint 1. */
 const UNKNOWN_FIELD = Uint8Array.of(0xc0, 0x3e, 1);
 
-/** Every node except `oldNode` has feature level 2. */
-function withLowerFeatureLevel(oldNode: string): NodeCore<NodeState> {
+/** Every node except `oldNode` has the feature. */
+function withLowerFeatureLevel(oldNode: string, feature = ZONES): NodeCore<NodeState> {
   return {
     ...productionCore,
     create: (settings, disk, now) =>
-      productionCore.create({ ...settings, features: settings.self === oldNode ? [] : [ZONES] }, disk, now),
+      productionCore.create({ ...settings, features: settings.self === oldNode ? [] : [feature] }, disk, now),
   };
 }
 
@@ -117,6 +117,37 @@ it("a restore is not forwarded to a DC whose feature level is too low", () => {
   );
   assert.deepEqual(world.stateOf("b")?.revision.version, version);
 });
+
+it("a configuration is not forwarded to a DC that would not recognize its new feature", () => {
+  const { world, run, attributesOn } = startCluster(withLowerFeatureLevel("a"));
+  const before = world.stateOf("b");
+  assert.equal(before?.dc, "a");
+  const replace = (attributes: Record<string, string>) => {
+    const { configuration: current } = before.revision;
+    const configuration = { ...current, nodes: { a: { attributes, utilization: {} } } };
+    return run(() => world.request("b", "replace", { kind: "replace-configuration", configuration, comment: "" }));
+  };
+  assert.match(replace({ zone: "1" }), /^replace: .*does not support zones.*upgrade Quorate on a/m);
+  assert.equal(attributesOn("a"), undefined);
+  replace({ rack: "1" });
+  assert.deepEqual(attributesOn("a"), { rack: "1" });
+});
+
+for (const force of [false, true]) {
+  it(`a ${force ? "forced" : "tested"} membership change is refused if a member cannot store it`, () => {
+    const { world, run } = startCluster(
+      withLowerFeatureLevel("c", { level: 2, name: "etcd", path: ["layout", "etcd"] }),
+    );
+    const before = world.stateOf("b")?.revision.version;
+    const options = { endpoints: ["http://etcd:2379"], prefix: "/quorate/", clusterId: "id" };
+    const edits = [{ kind: "etcd", options }] as const;
+    assert.match(
+      run(() => world.request("b", "set", { kind: "change-membership", edits, force, comment: "" })),
+      /^set: .*uses etcd \(feature level 2\): upgrade Quorate on c/m,
+    );
+    assert.deepEqual(world.stateOf("b")?.revision.version, before);
+  });
+}
 
 it("a revision requires the highest level among the features that it uses", () => {
   const features = [ZONES, { level: 3, name: "files", path: ["files"] }];
