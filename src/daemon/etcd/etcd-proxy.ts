@@ -7,12 +7,15 @@ import { WorkerProcess } from "../workers/worker-process.js";
 import type { EtcdService } from "./etcd-worker.js";
 
 const RESTART_DELAY_MS = 1000;
+/** A node that uses etcd sends a request at least every 10 s, so only a worker that is no longer needed is stopped. */
+export const IDLE_TIMEOUT_MS = 60_000;
 /** The worker times out a little earlier, so that its more specific reason arrives in time. */
 const WORKER_TIMEOUT_SHARE = 0.9;
 
 export class EtcdProxy {
   private worker: WorkerProcess<EtcdService> | undefined;
   private startAllowedAt = Number.NEGATIVE_INFINITY;
+  private idleTimer: NodeJS.Timeout | undefined;
 
   constructor(private readonly logger: Logger) {}
 
@@ -29,10 +32,18 @@ export class EtcdProxy {
 
   async close(): Promise<void> {
     this.startAllowedAt = Number.POSITIVE_INFINITY;
-    await this.worker?.terminate();
+    await this.stopWorker();
+  }
+
+  private async stopWorker(): Promise<void> {
+    const { worker } = this;
+    this.worker = undefined;
+    await worker?.terminate();
   }
 
   private call(method: "request" | "requestOnce", options: EtcdOptions, request: EtcdRequest, timeoutMs: Millis) {
+    clearTimeout(this.idleTimer);
+    this.idleTimer = setTimeout(() => void this.stopWorker(), IDLE_TIMEOUT_MS).unref();
     const callWorker = async () => {
       this.worker ??= this.start();
       return this.worker.call(method, options, request, timeoutMs * WORKER_TIMEOUT_SHARE);
