@@ -10,7 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
-import type { ClusterState } from "../../../src/core/protocol/client-api.js";
+import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
 import { processStartTime } from "../../../src/daemon/system/process-start-time.js";
 import { freePort } from "./loopback.js";
 import { temporaryDirectory } from "./temporary-directory.js";
@@ -23,8 +23,12 @@ interface Exit {
   readonly output: string;
 }
 
-function quorated(context: TestContext, ...args: string[]): { child: ChildProcess; exited: Promise<Exit> } {
-  const child = spawn(process.execPath, [PROGRAM, ...args], { stdio: ["ignore", "pipe", "pipe"] });
+function quorated(
+  context: TestContext,
+  args: readonly string[],
+  env = process.env,
+): { child: ChildProcess; exited: Promise<Exit> } {
+  const child = spawn(process.execPath, [PROGRAM, ...args], { stdio: ["ignore", "pipe", "pipe"], env });
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (output += chunk));
   context.after(() => child.kill("SIGKILL"));
@@ -35,6 +39,7 @@ interface NodeSetup {
   readonly directory: string;
   readonly config: string;
   readonly socket: string;
+  readonly env?: NodeJS.ProcessEnv;
 }
 
 async function setUpNode(context: TestContext, change: (yaml: string) => string = (yaml) => yaml): Promise<NodeSetup> {
@@ -58,7 +63,7 @@ async function setUpNode(context: TestContext, change: (yaml: string) => string 
 
 /** Starts a daemon and waits for its startup log line, after which its sockets exist. */
 async function startDaemon(context: TestContext, setup: NodeSetup, logLine = "starting quorated") {
-  const daemon = quorated(context, "--config", setup.config);
+  const daemon = quorated(context, ["--config", setup.config], setup.env);
   await new Promise<void>((resolve, reject) => {
     let log = "";
     daemon.child.stderr?.on("data", (chunk) => {
@@ -77,7 +82,7 @@ async function waitForState(client: ClusterClient, matches: (state: ClusterState
 
 test("--check confirms a valid configuration and names the local node", async (context) => {
   const setup = await setUpNode(context);
-  const { code, output } = await quorated(context, "--config", setup.config, "--check").exited;
+  const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
   assert.deepEqual({ code, output }, { code: 0, output: `${setup.config}: valid; this machine is lb1\n` });
   assert.equal(existsSync(join(setup.directory, "state")), false);
 });
@@ -98,7 +103,7 @@ test("configuration errors are reported with their position", async (context) =>
   ];
   for (const [change, expected] of cases) {
     const setup = await setUpNode(context, change);
-    const { code, output } = await quorated(context, "--config", setup.config).exited;
+    const { code, output } = await quorated(context, ["--config", setup.config]).exited;
     assert.match(output, expected);
     assert.equal(code, 78, output);
   }
@@ -116,17 +121,17 @@ test("a malformed or world-readable key is refused", async (context) => {
     const setup = await setUpNode(context);
     writeFileSync(join(setup.directory, "key"), text);
     chmodSync(join(setup.directory, "key"), mode);
-    const { code, output } = await quorated(context, "--config", setup.config, "--check").exited;
+    const { code, output } = await quorated(context, ["--config", setup.config, "--check"]).exited;
     assert.match(output, expected);
     assert.equal(code, 78);
   }
 });
 
 test("a usage error and a missing file have distinct exit codes", async (context) => {
-  const wrong = await quorated(context, "--confg", "x").exited;
+  const wrong = await quorated(context, ["--confg", "x"]).exited;
   assert.equal(wrong.code, 64);
   assert.match(wrong.output, /Usage: quorated/);
-  const missing = await quorated(context, "--config", "/nowhere/quorate.yaml").exited;
+  const missing = await quorated(context, ["--config", "/nowhere/quorate.yaml"]).exited;
   assert.equal(missing.code, 66);
   assert.match(missing.output, /cannot read \/nowhere\/quorate.yaml: no such file; .*crm cluster init/);
 });
@@ -157,7 +162,7 @@ test("one node forms a cluster, keeps its configuration across a crash, and stop
 test("a second daemon for the same node exits and names the first", async (context) => {
   const setup = await setUpNode(context);
   const first = await startDaemon(context, setup);
-  const { code, output } = await quorated(context, "--config", setup.config).exited;
+  const { code, output } = await quorated(context, ["--config", setup.config]).exited;
   assert.equal(code, 100);
   assert.match(output, new RegExp(`state is in use by process ${first.child.pid}: another quorated`));
   const client = await ClusterClient.open({ socket: setup.socket });
@@ -171,7 +176,7 @@ test("startup fails and releases the lock if the address is in use", async (cont
   const other = await setUpNode(context, (yaml) =>
     yaml.replace(/port: .*/, readFileSync(setup.config, "utf8").match(/port: .*/)?.[0] ?? ""),
   );
-  const taken = await quorated(context, "--config", other.config).exited;
+  const taken = await quorated(context, ["--config", other.config]).exited;
   assert.equal(taken.code, 71);
   assert.match(taken.output, /does another program use port \d+\?/);
   assert.deepEqual(readdirSync(join(other.directory, "state")).includes("lock"), false);
@@ -179,7 +184,7 @@ test("startup fails and releases the lock if the address is in use", async (cont
 
 test("without its address, --check fails and the daemon waits until it is stopped", async (context) => {
   const setup = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
-  const check = await quorated(context, "--config", setup.config, "--check").exited;
+  const check = await quorated(context, ["--config", setup.config, "--check"]).exited;
   assert.equal(check.code, 78);
   assert.match(check.output, /198.18.0.9, the address of lb1 in .*quorate.yaml, is not on this machine/);
   const daemon = await startDaemon(context, setup, "waiting for the address 198.18.0.9");
@@ -320,4 +325,38 @@ test("the daemon survives losing its children, run directory and log while out o
   while (child.exitCode === null && (await connect().catch(() => "refused"))) await delay(50);
   assert.equal(child.exitCode, null);
   await setRole("Stopped", "stop");
+});
+
+test("only a daemon whose cluster uses etcd starts etcd-worker and loads the etcd client", async (context) => {
+  const setup = await setUpNode(context);
+  /** Runs the daemon until it has applied the request and its state is ready. */
+  const inspect = async (request: Request, isReady: (state: ClusterState) => boolean) => {
+    // Node.js then logs each file that the daemon or a worker loads, whether it is a bundle or a module.
+    const env = { ...process.env, NODE_DEBUG: "module,esm" };
+    const { child, exited } = await startDaemon(context, { ...setup, env });
+    const client = await ClusterClient.open({ socket: setup.socket });
+    await waitForState(client, ({ quorate }) => quorate);
+    const answer = await client.request(request);
+    assert.equal(answer.kind, "done", JSON.stringify(answer));
+    await waitForState(client, isReady);
+    const children = execFileSync("ps", ["-ww", "-o", "args=", "--ppid", `${child.pid}`], { encoding: "utf8" });
+    child.kill("SIGTERM");
+    const { output } = await exited;
+    const files = [...new Set(output.match(/(?<="|file:\/\/)\/[^"'\n]*?\.c?js\b/g))].filter(existsSync);
+    return {
+      startsWorker: / etcd-worker$/m.test(children),
+      loadsClient: files.some((file) => /\bEtcdClient\b/.test(readFileSync(file, "utf8"))),
+    };
+  };
+
+  const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
+  const withoutEtcd = await inspect({ kind: "replace-configuration", configuration, comment: "" }, () => true);
+  assert.deepEqual(withoutEtcd, { startsWorker: false, loadsClient: false });
+
+  const options = { endpoints: [`http://127.0.0.1:${await freePort()}`], prefix: "/quorate/", clusterId: "id" };
+  const withEtcd = await inspect(
+    { kind: "change-membership", edits: [{ kind: "etcd", options }], force: true, comment: "" },
+    ({ etcd }) => /cannot reach/.test(etcd?.problems[0]?.message ?? ""),
+  );
+  assert.deepEqual(withEtcd, { startsWorker: true, loadsClient: true });
 });
