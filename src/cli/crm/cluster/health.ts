@@ -10,6 +10,7 @@ import { formatDuration, formatRoundedDuration } from "../../../core/model/durat
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { etcdProblems } from "../../../status/etcd.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
 import { fileProblems } from "../../../status/files.js";
 import { buildStatusModel } from "../../../status/model.js";
@@ -51,6 +52,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
     ...checkFiles(state),
+    ...(state.etcd ? [{ subject: "etcd", problems: etcdProblems(state), okText: "no node reports a problem" }] : []),
     checkToken(state),
     {
       subject: "key",

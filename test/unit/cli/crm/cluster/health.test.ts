@@ -35,3 +35,9 @@ test("clock, version, link, key and disk problems are reported with remedies", (
   }
   assert.ok(found.some((line) => line.startsWith("disk: only 5 MB free")));
 });
+
+test("a node's problem with etcd is reported", () => {
+  assert.deepEqual(problems({ etcd: { checked: true, problems: [] } }), []);
+  const etcd = { checked: true, problems: [{ node: "lb2", message: "authentication failed" }] };
+  assert.deepEqual(problems({ etcd }), ["etcd: etcd on lb2: authentication failed"]);
+});
