@@ -22,8 +22,9 @@ const MAX_RESPONSE_BYTES = 1024 * 1024;
  * for a handshake and a login, would never let a connection be established.
  */
 const GRACE_MS = 3000;
-/** Checking a password costs etcd about 100 ms of CPU time, so a wrong one is not repeated at once. */
-const LOGIN_BACKOFF_MS = 5000;
+const MIN_LOGIN_BACKOFF_MS = 2500;
+const MAX_LOGIN_BACKOFF_MS = 60_000;
+const LOGIN_BACKOFF_FACTOR = 25;
 /**
  * How long a login may take once its connection is established. When many nodes log in at once, etcd completes the
  * abandoned password checks too, so retrying sooner would keep it overloaded.
@@ -34,11 +35,20 @@ const TCP_KEEPALIVE_MS = 1000;
 /** For the same reason, a timeout discards a token only once it is this many times as old as its login took. */
 const MIN_TOKEN_AGE_FACTOR = 4;
 
+/**
+ * The least delay after a rejected login that took `loginMs`. Checking a password costs etcd about 100 ms of CPU time,
+ * and a slower login shows that many nodes are trying. The backoff never shrinks, or they would overload etcd again.
+ */
+export function nextLoginBackoff(previousMs: number, loginMs: number): number {
+  return Math.min(Math.max(MIN_LOGIN_BACKOFF_MS, previousMs, LOGIN_BACKOFF_FACTOR * loginMs), MAX_LOGIN_BACKOFF_MS);
+}
+
 export class Endpoint {
   private readonly agent: http.Agent;
   /** Shared by concurrent requests. The token is undefined if etcd needs none. */
   private login: Promise<string | undefined> | undefined;
   private keepTokenUntil = 0;
+  private loginBackoffMs = 0;
 
   constructor(
     readonly url: string,
@@ -108,6 +118,7 @@ export class Endpoint {
       const token = decodeToken(await this.call(login, undefined, deadline, LOGIN_TIMEOUT_MS));
       if (token === undefined) throw invalidResponse(this.url, "no token");
       this.keepTokenUntil = performance.now() + MIN_TOKEN_AGE_FACTOR * (performance.now() - startedAt);
+      this.loginBackoffMs = 0;
       return token;
     } catch (error) {
       // Like etcdctl, so that authentication can be turned on or off without an outage.
@@ -116,8 +127,11 @@ export class Endpoint {
         this.login = undefined;
       };
       const { failureCause = "other", message } = error as EtcdError;
-      if (failureCause === "authentication") setTimeout(forget, LOGIN_BACKOFF_MS).unref();
-      else forget();
+      if (failureCause === "authentication") {
+        this.loginBackoffMs = nextLoginBackoff(this.loginBackoffMs, performance.now() - startedAt);
+        // The jitter separates nodes that were rejected together.
+        setTimeout(forget, this.loginBackoffMs * (1 + Math.random())).unref();
+      } else forget();
       // The request itself was not sent.
       throw new EtcdError(failureCause, message);
     }
