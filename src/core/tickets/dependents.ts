@@ -44,6 +44,10 @@ export interface DependentsReport {
   readonly suspension: string | undefined;
   readonly obstacle: Dependents["obstacle"];
   readonly activity: Dependents["activity"];
+  /** The nodes on which a dependent may be using the ticket. */
+  readonly activeOn: readonly NodeName[];
+  /** The nodes on which a dependent, or a resource that has to stop before it, has failed to stop. */
+  readonly failedStopOn: readonly NodeName[];
   /** The nodes that must be fenced. With `hasDependents`, a resource that has to stop may be active there. */
   readonly unclean: readonly { readonly node: NodeName; readonly hasDependents: boolean }[];
 }
@@ -54,6 +58,15 @@ export function examineDependents(context: CompileContext, ticket: string, timin
   const instances = resources.flatMap(({ id }) => context.observation.instancesOf.get(id) ?? []);
   const reactionMs = REACTION_TOKENS * timing.tokenMs + REACTION_MS;
   const inFlightMs = longest(resources.map(inFlightOperationMs));
+  const inUse = uses.flatMap(({ instances, promotedOnly }) =>
+    instances
+      .flatMap(({ active }) => active)
+      .filter(({ role, failure }) => !promotedOnly || role === "Promoted" || failure !== undefined),
+  );
+  const failedStops = instances
+    .flatMap(({ active }) => active)
+    .filter(({ failure }) => failure?.record.operation === "stop");
+  const nameOf = ({ node }: { readonly node: number }) => context.observation.nodes[node]?.name ?? [];
   return {
     stopMs:
       reactionMs + inFlightMs + stopChainMs(context, resources, order.before) + fencingMs(context, constraints, timing),
@@ -62,7 +75,9 @@ export function examineDependents(context: CompileContext, ticket: string, timin
       firstDefined(resources, (resource) => order.problems.get(resource) ?? findResourceProblem(resource)),
     suspension: findSuspension(context, instances),
     obstacle: constraints.length > 0 && isInStandby(context) ? "all its online nodes are in standby" : undefined,
-    activity: activityOf(context, uses),
+    activity: inUse.length > 0 ? "active" : confirmStopped(context, uses),
+    activeOn: inUse.flatMap(nameOf),
+    failedStopOn: failedStops.flatMap(nameOf),
     unclean: context.observation.nodes
       .filter(({ unclean }) => unclean)
       .map(({ name, index }) => ({ node: name, hasDependents: instances.some((each) => isActiveOn(each, index)) })),
@@ -225,7 +240,7 @@ function deviceFencingMs(configuration: Configuration, node: string): Millis {
 // --- Whether the site would stop ---
 
 function findClusterProblem(
-  { settings }: CompileContext,
+  { input, settings }: CompileContext,
   constraints: readonly TicketConstraint[],
 ): string | undefined {
   const { options, hasFenceDevice } = settings;
@@ -238,6 +253,8 @@ function findClusterProblem(
   if (constraints.length === 0) return undefined;
   if (!options["stonith-enabled"] || !hasFenceDevice)
     return "a node that fails to stop a resource cannot be fenced: enable fencing, and add a fence device or a watchdog";
+  if (input.twoNode && fenceDevices(input.configuration).length === 0)
+    return "watchdog fencing does not work with two_node: add a fence device, or replace two_node with a witness";
   const disabled = (["startup-fencing", "enable-startup-probes"] as const).find((name) => !options[name]);
   return disabled && `${disabled} is false, so an active resource could go unnoticed: set it to true`;
 }
@@ -269,11 +286,8 @@ function findSuspension(
 
 // --- Whether they have stopped ---
 
-function activityOf(context: CompileContext, uses: ReturnType<typeof dependentsOf>): Dependents["activity"] {
-  const isActive = ({ active }: ObservedInstance, promotedOnly: boolean) =>
-    active.some(({ role, failure }) => !promotedOnly || role === "Promoted" || failure !== undefined);
-  if (uses.some(({ instances, promotedOnly }) => instances.some((each) => isActive(each, promotedOnly))))
-    return "active";
+/** For dependents that are not known to be active. */
+function confirmStopped(context: CompileContext, uses: ReturnType<typeof dependentsOf>): "unknown" | "stopped" {
   if (context.observation.nodes.some(({ unclean, presence }) => unclean || presence === "awaited")) return "unknown";
   const instances = uses.flatMap((use) => use.instances);
   if (instances.some(({ probing }) => probing.length > 0)) return "unknown";

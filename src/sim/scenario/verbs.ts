@@ -6,6 +6,7 @@
  *           [off=NODE,...]                    nodes that stay powered off at first
  *           [later=NODE,...]                  machines that are not members yet, and stay powered off
  *           [watchdog=5s] [no_watchdog=NODE,...]
+ *           [reboot=off]                      the nodes have no `reboot` command
  *           [name=sim] [etcd=on]              several clusters share the time and etcd
  *   site NAME                                 the next steps apply to this cluster; at first, to the last one
  *   config                                    body: crm lines; preloaded before the first run, later loaded
@@ -325,6 +326,7 @@ function createCluster<State>(scenario: Scenario<State>, { positional, named }: 
     links: Number(named.get("links") ?? 1),
     ...(named.has("watchdog") ? { watchdogMs: requireDuration(requireNamed(named, "watchdog")) } : {}),
     withoutWatchdog: named.get("no_watchdog")?.split(",") ?? [],
+    canReboot: named.get("reboot") !== "off",
     bootMs: boot === "never" ? Number.POSITIVE_INFINITY : requireDuration(boot),
   };
   scenario.createWorld(options, [...(named.get("off")?.split(",") ?? []), ...later]);

@@ -115,7 +115,7 @@ export class Lifecycle<State> {
       layout: this.world.localMembership(name),
       incarnation: disk.nextIncarnation(machine.wall),
       tokenMs: this.world.options.tokenMs,
-      canReboot: true,
+      ...(this.world.options.canReboot === false ? {} : { canReboot: true }),
       ...(watchdog ? { watchdog: { timeoutMs: watchdog.timeoutMs, emptyAtStart: machine.isKnownEmpty } } : {}),
     };
   }

@@ -31,6 +31,8 @@ export interface WorldOptions {
   /** The timeout of each machine's watchdog; by default machines have none. */
   readonly watchdogMs?: Millis;
   readonly withoutWatchdog?: readonly NodeName[];
+  /** Whether the nodes have a `reboot` command. Default: true. */
+  readonly canReboot?: boolean;
   /** The duration of a scheduler run; by default 0. */
   readonly schedulerMs?: Millis;
 }

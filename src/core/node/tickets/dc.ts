@@ -28,7 +28,7 @@ import type { StepContext } from "../context/step-context.js";
 import { setTicket } from "../controller/tickets.js";
 import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
 import { leaseQueryDeadline, mergeLeases, queryLeases, recordLease } from "./leases.js";
-import { resetIfUnableToStop } from "./self-reset.js";
+import { resetIfStopFailed, resetIfStopOverdue, stopCheckDeadline } from "./self-reset.js";
 import { currentSite, lastKnownSite } from "./site.js";
 import { INITIAL_TICKETS_STATE } from "./state.js";
 import { setTicketsState } from "./writer.js";
@@ -39,7 +39,7 @@ const DISPLAY_TOLERANCE_MS: Millis = 1000;
 /** Called in every reconciliation pass, before the scheduler may run. */
 export function maintainTickets(context: StepContext): void {
   const { state } = context;
-  if (!state.membershipConfig.tickets && !state.status.tickets) return;
+  if (!state.membershipConfig.tickets && !state.status.tickets && stopCheckDeadline(state) > context.now.mono) return;
   if (state.dc?.phase === "ready") {
     dropRemovedTickets(context);
     if (!sameViewId(state.tickets.view, state.dc.view.id)) continueFromEarlierView(context);
@@ -49,6 +49,7 @@ export function maintainTickets(context: StepContext): void {
     if (state.tickets.view) setTicketsState(context, { arbitrations, requests, examinations, view });
     queryLeases(context);
   }
+  resetIfStopOverdue(context);
 }
 
 export function automaticTickets({ membershipConfig }: NodeState): readonly [string, TicketOptions][] {
@@ -114,7 +115,7 @@ function advance(context: StepContext, ticket: string, options: TicketOptions): 
     options,
     mayPoll ? poll(arbitration, ticket, options.leaseMs, now.mono) : { state: suspend(arbitration) },
   );
-  if (!isGranted(arbitration)) resetIfUnableToStop(context, ticket);
+  if (!isGranted(arbitration)) resetIfStopFailed(context, ticket);
 }
 
 /** Does nothing if the result belongs to another subsystem, or to a request that was abandoned. */
@@ -192,8 +193,12 @@ function logChanges(
     );
 }
 
-/** Monotonic time at which `maintainTickets` has work to do; Infinity without automatic tickets. */
+/** Monotonic time at which `maintainTickets` has work to do, or Infinity. */
 export function ticketsDeadline(state: NodeState): number {
+  return Math.min(arbitrationDeadline(state), stopCheckDeadline(state));
+}
+
+function arbitrationDeadline(state: NodeState): number {
   if (!state.membershipConfig.tickets) return Number.POSITIVE_INFINITY;
   if (state.dc?.phase !== "ready") return leaseQueryDeadline(state);
   const mayPoll = findOutage(state) === undefined;

@@ -1,4 +1,4 @@
-/** Describes this site to the arbitration of a ticket. DC only. */
+/** Describes this site to the arbitration of a ticket. DC only, except for `examine`. */
 
 import type { Configuration } from "../../cib/configuration.js";
 import type { TicketOptions } from "../../cib/membership-config.js";
@@ -8,11 +8,13 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { viewKey } from "../../model/view-id.js";
 import { tryView } from "../../scheduler/checked-view.js";
-import { snapshotToInput } from "../../scheduler/snapshot.js";
+import { type ClusterSnapshot, leaseInput, snapshotToInput } from "../../scheduler/snapshot.js";
 import { type DependentsReport, examineDependents } from "../../tickets/dependents.js";
 import type { Guarantee } from "../../tickets/records.js";
 import type { Dependents, Site } from "../../tickets/state.js";
 import { waitingTimeMs } from "../../tickets/timing.js";
+import { isQuorate, newestRevision } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import type { Examination } from "./state.js";
@@ -24,19 +26,35 @@ const SCHEDULER_FAILS: DependentsReport = {
   suspension: "the scheduler fails",
   obstacle: undefined,
   activity: "unknown",
+  activeOn: [],
+  failedStopOn: [],
   unclean: [],
 };
 
 /** Examines the dependents of a ticket under `configuration`, or under the current one. Costs a scheduler view. */
 export function examine(context: StepContext, ticket: string, configuration?: Configuration): DependentsReport {
   const { timing, status, fileTokenMs } = context.state;
-  const snapshot = { ...currentSchedulerInput(context), ...(configuration && { configuration }) };
+  const current = context.state.dc?.phase === "ready" ? currentSchedulerInput(context) : replicaSnapshot(context);
+  const snapshot = { ...current, ...(configuration && { configuration }) };
   const view = tryView(snapshot);
   if (!view) return SCHEDULER_FAILS;
   return examineDependents({ ...view, input: snapshotToInput(snapshot) }, ticket, {
     tokenMs: Math.max(timing.maxMs, clusterProperty(snapshot.configuration, "timing") ?? fileTokenMs),
     watchdogMs: Math.max(0, ...Object.values(status.nodes).map(({ watchdogMs = 0 }) => watchdogMs)),
   });
+}
+
+/** The cluster as this node last saw it. */
+function replicaSnapshot({ state, self, now }: StepContext): ClusterSnapshot {
+  const { status, nodeIds, membershipConfig } = state;
+  const { configuration } = newestRevision(state);
+  const quorate = isQuorate(state);
+  return { configuration, status, nodeIds, quorate, ...leaseInput(status, membershipConfig), dc: self, now: now.wall };
+}
+
+/** The longest time for which a daemon that has announced a restart may be away; 0 if there is none. */
+export function announcedRestartMs({ status }: NodeState): Millis {
+  return Math.max(0, ...Object.values(status.nodes).map(({ restartTimeoutMs = 0 }) => restartTimeoutMs));
 }
 
 /** `restartMs` is the time for which a daemon that is about to restart could not stop anything. */
@@ -47,12 +65,11 @@ export function guaranteeFor(
   restartMs: Millis = 0,
 ): Guarantee {
   const { state } = context;
-  const restarts = Object.values(state.status.nodes).map(({ restartTimeoutMs = 0 }) => restartTimeoutMs);
   const schedulerFailure = state.status.schedulerError === undefined ? undefined : SCHEDULER_FAILS.suspension;
   const unfenced = unclean.find(({ node, hasDependents }) => hasDependents && isUnfenceable(context, node));
   const blocked =
     misconfiguration ?? suspension ?? schedulerFailure ?? (unfenced && `${unfenced.node} cannot be fenced`);
-  const waitMs = waitingTimeMs(leaseMs, stopMs + Math.max(restartMs, ...restarts));
+  const waitMs = waitingTimeMs(leaseMs, stopMs + Math.max(restartMs, announcedRestartMs(state)));
   return { waitMs, ...(blocked !== undefined && { blocked }) };
 }
 

@@ -11,6 +11,8 @@ export interface TicketsSlice {
 export interface TicketsState {
   /** On every node: the latest lease of each ticket that was granted here, from which the next DC continues. */
   readonly leases: Readonly<Record<string, TicketLease>>;
+  /** On every node, for each ticket that it has seen granted. */
+  readonly stopChecks: Readonly<Record<string, StopCheck>>;
   /** When this member next asks the DC for the leases. */
   readonly nextQueryAt: number;
   /** On the DC. Not part of the DC's state, so that a wait continues in the next view if the DC stays the same. */
@@ -27,6 +29,14 @@ export interface TicketLease {
   readonly until: number;
 }
 
+/** The check that this node has stopped the dependents after the lease of a grant has ended (self-reset.ts). */
+export interface StopCheck {
+  readonly grantId: string | undefined;
+  readonly leaseEnd: number;
+  /** Infinity once the check is done. */
+  readonly dueAt: number;
+}
+
 /** A cached report on the dependents of a ticket. `inputs` are compared by identity. */
 export interface Examination {
   readonly report: DependentsReport;
@@ -37,6 +47,7 @@ export interface Examination {
 export const INITIAL_TICKETS_STATE: TicketsSlice = {
   tickets: {
     leases: {},
+    stopChecks: {},
     nextQueryAt: Number.NEGATIVE_INFINITY,
     arbitrations: {},
     requests: {},
