@@ -3,8 +3,9 @@
  * already configured with the same addresses needs no change. The same name with other addresses is refused.
  */
 
-import type { Values } from "../cib/configuration.js";
+import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
+import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { NodeName } from "../model/names.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
@@ -35,9 +36,10 @@ function disableTwoNode({ quorum }: MembershipConfig): readonly MembershipEdit[]
 
 /**
  * The quorum options to set after the cluster has grown, if any. Call this only after the new node has joined: with
- * `two_node`, a first node whose peer never arrived could not restart alone.
+ * `two_node`, a first node whose peer never arrived could not restart alone. Watchdog fencing excludes `two_node`.
  */
-export function quorumForSize({ nodes, quorum }: MembershipConfig): Values | undefined {
+export function quorumForSize({ nodes, quorum }: MembershipConfig, configuration: Configuration): Values | undefined {
+  if (usesWatchdogFencing(configuration)) return undefined;
   const hasTwoNodes = Object.keys(nodes).length === 2;
   return hasTwoNodes && !quorum.twoNode && !quorum.witness && !quorum.autoTieBreaker ? { two_node: "true" } : undefined;
 }

@@ -4,19 +4,21 @@
  */
 
 import type { Configuration, TicketConstraint } from "../cib/configuration.js";
+import { withoutDegraded } from "../cib/operation-result.js";
 import { fenceDevices, longestFencingMs } from "../fencing/device.js";
 import { findTopologyLevels } from "../fencing/topology.js";
 import { watchdogTimeout } from "../fencing/watchdog.js";
 import { append } from "../model/collections.js";
 import { type Millis, parseDuration } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
+import { OcfRc } from "../model/ocf.js";
 import { INFINITY } from "../model/score.js";
 import { compileColocations } from "../scheduler/compile/colocations.js";
 import { type CompileContext, groupIn, isActiveOn } from "../scheduler/compile/context.js";
 import { compileLocations } from "../scheduler/compile/locations.js";
 import { orderLinks } from "../scheduler/compile/order-links.js";
 import { dependentsOf } from "../scheduler/compile/tickets.js";
-import type { ObservedInstance } from "../scheduler/observe/observation.js";
+import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
 import { type PrimitiveSettings, primitivesIn } from "../scheduler/resolve/settings.js";
 import type { Selector } from "../scheduler/solve/problem.js";
 import type { Dependents } from "./state.js";
@@ -58,11 +60,12 @@ export function examineDependents(context: CompileContext, ticket: string, timin
   const instances = resources.flatMap(({ id }) => context.observation.instancesOf.get(id) ?? []);
   const reactionMs = REACTION_TOKENS * timing.tokenMs + REACTION_MS;
   const inFlightMs = longest(resources.map(inFlightOperationMs));
-  const inUse = uses.flatMap(({ instances, promotedOnly }) =>
-    instances
-      .flatMap(({ active }) => active)
-      .filter(({ role, failure }) => !promotedOnly || role === "Promoted" || failure !== undefined),
-  );
+  const inUse = (isPromoted: (activity: Activity) => boolean) =>
+    uses.flatMap(({ instances, promotedOnly }) =>
+      instances.flatMap(({ active }) => active).filter((activity) => !promotedOnly || isPromoted(activity)),
+    );
+  // Waiting for the recovery from any failure is cheap. A reset is not, so `activeOn` is stricter.
+  const isActive = inUse(({ role, failure }) => role === "Promoted" || failure !== undefined).length > 0;
   const failedStops = instances
     .flatMap(({ active }) => active)
     .filter(({ failure }) => failure?.record.operation === "stop");
@@ -75,8 +78,8 @@ export function examineDependents(context: CompileContext, ticket: string, timin
       firstDefined(resources, (resource) => order.problems.get(resource) ?? findResourceProblem(resource)),
     suspension: findSuspension(context, instances),
     obstacle: constraints.length > 0 && isInStandby(context) ? "all its online nodes are in standby" : undefined,
-    activity: inUse.length > 0 ? "active" : confirmStopped(context, uses),
-    activeOn: inUse.flatMap(nameOf),
+    activity: isActive ? "active" : confirmStopped(context, uses),
+    activeOn: inUse(mayBePromoted).flatMap(nameOf),
     failedStopOn: failedStops.flatMap(nameOf),
     unclean: context.observation.nodes
       .filter(({ unclean }) => unclean)
@@ -285,6 +288,17 @@ function findSuspension(
 }
 
 // --- Whether they have stopped ---
+
+/** A failure leaves the role in doubt, except that of a start, or of a monitor of the unpromoted role. */
+function mayBePromoted({ role, failure }: Activity): boolean {
+  if (role === "Promoted") return true;
+  if (!failure) return false;
+  const { operation, interval, rc, expectedRc } = failure.record;
+  const involvesPromoted = [withoutDegraded(rc), expectedRc].some(
+    (each) => each === OcfRc.promoted || each === OcfRc.failedPromoted,
+  );
+  return involvesPromoted || (operation !== "start" && interval === 0);
+}
 
 /** For dependents that are not known to be active. */
 function confirmStopped(context: CompileContext, uses: ReturnType<typeof dependentsOf>): "unknown" | "stopped" {

@@ -118,6 +118,8 @@ function checkRecovery<State>(sites: Sites<State>, random: Random): void {
   }
   faults.healEverything();
   sites.converge(() => faults.startEverything());
+  const reset = sites.environment.trace.find(({ name }) => name === "ticket.self-reset");
+  if (reset) throw new Violation("S11: a node reset itself although it could stop", { fault, node: reset.node });
 }
 
 function isGranted<State>(world: World<State>): boolean {

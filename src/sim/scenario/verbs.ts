@@ -387,7 +387,7 @@ function join<State>(scenario: Scenario<State>, node: NodeName, address: string)
 
 function finishJoin<State>(scenario: Scenario<State>): readonly string[] {
   const [dc] = dcStates(scenario.world);
-  const set = dc && quorumForSize(dc.layout);
+  const set = dc && quorumForSize(dc.layout, dc.revision.configuration);
   if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
   scenario.world.request(dc.self, "finish-join", {

@@ -232,7 +232,8 @@ async function gatherNodes(
     const { layout, status, revision, quorate } = current;
     const areMembers = nodesById(layout).every((node) => status.nodes[node]?.state === "member");
     // A join continues after the node has become a member: it gets its vote, and the second node enables two_node.
-    const isSettled = quorate && !revision.layoutBefore && !layout.standing?.voters && !quorumForSize(layout);
+    const isSettled =
+      quorate && !revision.layoutBefore && !layout.standing?.voters && !quorumForSize(layout, revision.configuration);
     return areMembers && isSettled && findMissing(current).length === 0 ? current : undefined;
   });
 }

@@ -55,7 +55,9 @@ export const CLUSTER: Commands = {
       const { args, options } = call;
       if (options.qdevice !== true && args.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
       const exitCode = options.qdevice === true ? await removeWitness(call) : await removeNodes(call, args);
-      if (exitCode === ExitCode.ok && quorumForSize((await call.session.state()).layout)) {
+      if (exitCode !== ExitCode.ok) return exitCode;
+      const { layout, revision } = await call.session.state();
+      if (quorumForSize(layout, revision.configuration)) {
         call.session.info(
           "two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true",
         );

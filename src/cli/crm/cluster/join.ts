@@ -13,6 +13,7 @@ import {
   parseJoinToken,
   requestJoin,
 } from "../../../client/join-client.js";
+import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
 import { type JoiningNode, quorumForSize } from "../../../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
 import type { Millis } from "../../../core/model/duration.js";
@@ -100,14 +101,16 @@ async function join(call: Invocation): Promise<number> {
   ];
   await runSteps(log, steps, dryRun);
   if (dryRun) return ExitCode.ok;
-  const { layout } = await waitUntilMember(session);
+  const { layout, revision } = await waitUntilMember(session);
   const nodeNames = Object.keys(layout.nodes);
-  const quorumSettings = quorumForSize(layout);
+  const quorumSettings = quorumForSize(layout, revision.configuration);
   if (quorumSettings)
     await session.request(
       membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, HISTORY_COMMENT, false),
     );
   if (quorumSettings) log("enabled two_node: either node has quorum alone");
+  if (nodeNames.length === 2 && !layout.quorum.witness && usesWatchdogFencing(revision.configuration))
+    log("watchdog fencing needs a third node or a witness: until then, the loss of one node can reset the other");
   log(
     `${joiner.node} joined ${token.cluster}; the other nodes are ${nodeNames.filter((name) => name !== joiner.node).join(" ")}`,
   );

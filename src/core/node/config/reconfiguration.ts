@@ -64,6 +64,7 @@ import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { markFenced } from "../fencer/dispatch.js";
+import { watchdogConfigError } from "../fencer/watchdog.js";
 import { journalRefusal } from "../journal/dc-events.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { reconfigureLinks } from "../peers/links.js";
@@ -120,6 +121,9 @@ export function changeMembership(
   if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
   const featureObstacle = findFeatureObstacle(context, { layout: target });
   if (featureObstacle) return { code: "invalid", message: featureObstacle };
+  const watchdogError = watchdogConfigError(context, configuration, context.state.timing.maxMs, target.quorum.twoNode);
+  if (watchdogError)
+    return { code: "invalid", message: `${watchdogError}; to use two_node, first set stonith-watchdog-timeout=0` };
   const obstacle =
     checkQuorumForChange(context, target, request.force) ??
     validateRevision(context, removed.reduce(withoutNode, configuration), target) ??

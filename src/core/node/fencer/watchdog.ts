@@ -250,12 +250,14 @@ export function completeWatchdogRelease(context: StepContext, node: NodeName): v
 
 /**
  * Returns an error if `configuration` sets a stonith-watchdog-timeout or a token (`targetMs`) that the devices cannot
- * meet. Only the DC's own device and those that have been armed are checked; the DC does not know the others.
+ * meet, or if the change combines watchdog fencing with `twoNode`. Only the DC's own device and those that have been
+ * armed are checked; the DC does not know the others.
  */
 export function watchdogConfigError(
   context: StepContext,
   configuration: Configuration,
   targetMs: Millis,
+  twoNode = context.state.membershipConfig.quorum.twoNode,
 ): string | undefined {
   const { settings, membershipConfig, status, timing } = context.state;
   const { watchdog } = settings;
@@ -264,9 +266,11 @@ export function watchdogConfigError(
   const deviceMs = Math.max(0, watchdog?.timeoutMs ?? 0, ...armedTimeoutsMs);
   const timeoutMs = watchdogTimeout(configuration, deviceMs, tokenMs);
   const isChanged =
-    targetMs > timing.maxMs || timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
+    (twoNode && !membershipConfig.quorum.twoNode) ||
+    targetMs > timing.maxMs ||
+    timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
   if (deviceMs === 0 || timeoutMs === 0 || !isChanged) return undefined;
-  return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode: membershipConfig.quorum.twoNode })?.text;
+  return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode })?.text;
 }
 
 function setWatchdogState(context: StepContext, changes: Partial<WatchdogState>): void {

@@ -6,6 +6,7 @@
  */
 import { findTicket } from "../../cib/tickets.js";
 import { actingView } from "../../membership/membership.js";
+import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { mapValues } from "../../model/records.js";
 import type { PeerMessage, RemainingTicketLeases } from "../../protocol/peer-messages.js";
@@ -14,6 +15,9 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import type { TicketLease } from "./state.js";
 import { setTicketsState } from "./writer.js";
+
+/** A query can be lost, and a member that knows no lease resets itself after the stop time (self-reset.ts). */
+const MAX_QUERY_INTERVAL_MS: Millis = 1000;
 
 export function remainingTicketLeases({ state, now }: StepContext): RemainingTicketLeases {
   return mapValues(state.tickets.leases, ({ nonce, until }) => ({ nonce, remainingMs: until - now.mono }));
@@ -40,12 +44,13 @@ export function answerLeaseQuery(
   context.send([from], { kind: "ticket-leases", view, sentAt, leases: remainingTicketLeases(context) });
 }
 
-/** Asks the DC for the leases twice per renewal. */
+/** Asks the DC for the leases at least twice per renewal. */
 export function queryLeases(context: StepContext): void {
   const { state, now } = context;
   const view = actingView(state.membership);
   if (!view || now.mono < leaseQueryDeadline(state)) return;
-  setTicketsState(context, { nextQueryAt: now.mono + pollIntervalMs(shortestGrantedLeaseMs(state)) / 2 });
+  const intervalMs = Math.min(MAX_QUERY_INTERVAL_MS, pollIntervalMs(shortestGrantedLeaseMs(state)) / 2);
+  setTicketsState(context, { nextQueryAt: now.mono + intervalMs });
   context.send([view.id.node], { kind: "fetch-ticket-leases", view: view.id, sentAt: now.mono });
 }
 

@@ -2,6 +2,7 @@
  * Resets a node that cannot stop the dependents of a lost automatic ticket. The other sites' waiting time counts on the
  * fencing of such a node, but there may be no peer or no quorum to do that. Needs a watchdog or a reboot command.
  */
+import { MIN_TICKET_LEASE_MS } from "../../cib/membership-config.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeState } from "../context/state.js";
@@ -13,6 +14,8 @@ import { setTicketsState } from "./writer.js";
 
 /** The time that the reboot command is given to take effect. */
 const REBOOT_MS: Millis = 5000;
+/** The end of a suspension is noticed this much later. The other sites wait for at least one lease more than the stop time. */
+const RECHECK_MS: Millis = MIN_TICKET_LEASE_MS;
 
 /** Resets the last node of a site as soon as a stop has failed. Call on the DC while the ticket is not granted. */
 export function resetIfStopFailed(context: StepContext, ticket: string): void {
@@ -33,17 +36,17 @@ export function resetIfStopFailed(context: StepContext, ticket: string): void {
 export function resetIfStopOverdue(context: StepContext): void {
   const { state, now } = context;
   for (const ticket of Object.keys(state.membershipConfig.tickets ?? {})) {
-    const { granted, grantId } = findTicket(state.status.tickets, ticket) ?? {};
+    const { granted, grantId, arbitration } = findTicket(state.status.tickets, ticket) ?? {};
     const check = findTicket(state.tickets.stopChecks, ticket);
     // A member learns of a grant before it learns of its lease.
-    if (granted && (!check || check.grantId !== grantId))
-      storeCheck(context, ticket, { grantId, leaseEnd: now.mono, dueAt: now.mono + state.settings.tokenMs });
+    if (granted && arbitration && (!check || check.grantId !== grantId))
+      storeCheck(context, ticket, { grantId, since: now.mono, dueAt: now.mono + state.settings.tokenMs });
   }
   for (const [ticket, check] of Object.entries(state.tickets.stopChecks)) {
-    const { until = check.leaseEnd } = findTicket(state.tickets.leases, ticket) ?? {};
-    if (until > check.leaseEnd) storeCheck(context, ticket, { ...check, leaseEnd: until, dueAt: until });
-    else if (now.mono >= check.dueAt)
-      storeCheck(context, ticket, { ...check, dueAt: checkStop(context, ticket, check.leaseEnd) });
+    const { until = check.since } = findTicket(state.tickets.leases, ticket) ?? {};
+    if (isGrantedByHand(state, ticket)) dropCheck(context, ticket);
+    else if (until > check.since) storeCheck(context, ticket, { grantId: check.grantId, since: until, dueAt: until });
+    else if (now.mono >= check.dueAt) storeCheck(context, ticket, checkStop(context, ticket, check));
   }
 }
 
@@ -52,19 +55,35 @@ export function stopCheckDeadline({ tickets }: NodeState): number {
   return Math.min(...Object.values(tickets.stopChecks).map(({ dueAt }) => dueAt));
 }
 
-/** Returns when to check again; Infinity for never. */
-function checkStop(context: StepContext, ticket: string, leaseEnd: number): number {
+function isGrantedByHand({ status }: NodeState, ticket: string): boolean {
+  const { granted = false, arbitration } = findTicket(status.tickets, ticket) ?? {};
+  return granted && !arbitration;
+}
+
+/** Resets this node if the stop is overdue. Returns the next check. */
+function checkStop(context: StepContext, ticket: string, check: StopCheck): StopCheck {
   const { state, self, now } = context;
-  const isGrantedByHand =
-    !findTicket(state.membershipConfig.tickets, ticket) && findTicket(state.status.tickets, ticket)?.granted;
-  const { stopMs, suspension, activeOn } = examine(context, ticket);
-  if (suspension !== undefined) return Number.POSITIVE_INFINITY;
+  const { stopMs, suspension, activity, activeOn } = examine(context, ticket);
+  const done = { ...check, dueAt: Number.POSITIVE_INFINITY };
+  const dueAt = now.mono + RECHECK_MS;
+  if (suspension !== undefined) {
+    // The stop time begins again when the suspension ends. A site that has removed the ticket never records that end.
+    const mayResume = activeOn.includes(self) && findTicket(state.membershipConfig.tickets, ticket);
+    return mayResume ? { grantId: check.grantId, since: dueAt, dueAt } : done;
+  }
+  if (activity === "stopped" && !findTicket(state.status.tickets, ticket)?.granted) return done;
   const resetMs = Math.max(REBOOT_MS, isWatchdogArmed(state) ? (state.settings.watchdog?.timeoutMs ?? 0) : 0);
-  const deadline = leaseEnd + stopMs + announcedRestartMs(state) - resetMs;
-  if (now.mono < deadline) return deadline;
-  if (activeOn.includes(self) && !isGrantedByHand && canReset(state))
+  const allowedMs = Math.max(check.allowedMs ?? 0, stopMs + announcedRestartMs(state));
+  const deadline = check.since + allowedMs - resetMs;
+  if (now.mono < deadline) return { ...check, allowedMs, dueAt: Math.min(dueAt, deadline) };
+  if (activeOn.includes(self) && canReset(state))
     reset(context, ticket, "its resources have not stopped, and another site may soon start them");
-  return Number.POSITIVE_INFINITY;
+  return done;
+}
+
+function dropCheck(context: StepContext, ticket: string): void {
+  const { [ticket]: _dropped, ...stopChecks } = context.state.tickets.stopChecks;
+  setTicketsState(context, { stopChecks });
 }
 
 function storeCheck(context: StepContext, ticket: string, check: StopCheck): void {

@@ -1,5 +1,6 @@
 /** State of the automatic tickets. All times are monotonic. */
 
+import type { Millis } from "../../model/duration.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { DependentsReport } from "../../tickets/dependents.js";
 import type { Arbitration } from "../../tickets/state.js";
@@ -32,7 +33,10 @@ export interface TicketLease {
 /** The check that this node has stopped the dependents after the lease of a grant has ended (self-reset.ts). */
 export interface StopCheck {
   readonly grantId: string | undefined;
-  readonly leaseEnd: number;
+  /** When the stop time begins: at the end of the lease, or of a later suspension. */
+  readonly since: number;
+  /** The longest stop time seen since then. The other sites still wait that long if it shrinks. */
+  readonly allowedMs?: Millis;
   /** Infinity once the check is done. */
   readonly dueAt: number;
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import {
   DEFAULT_QUORUM,
   type MembershipConfig,
@@ -40,7 +41,9 @@ test("a repeated join is accepted, and a duplicate name with other addresses is 
 });
 
 test("two_node is enabled only for two nodes without another tie-breaker", () => {
-  assert.deepEqual(quorumForSize(membershipOfSize(2)), { two_node: "true" });
+  assert.deepEqual(quorumForSize(membershipOfSize(2), EMPTY_CONFIGURATION), { two_node: "true" });
+  const withWatchdog = { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "-1" } };
+  assert.equal(quorumForSize(membershipOfSize(2), withWatchdog), undefined);
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
   const needNoChange = [
     membershipOfSize(1),
@@ -48,5 +51,5 @@ test("two_node is enabled only for two nodes without another tie-breaker", () =>
     membershipOfSize(2, { twoNode: true }),
     membershipOfSize(2, { witness }),
   ];
-  for (const membership of needNoChange) assert.equal(quorumForSize(membership), undefined);
+  for (const membership of needNoChange) assert.equal(quorumForSize(membership, EMPTY_CONFIGURATION), undefined);
 });
