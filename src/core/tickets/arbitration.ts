@@ -35,6 +35,7 @@ import {
   siteKey,
   type TicketRecords,
   ticketPrefix,
+  UNREADABLE_HOLDER,
 } from "./records.js";
 import type { Arbitration, ArbitrationStep, Claim, ClaimPhase, Purpose, Site } from "./state.js";
 import { pollIntervalMs } from "./timing.js";
@@ -118,7 +119,8 @@ function handleRecords(
   const hasWritten = purpose === "write-holder" && result.succeeded;
   const confirmed = confirmClaim(before, records, hasWritten, needed, site, now);
   const claim = confirmed && { ...confirmed, phase: nextPhase(confirmed, records, needed, site, now) };
-  const state = schedulePoll({ ...remember(before, records, site), claim }, records, now);
+  const erasedHolder = claim ? undefined : findErasedHolder(before, records);
+  const state = schedulePoll({ ...remember(before, records, site), claim, erasedHolder }, records, now);
   const wasStopped = before.claim?.phase.kind === "stopped";
   return nextRequest(state, records, needed, wasStopped, site, now);
 }
@@ -139,6 +141,14 @@ function remember(state: Arbitration, records: Records, site: Site): Arbitration
     longestWaitMs: Math.max(isSameClaim ? 0 : state.longestWaitMs, ...waits),
     lastSeenHeld: isHeld ? { nonce: holder.nonce, until: sentAt + site.options.leaseMs } : stillSeen,
   };
+}
+
+/** No wait is long enough for a holder that cannot stop, so its record must outlive a deletion or a restored snapshot. */
+function findErasedHolder({ records: previous, erasedHolder }: Arbitration, { holder, revision }: Records) {
+  if (holder?.blocked !== undefined) return undefined;
+  if (previous?.holder?.blocked === undefined || revision >= previous.revision) return erasedHolder;
+  // Deleting an unreadable record is how an administrator repairs it.
+  return previous.holder === UNREADABLE_HOLDER ? undefined : previous.holder;
 }
 
 function schedulePoll(state: Arbitration, records: Records, now: number): Arbitration {
@@ -238,8 +248,13 @@ function nextRequest(
   site: Site,
   now: number,
 ): ArbitrationStep {
-  const { claim, liveness } = state;
+  const { claim, liveness, erasedHolder, longestWaitMs } = state;
   const { holder } = records;
+  if (erasedHolder) {
+    // The new nonce ends the erased claim, as the deletion would have.
+    const restored = { ...erasedHolder, nonce: site.freshNonce, waitMs: longestWaitMs };
+    return send(state, "write-holder", replaceHolder(site.ticket, restored, records), now);
+  }
   if (claim && holder) {
     const guarantee = nextGuarantee(claim, holder, needed, site, now);
     if (claim.unsettled || !covers(holder, guarantee) || !covers(guarantee, holder))
@@ -256,7 +271,7 @@ function nextRequest(
   }
   if (!claim && mayClaim(state, records, site, now)) return beginClaim(state, records, needed, site, now);
   if (claim?.phase.kind === "stopped" && wasStopped && mayFinishRelease(site)) {
-    const released = { waitMs: state.longestWaitMs, releasedTo: claim.phase.to };
+    const released = { waitMs: longestWaitMs, releasedTo: claim.phase.to };
     return writeHolder(state, claim, released, records, site, now);
   }
   if (now < liveness.keepaliveAt) return { state };
@@ -334,16 +349,24 @@ function writeHolder(
   state: Arbitration,
   claim: Claim,
   content: Guarantee & Pick<HolderRecord, "releasedTo">,
-  { revision }: Records,
+  records: Records,
   { name, clusterId, ticket }: Site,
   now: number,
   guards: readonly EtcdCompare[] = [],
 ): ArbitrationStep {
-  const key = holderKey(ticket);
-  const record: HolderRecord = { site: name, clusterId, nonce: claim.nonce, ...content };
-  const put = { kind: "put", key, value: JSON.stringify(record) } as const;
-  const request = transaction(ticket, [{ key, target: "mod", revision }, ...guards], put);
+  const request = replaceHolder(ticket, { site: name, clusterId, nonce: claim.nonce, ...content }, records, guards);
   return send({ ...state, claim: { ...claim, unsettled: true } }, "write-holder", request, now);
+}
+
+function replaceHolder(
+  ticket: string,
+  record: HolderRecord,
+  { revision }: Records,
+  guards: readonly EtcdCompare[] = [],
+) {
+  const key = holderKey(ticket);
+  const put = { kind: "put", key, value: JSON.stringify(record) } as const;
+  return transaction(ticket, [{ key, target: "mod", revision }, ...guards], put);
 }
 
 /** A write that also returns all records, whether or not it succeeds. */

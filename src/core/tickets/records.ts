@@ -91,7 +91,7 @@ export function isAvailable(site: LiveSite | undefined): site is LiveSite {
 }
 
 /** A holder record that cannot be parsed may belong to a site that is running, so it blocks a takeover. */
-const UNREADABLE_HOLDER: HolderRecord = {
+export const UNREADABLE_HOLDER: HolderRecord = {
   site: "an unknown site",
   clusterId: "",
   nonce: "",

@@ -2,7 +2,7 @@
 import type { TicketOptions } from "../cib/membership-config.js";
 import type { EtcdFailure, EtcdRequest } from "../etcd/messages.js";
 import type { Millis } from "../model/duration.js";
-import type { Guarantee, Switchover, TicketRecords } from "./records.js";
+import type { Guarantee, HolderRecord, Switchover, TicketRecords } from "./records.js";
 
 export interface Arbitration {
   /** This site's claim to the ticket. Once dropped, a claim is never resumed. */
@@ -11,6 +11,8 @@ export interface Arbitration {
   readonly records: (TicketRecords & { readonly sentAt: number }) | undefined;
   /** The longest waiting time of any site. It does not fall when records are deleted or rolled back. */
   readonly longestWaitMs: Millis;
+  /** The record of a holder that cannot stop, which was deleted or rolled back and has yet to be written again. */
+  readonly erasedHolder: HolderRecord | undefined;
   /** The last claim seen before its release. The release is trusted only until `until`, because it could be replayed. */
   readonly lastSeenHeld: { readonly nonce: string; readonly until: number } | undefined;
   /** The etcd lease of this site's key. */
@@ -90,6 +92,7 @@ export const INITIAL_ARBITRATION: Arbitration = {
   claim: undefined,
   records: undefined,
   longestWaitMs: 0,
+  erasedHolder: undefined,
   lastSeenHeld: undefined,
   liveness: undefined,
   deferUntil: Number.NEGATIVE_INFINITY,

@@ -28,6 +28,7 @@ class TestSite {
   state: Arbitration = INITIAL_ARBITRATION;
   connected = true;
   waitMs = WAIT_MS;
+  blocked: string | undefined;
   preferredSite: string | undefined;
   /** By default, the resources stop as soon as they may not run. */
   activity: Dependents["activity"] | undefined;
@@ -42,7 +43,7 @@ class TestSite {
   }
 
   get site(): Site {
-    const { name, preferredSite, waitMs } = this;
+    const { name, preferredSite, waitMs, blocked } = this;
     const activity = this.activity ?? (this.state.claim?.phase.kind === "holding" ? "active" : "stopped");
     return {
       name,
@@ -53,7 +54,7 @@ class TestSite {
       standby: false,
       mayRelease: true,
       isReplicated: true,
-      dependents: { guarantee: { waitMs }, activity },
+      dependents: { guarantee: { waitMs, ...(blocked && { blocked }) }, activity },
     };
   }
 
@@ -66,8 +67,8 @@ class TestSite {
     }
   }
 
-  switchTo(site: string): void {
-    const result = requestSwitchover(this.state, this.site, site, false, queue.now);
+  switchTo(site: string, force = false): void {
+    const result = requestSwitchover(this.state, this.site, site, force, queue.now);
     assert.ok(!("code" in result));
     this.state = result;
   }
@@ -195,6 +196,37 @@ test("a successor waits for the holder's time, even if its own is shorter and th
   assert.ok(runUntil(() => west.granted) >= 3 * WAIT_MS);
 });
 
+for (const erasure of ["deleted", "rolled back"]) {
+  const eraseBlockedRecord = (isHolderConnected: boolean) => {
+    const snapshot = store.snapshot();
+    east.blocked = "maintenance";
+    runFor(LEASE_MS);
+    east.connected = isHolderConnected;
+    if (erasure === "deleted") store.deletePrefix("");
+    else store.restore(snapshot, true);
+  };
+
+  test(`a lost holder that cannot stop needs a forced takeover, even if its record is ${erasure}`, () => {
+    eraseBlockedRecord(false);
+    west.hold = /maintenance/;
+    runFor(3 * WAIT_MS);
+    assert.equal(west.granted, false);
+    assert.deepEqual([record().site, record().blocked], ["east", "maintenance"]);
+    west.switchTo("west", true);
+    runUntil(() => west.granted);
+  });
+
+  test(`a holder that cannot stop keeps the ticket if its record is ${erasure}`, () => {
+    eraseBlockedRecord(true);
+    runFor(2 * WAIT_MS);
+    assert.ok(east.granted);
+    east.blocked = undefined;
+    runUntil(() => record().blocked === undefined);
+    east.connected = false;
+    runUntil(() => west.granted);
+  });
+}
+
 test("a claimant records the time of the previous holder for a third site", () => {
   east.waitMs = 3 * WAIT_MS;
   runFor(LEASE_MS);
@@ -233,9 +265,11 @@ test("the preferred site takes a vacant ticket, but not a held one", () => {
   runUntil(() => west.granted);
 });
 
-test("a record that cannot be parsed blocks every site", () => {
+test("a record that cannot be parsed blocks every site until it is deleted", () => {
   const put = { kind: "put", key: holderKey("web"), value: "{" } as const;
   store.execute("", { kind: "txn", compare: [], success: [put], failure: [] });
   runFor(3 * WAIT_MS);
   assert.deepEqual([east.granted, west.granted], [false, false]);
+  store.deletePrefix(holderKey("web"));
+  runUntil(() => east.granted || west.granted);
 });
