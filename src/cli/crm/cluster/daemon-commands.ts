@@ -16,6 +16,7 @@ import { requireSafeRestart, waitUntilRejoined } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
+import { describeUnmanagedResources } from "./stop-check.js";
 
 const STARTUP_TIMEOUT_MS: Millis = 30_000;
 
@@ -121,7 +122,15 @@ async function start({ session }: Invocation, service = localService()): Promise
 }
 
 async function stop({ session }: Invocation, service = localService()): Promise<void> {
-  if (await isDaemonReachable()) session.info("moving resources off this node");
+  if (await isDaemonReachable()) {
+    // The warning must not prevent the stop of a daemon that does not answer.
+    const warning = await session
+      .liveState()
+      .then(describeUnmanagedResources)
+      .catch(() => undefined);
+    if (warning) session.warn(warning);
+    session.info("moving resources off this node");
+  }
   await service.stop();
   session.info("stopped quorated");
 }
