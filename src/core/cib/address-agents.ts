@@ -1,4 +1,4 @@
-import type { AgentName } from "./configuration.js";
+import { type AgentName, formatAgent } from "./configuration.js";
 import type { OperationSpec } from "./operation-spec.js";
 
 /** The types of the agents that manage nothing but an IP address. */
@@ -10,6 +10,13 @@ export const ADDRESS_AGENTS: readonly string[] = ["vip", "routed-vip", "IPaddr",
  */
 export function isRoutedAddress({ provider, type }: AgentName): boolean {
   return provider === "quorate" && type === "routed-vip";
+}
+
+/** The agents whose resource the kernel stops when its lease ends. Only they can have `requires=lease`. */
+export const LEASE_AGENTS: readonly string[] = ["ocf:quorate:vip", "ocf:quorate:routed-vip"];
+
+export function implementsLease(agent: AgentName): boolean {
+  return LEASE_AGENTS.includes(formatAgent(agent));
 }
 
 /** Whether the resource no longer runs on the node after the operation has succeeded. */

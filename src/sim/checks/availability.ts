@@ -20,8 +20,8 @@ const SAMPLE_MS: Millis = 10;
 
 function primitive(id: string, type: string, requires: string): Primitive {
   const operations = [{ name: "monitor", interval: 5000, options: {} }];
-  const agent = { class: "ocf", provider: "test", type } as const;
-  return { kind: "primitive", id, agent, params: {}, meta: { requires }, operations };
+  const agent = { class: "ocf", provider: requires === "lease" ? "quorate" : "test", type } as const;
+  return { kind: "primitive", id, agent, params: {}, meta: { requires, "allow-migrate": "false" }, operations };
 }
 
 /** Replaces the resources. `db` needs fencing, so S1 applies to it. */

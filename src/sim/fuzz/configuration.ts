@@ -45,7 +45,6 @@ const STORE: Primitive = {
   ],
 };
 const DB = dummy("db", { "migration-threshold": "3", "failure-timeout": "60s", "allow-migrate": "true" });
-const ROUTED_AGENT = { class: "ocf", provider: "quorate", type: "routed-vip" } as const;
 const GROUP_MEMBERS = [dummy("vip"), dummy("web")];
 
 export function fuzzConfiguration(nodes: readonly NodeName[], variant: ConfigurationVariant): Configuration {
@@ -62,8 +61,8 @@ export function fuzzConfiguration(nodes: readonly NodeName[], variant: Configura
 
 function services({ leased, routed, fencing }: ConfigurationVariant): Configuration["resources"] {
   if (!leased) return SERVICE.resources;
-  const agent = routed ? { agent: ROUTED_AGENT } : {};
-  const address = { ...dummy("vip", { requires: "lease", "allow-migrate": "true" }), ...agent };
+  const agent = { class: "ocf", provider: "quorate", type: routed ? "routed-vip" : "vip" } as const;
+  const address = { ...dummy("vip", { requires: "lease", "allow-migrate": "true" }), agent };
   const resources = SERVICE.resources.map((each) => {
     // With a lease, the group holds only the address: other members would have to wait for fencing.
     if (each.kind === "group") return { ...each, members: [address] };

@@ -25,7 +25,7 @@ for (const [cluster, fault] of CASES) {
           `gate ${gate}`,
           "config",
           "  property stonith-enabled=false",
-          "  primitive vip ocf:test:Dummy meta requires=lease",
+          "  primitive vip ocf:quorate:vip meta requires=lease allow-migrate=false",
           "  location vip-prefers-b vip 50: b",
           "run until=idle",
           `run for=${100 + phaseMs}ms`,

@@ -39,6 +39,7 @@ function monitor(interval: number, options: Values = {}): OperationConfig {
 }
 
 export const VIP = primitive("vip", "ocf:heartbeat:IPaddr2");
+export const LEASED_VIP = primitive("vip", "ocf:quorate:vip", { meta: { requires: "lease" } });
 export const HAPROXY = primitive("haproxy", "ocf:quorate:haproxy", { meta: { "migration-threshold": "3" } });
 export const WEB: Group = { kind: "group", id: "g-web", members: [VIP, HAPROXY], meta: {} };
 export const API = primitive("api", "ocf:heartbeat:nginx");

@@ -11,6 +11,7 @@ import {
   FENCE,
   FENCING_TESTS,
   HAPROXY,
+  LEASED_VIP,
   member,
   NOW,
   record,
@@ -73,11 +74,10 @@ test("critical: a proxy backend with no server up", () => {
 });
 
 test("disabled fencing is OK if addresses are leased and all other resources may run twice", () => {
-  const leased = { ...VIP, meta: { requires: "lease" } };
   const healthWith = (meta: Readonly<Record<string, string>>) => {
     const properties = { "stonith-enabled": "false" };
-    const configuration = { ...CONFIGURATION, properties, resources: [leased, { ...HAPROXY, meta }] };
-    return health(clusterState({ configuration, nodes: { lb1: member(running(VIP, HAPROXY)) } }));
+    const configuration = { ...CONFIGURATION, properties, resources: [LEASED_VIP, { ...HAPROXY, meta }] };
+    return health(clusterState({ configuration, nodes: { lb1: member(running(LEASED_VIP, HAPROXY)) } }));
   };
   assert.match(healthWith({ requires: "quorum" }), /^0/);
   assert.equal(healthWith({}), "1 CLUSTER WARN: fencing: off (unsafe)");

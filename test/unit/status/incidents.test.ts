@@ -11,7 +11,7 @@ import { findIncidents, type Incident } from "../../../src/status/incidents.js";
 
 const FENCE = "primitive fence-all stonith:fence_sim";
 const DB = ["primitive db ocf:test:Dummy op monitor interval=10s", "location l db 100: gamma"];
-const VIP = ["primitive vip ocf:test:Dummy meta requires=lease", "location l vip 100: gamma"];
+const VIP = ["primitive vip ocf:quorate:vip meta requires=lease allow-migrate=false", "location l vip 100: gamma"];
 const PROXIES = ["primitive proxy ocf:test:Dummy op monitor interval=1s", "clone proxies proxy"];
 
 function journalAfter(configuration: readonly string[], steps: readonly string[]): readonly JournalEntry[] {
@@ -107,7 +107,10 @@ test("a monitor that fails as part of another incident is named in its summary",
 });
 
 test("a loss of quorum is unresolved until the minority has rejoined", () => {
-  const configuration = ["primitive vip ocf:test:Dummy meta requires=lease", "location l vip 100: beta"];
+  const configuration = [
+    "primitive vip ocf:quorate:vip meta requires=lease allow-migrate=false",
+    "location l vip 100: beta",
+  ];
   const steps = ["partition beta | alpha gamma", "run for=5s"];
   const summary = "alpha, gamma lost; no quorum on beta; vip stopped on beta";
   assert.deepEqual(incidentsAfter(configuration, ...steps).map(outline), [

@@ -18,6 +18,7 @@ import {
   FAILING_CLUSTER,
   FENCE,
   HAPROXY,
+  LEASED_VIP,
   member,
   NOW,
   running,
@@ -43,11 +44,11 @@ const HEALTHY = clusterState({
 
 /** lb1 held the leased address and is now lost. */
 const LEASED = clusterState({
-  configuration: { ...CONFIGURATION, resources: [FENCE, { ...VIP, meta: { requires: "lease" } }] },
+  configuration: { ...CONFIGURATION, resources: [FENCE, LEASED_VIP] },
   nodes: {
-    lb1: { ...member(running(VIP)), state: "lost" },
-    lb2: member([...running(FENCE), ...stopped(VIP)]),
-    lb3: member(stopped(FENCE, VIP)),
+    lb1: { ...member(running(LEASED_VIP)), state: "lost" },
+    lb2: member([...running(FENCE), ...stopped(LEASED_VIP)]),
+    lb3: member(stopped(FENCE, LEASED_VIP)),
   },
   status: { leases: { expired: false, until: NOW + 700 } },
   state: { self: "lb2", dc: "lb2", quorumNote: "2 of 3 votes" },

@@ -11,6 +11,7 @@ import {
   clusterState,
   FAILING_CLUSTER,
   HAPROXY,
+  LEASED_VIP,
   member,
   NOW,
   record,
@@ -75,7 +76,7 @@ test("without quorum, only what the policy keeps running passes, and never a lea
     ["stop", "freeze", "ignore"].map((each) => check(withPolicy(each), "vip")),
     ["no quorum", "ok", "ok"],
   );
-  assert.match(check(withPolicy("freeze", { ...VIP, meta: { requires: "lease" } }), "vip"), /lease/);
+  assert.match(check(withPolicy("freeze", LEASED_VIP), "vip"), /lease/);
   assert.equal(checkNode(buildStatusModel(withPolicy("stop"), NOW)), "no quorum");
   assert.equal(checkNode(buildStatusModel(clusterState(), NOW)), undefined);
 });

@@ -354,7 +354,7 @@ export const RESOURCE_META = [
     "requires",
     oneOf("nothing", "quorum", "fencing", "unfencing", "lease"),
     "",
-    "Precondition for starting the resource: nothing, quorum, fencing of lost nodes, unfencing of its own node, or expiry of the previous holder's address lease.",
+    "Precondition for starting the resource: nothing, quorum, fencing of lost nodes, unfencing of its own node, or expiry of the previous holder's address lease. Only ocf:quorate:vip and ocf:quorate:routed-vip implement a lease.",
   ),
   option(
     "allow-migrate",

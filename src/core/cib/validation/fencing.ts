@@ -1,32 +1,70 @@
-/** Warns of resources that need fencing in a cluster that cannot fence. */
-import type { Configuration, Primitive, Resource, Values } from "../configuration.js";
+/** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
+import { implementsLease, LEASE_AGENTS } from "../address-agents.js";
+import {
+  type AttributeSet,
+  type Configuration,
+  formatAgent,
+  type Primitive,
+  type Resource,
+  type Values,
+} from "../configuration.js";
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
+import type { Path } from "../path.js";
 import type { Issues } from "./issue.js";
+
+/** A value of `requires`, in lower case, and the place where it is written. */
+interface Requires {
+  readonly value: string;
+  readonly path: Path;
+  readonly hasRule: boolean;
+}
 
 interface Requirement {
   readonly primitive: Primitive;
-  readonly requires: string | undefined;
+  /** The values that can apply, nearest first. There are several only if rules choose between them. */
+  readonly candidates: readonly Requires[];
 }
 
-const WITHOUT_FENCING: readonly (string | undefined)[] = ["lease", "quorum", "nothing"];
+export function checkRequirements(issues: Issues, configuration: Configuration): void {
+  const { resources, rscDefaults, rscDefaultSets } = configuration;
+  // A rule in rsc_defaults can select resources by their agent, and only the scheduler evaluates it.
+  const defaults = findRequires(["rsc_defaults"], rscDefaults, rscDefaultSets).filter(({ hasRule }) => !hasRule);
+  const all = resources.flatMap((resource) => requirements(configuration, ["resources"], resource, defaults));
+  for (const requirement of all) checkLease(issues, requirement);
+  warnOfMissingFencing(issues, configuration, all);
+}
 
-export function warnOfMissingFencing(issues: Issues, configuration: Configuration): void {
+function checkLease(issues: Issues, { primitive, candidates }: Requirement): void {
+  const lease = candidates.find(({ value }) => value === "lease");
+  if (!lease || implementsLease(primitive.agent)) return;
+  issues.error(
+    lease.path,
+    `requires=lease cannot apply to ${primitive.id}, because a lease does not stop ${formatAgent(primitive.agent)}; ` +
+      `set it only on ${LEASE_AGENTS.join(" and ")} resources`,
+  );
+}
+
+function warnOfMissingFencing(issues: Issues, configuration: Configuration, all: readonly Requirement[]): void {
   const properties = merge(configuration.properties, configuration.propertySets);
   if (!readOption(CLUSTER_PROPERTIES, properties, "stonith-enabled") || usesWatchdogFencing(configuration)) return;
-  const byDefault = merge(configuration.rscDefaults, configuration.rscDefaultSets).requires;
-  const all = configuration.resources.flatMap((resource) => requirements(configuration, resource, byDefault));
   if (all.length === 0 || all.some(({ primitive }) => primitive.agent.class === "stonith")) return;
-  if (!all.some(({ requires }) => requires === "lease")) {
+  if (!all.some(isLeased)) {
     const message =
       "no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off";
     issues.warning(["resources"], message);
     return;
   }
-  const waiting = all
-    .filter(({ requires }) => !WITHOUT_FENCING.includes(requires))
-    .map(({ primitive }) => primitive.id);
+  const waiting = all.filter(needsFencing).map(({ primitive }) => primitive.id);
   if (waiting.length > 0) issues.warning(["resources"], describeWaitForDevice(waiting));
+}
+
+function isLeased({ primitive, candidates }: Requirement): boolean {
+  return candidates[0]?.value === "lease" && implementsLease(primitive.agent);
+}
+
+function needsFencing(requirement: Requirement): boolean {
+  return !isLeased(requirement) && !["quorum", "nothing"].includes(requirement.candidates[0]?.value ?? "");
 }
 
 /** Names the resources that wait for a fence device in a cluster with leases, and both remedies. */
@@ -38,15 +76,36 @@ export function describeWaitForDevice(ids: readonly string[]): string {
   );
 }
 
-function requirements(configuration: Configuration, resource: Resource, inherited: string | undefined): Requirement[] {
-  const own = merge(resource.meta, resource.metaSets).requires;
+function requirements(
+  configuration: Configuration,
+  parent: Path,
+  resource: Resource,
+  inherited: readonly Requires[],
+): Requirement[] {
+  const path = [...parent, resource.id];
+  const own = findRequires([...path, "meta"], resource.meta, resource.metaSets);
   if (resource.kind !== "primitive") {
     const children = resource.kind === "group" ? resource.members : [resource.child];
-    return children.flatMap((child) => requirements(configuration, child, own ?? inherited));
+    return children.flatMap((child) => requirements(configuration, path, child, [...own, ...inherited]));
   }
   const template = configuration.templates?.find(({ id }) => id === resource.template);
-  const requires = own ?? merge(template?.meta, template?.metaSets).requires ?? inherited;
-  return [{ primitive: resource, requires: requires?.toLowerCase() }];
+  const fromTemplate = template
+    ? findRequires(["templates", template.id, "meta"], template.meta, template.metaSets)
+    : [];
+  const values = [...own, ...fromTemplate, ...inherited];
+  const last = values.findIndex(({ hasRule }) => !hasRule);
+  return [{ primitive: resource, candidates: last < 0 ? values : values.slice(0, last + 1) }];
+}
+
+function findRequires(path: Path, values: Values = {}, sets?: readonly AttributeSet[]): Requires[] {
+  const places = sets?.map((set, index) => ({ ...set, path: [...path, String(index)] })) ?? [
+    { values, path, rule: undefined },
+  ];
+  return places.flatMap(({ values: { requires }, path, rule }) =>
+    requires === undefined
+      ? []
+      : { value: requires.toLowerCase(), path: [...path, "requires"], hasRule: rule !== undefined },
+  );
 }
 
 /** Disregards rules, which only the scheduler evaluates. */

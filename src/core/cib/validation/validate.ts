@@ -24,7 +24,7 @@ import { checkAcls } from "./acls.js";
 import { checkAlert } from "./alerts.js";
 import { checkConstraint, checkTags, checkTopology, knownNames } from "./constraints.js";
 import { checkCycles } from "./cycles.js";
-import { warnOfMissingFencing } from "./fencing.js";
+import { checkRequirements } from "./fencing.js";
 import { type Issue, Issues, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
 import { checkMeta } from "./meta.js";
@@ -67,7 +67,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
   checkTopology(issues, configuration.fencingTopology, known);
   for (const alert of configuration.alerts ?? []) checkAlert(issues, alert);
   checkAcls(issues, configuration);
-  warnOfMissingFencing(issues, configuration);
+  checkRequirements(issues, configuration);
   return issues.list;
 }
 

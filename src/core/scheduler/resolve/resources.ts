@@ -4,7 +4,7 @@
  * A value comes from the first of these that sets it: the resource, its template, its group, its clone, `rsc_defaults`
  * (Pacemaker Explained, "Resource Options").
  */
-import { isRoutedAddress } from "../../cib/address-agents.js";
+import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
 import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values } from "../../cib/configuration.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
 import { parseBoolean } from "../../model/boolean.js";
@@ -135,8 +135,11 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const common = resolveCommon(primitive, layers, scope, clone);
   const typed = readResourceMeta(common.meta);
   const isFenceDevice = agent.class === "stonith";
+  // Quorate rule: the end of a lease stops nothing unless the agent implements it. Validation refuses such a value, but
+  // one can still apply through a rule or to an orphan.
+  const requires = typed.requires === "lease" && !implementsLease(agent) ? "fencing" : typed.requires;
   // Availability mode probes for the other holder on the local network, where a routed address does not answer.
-  const availability = isRoutedAddress(agent) ? undefined : availabilityKind(typed.requires, isFenceDevice, scope);
+  const availability = isRoutedAddress(agent) ? undefined : availabilityKind(requires, isFenceDevice, scope);
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
@@ -162,7 +165,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
     isFenceDevice,
     providesUnfencing: isFenceDevice && (typed.provides ?? deviceParameters.provides) === "unfencing",
     stickiness: clone && common.meta["resource-stickiness"] === undefined ? 1 : typed["resource-stickiness"],
-    requires: availability ? "nothing" : effectiveRequires(typed.requires, isFenceDevice, scope),
+    requires: availability ? "nothing" : effectiveRequires(requires, isFenceDevice, scope),
     ...(availability && { availability }),
     migrationThreshold: typed["migration-threshold"],
     failureTimeout: typed["failure-timeout"],

@@ -32,6 +32,7 @@ export function agentEnvironment(call: AgentCall): Values {
   else delete variables.CRM_meta_interval;
   if (expectedRc) variables.CRM_meta_op_target_rc = String(expectedRc);
   if (primitive.requires === "lease") variables.CRM_meta_requires = "lease";
+  else delete variables.CRM_meta_requires;
   if (primitive.clone) Object.assign(variables, cloneVariables(primitive.clone));
   if (instanceNumber !== undefined) variables.CRM_meta_clone = String(instanceNumber);
   if (migration) {

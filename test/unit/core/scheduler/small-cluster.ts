@@ -31,7 +31,7 @@ export const NOW = 1_800_000_000_000;
 
 export function primitive(
   id: string,
-  overrides: Partial<Pick<Primitive, "meta" | "params" | "operations">> = {},
+  overrides: Partial<Pick<Primitive, "agent" | "meta" | "params" | "operations">> = {},
 ): Primitive {
   return {
     kind: "primitive",

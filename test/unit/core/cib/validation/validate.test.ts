@@ -111,6 +111,30 @@ describe("a valid configuration", () => {
   });
 });
 
+describe("requires=lease", () => {
+  const meta = { requires: "lease" };
+  const vip = primitive("vip", { agent: { class: "ocf", provider: "quorate", type: "vip" } });
+  const db = primitive("db");
+  const refusal = (path: string) => [
+    `${path}.requires: requires=lease cannot apply to db, because a lease does not stop ocf:quorate:Dummy; ` +
+      "set it only on ocf:quorate:vip and ocf:quorate:routed-vip resources",
+  ];
+
+  it("is refused where it is written, if it reaches an agent that does not implement a lease", () => {
+    assert.deepEqual(validate({ resources: [{ ...db, meta }] }), refusal("resources.db.meta"));
+    assert.deepEqual(validate({ resources: [{ ...group("g", vip, db), meta }] }), refusal("resources.g.meta"));
+    assert.deepEqual(validate({ resources: [{ ...clone("c", group("g", db)), meta }] }), refusal("resources.c.meta"));
+    assert.deepEqual(validate({ resources: [vip, db], rscDefaults: meta }), refusal("rsc_defaults"));
+    const templates: Template[] = [{ ...db, kind: "template", id: "t", meta }];
+    assert.deepEqual(validate({ resources: [{ ...db, template: "t" }], templates }), refusal("templates.t.meta"));
+  });
+
+  it("is accepted on a group whose other members override it", () => {
+    const proxy = primitive("proxy", { meta: { requires: "quorum" } });
+    assert.deepEqual(validate({ resources: [{ ...group("g", vip, proxy), meta }] }), []);
+  });
+});
+
 describe("options", () => {
   it("no-quorum-policy accepts all its values, including fence as an alias of suicide", () => {
     for (const policy of ["stop", "freeze", "ignore", "demote", "suicide", "fence"])

@@ -88,7 +88,10 @@ test("a live migration does not restart dependents, but a move does", () => {
   ]);
 });
 
-const vip = primitive("vip", { meta: { requires: "lease" } });
+const vip = primitive("vip", {
+  agent: { class: "ocf", provider: "quorate", type: "vip" },
+  meta: { requires: "lease", "allow-migrate": "false" },
+});
 
 test("without fencing, a leased address waits until the lease has expired", () => {
   const lost = withState(converged(cluster(NODES, { properties, resources: [vip] })), "n1", "lost");

@@ -37,12 +37,31 @@ test("maintenance mode overrides is-managed", () => {
 });
 
 test("the effective value of requires depends on fencing, unfencing and leases", () => {
-  const text = "primitive p Dummy\nprimitive q IPaddr2 meta requires=lease\nprimitive f stonith:fence_scsi";
+  const text = "primitive p Dummy\nprimitive q ocf:quorate:vip meta requires=lease\nprimitive f stonith:fence_scsi";
   const effectiveRequires = (extraText: string, input = {}) =>
     resolveCrmText(text + extraText, input).primitives.map((each) => each.requires);
   assert.deepEqual(effectiveRequires("", { leases: "none" }), ["fencing", "lease", "quorum"]);
   assert.deepEqual(effectiveRequires(" meta provides=unfencing"), ["unfencing", "fencing", "quorum"]);
   assert.deepEqual(effectiveRequires("\nproperty stonith-enabled=false"), ["quorum", "quorum", "quorum"]);
+});
+
+test("a stored or inherited requires=lease means fencing for an agent that does not implement a lease", () => {
+  const members = "primitive vip ocf:quorate:vip\nprimitive db ocf:heartbeat:vip";
+  const places = [
+    "primitive vip ocf:quorate:vip meta requires=quorum\nprimitive db Dummy meta requires=quorum",
+    `${members}\ngroup g vip db meta requires=quorum`,
+    `${members}\ngroup g vip db\nclone c g meta requires=quorum`,
+    `${members}\nrsc_defaults rule date gt 1960-01-01 requires=quorum`,
+  ];
+  for (const text of places) {
+    // The parser would refuse the value.
+    const valid = resolveCrmText(`${text}\nproperty two-node-mode=availability`).configuration;
+    const configuration = JSON.parse(JSON.stringify(valid).replaceAll('"quorum"', '"lease"'));
+    const protection = (input: object) =>
+      resolveCrmText(text, { configuration, ...input }).primitives.map((each) => each.availability ?? each.requires);
+    assert.deepEqual(protection({ leases: "none" }), ["lease", "fencing"], text);
+    assert.deepEqual(protection({ twoNode: true }), ["address", "fencing"], text);
+  }
 });
 
 test("parameter sets are chosen per node, by rule and score", () => {

@@ -194,7 +194,7 @@ test("an unmanaged resource on a lost node causes no violation for its dependent
 });
 
 test("without a device, the verifier rejects a start during a lease, and the start of a resource that needs fencing", () => {
-  const text = ["primitive vip Dummy meta requires=lease", "primitive db Dummy"];
+  const text = ["primitive vip ocf:quorate:vip meta requires=lease", "primitive db Dummy"];
   const state = withState(cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 })), "n2", "lost");
   const input = { ...snapshotToInput(toSnapshot(state)), leases: "running" as const };
   const violations = (mutant?: Mutant) =>
