@@ -9,7 +9,7 @@ npx --no-install tsc -p src/web/dashboard
 npx --no-install biome ci --colors=off --reporter=summary .
 npm run --silent check:imports
 npm run --silent check:unused
-scripts/generate.sh --check
+node dist/scripts/reference/main.js --check
 if command -v shellcheck >/dev/null 2>&1; then
   git ls-files resource-agents alert-agents scripts .ci/run | while read -r file; do
     case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash') shellcheck -x "$file" ;; esac

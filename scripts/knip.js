@@ -14,8 +14,8 @@ export default {
     "test/every-file.ts",
   ],
   project: ["{src,lab,test,scripts}/**/*.{ts,tsx}", "scripts/*.{js,cjs}"],
-  // Used by dependency-cruiser and by generate.sh.
-  ignoreDependencies: ["@swc/core", "protobufjs-cli"],
+  // Used by dependency-cruiser.
+  ignoreDependencies: ["@swc/core"],
   // The programs that we spawn come from the system, not from npm.
   exclude: ["binaries"],
 };

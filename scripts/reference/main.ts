@@ -1,6 +1,6 @@
 /**
  * Writes the generated pages of docs/reference. With --check it writes nothing, and fails if a page is out of date.
- * scripts/generate.sh runs it from the repository root.
+ * `npm run generate` runs it from the repository root.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { agentsPage } from "./agents.js";

@@ -15,8 +15,7 @@ export class HistoryFrameEncoder {
 
   /** Returns false, and adds nothing, if the frame would become too large. */
   prepend(revisions: readonly Revision[]): boolean {
-    const wire: object = { revisions: revisions.map(revision.toWire) };
-    const part = quorate.HistoryResponse.encode(wire).finish();
+    const part = quorate.HistoryResponse.encode({ revisions: revisions.map(revision.toWire) }).finish();
     if (part.length > this.freeBytes) return false;
     this.freeBytes -= part.length;
     this.parts.unshift(part);

@@ -3,7 +3,7 @@
  * never throws: `decode` returns the reason, and the caller reports it together with the sender.
  */
 import protobuf from "protobufjs/minimal.js";
-import { quorate } from "#messages";
+import { type GeneratedMessage, quorate } from "#messages";
 import type { Heartbeat } from "../core/membership/heartbeat.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import { type Codec, DecodeError } from "./codec.js";
@@ -33,12 +33,6 @@ export const serverFrameCodec: MessageCodec<ServerFrame> = messageCodec(quorate.
 export const witnessFrameCodec: MessageCodec<WitnessFrame> = messageCodec(quorate.WitnessFrame, witnessFrame);
 export const joinFrameCodec: MessageCodec<JoinFrame> = messageCodec(quorate.JoinFrame, joinFrame);
 export const joinTokenCodec: MessageCodec<JoinToken> = messageCodec(quorate.JoinToken, joinToken);
-
-/** A generated protobufjs message class. The codec does the type checking. */
-interface GeneratedMessage {
-  encode(message: object): { finish(): Uint8Array };
-  decode(bytes: Uint8Array): object;
-}
 
 function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>): MessageCodec<T> {
   return {

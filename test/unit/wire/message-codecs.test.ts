@@ -83,7 +83,7 @@ function decodeError(bytes: Uint8Array): string {
   return decoded.ok ? "accepted" : `${decoded.code}: ${decoded.reason}`;
 }
 
-function encodeUnchecked(message: quorate.IPeerMessage): Uint8Array {
+function encodeUnchecked(message: object): Uint8Array {
   return quorate.PeerMessage.encode(message).finish();
 }
 
@@ -107,7 +107,7 @@ test("invalid messages are rejected with the path of the field", () => {
     [
       "an unknown enum value",
       encodeUnchecked({
-        executedFence: { view: viewId, correlationId: 1, result: { kind: 77 as quorate.AgentOutcome } },
+        executedFence: { view: viewId, correlationId: 1, result: { kind: 77 } },
       }),
       "invalid: executedFence.result.kind: expected one of exited, timed-out, not-run",
     ],
