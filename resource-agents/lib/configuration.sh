@@ -31,7 +31,7 @@ set_conf_paths() {
   fallback_file=${active_conf%.active}.fallback
 }
 
-# A server has no active copy if that could not be written, or if an earlier version of the agent started it.
+# A server has no active copy if that could not be written.
 find_active_copy() {
   [ ! -e "$active_conf" ] && [ -s "$good_conf" ] || return 0
   if grep -qaF -e "$good_conf" "/proc/$pid/cmdline" 2>/dev/null; then

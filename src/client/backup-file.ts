@@ -1,7 +1,7 @@
 /**
  * The file format of `crm cluster backup`. A backup is four lines of text:
  *
- *     quorate-backup 1
+ *     quorate-backup 2
  *     {"encryption":"none"}    or    {"encryption":"scrypt-aes-256-gcm","salt":HEX,"nonce":HEX}
  *     the content as JSON            the ciphertext of that JSON and its tag, in base64
  *     sha256 HEX                     of the preceding lines
@@ -38,7 +38,8 @@ export interface Backup {
 export class InvalidBackup extends Error {}
 
 const MAGIC = "quorate-backup";
-const FORMAT_VERSION = 1;
+/** Development builds wrote format 1. */
+const FORMAT_VERSION = 2;
 const ENCRYPTION = "scrypt-aes-256-gcm";
 /** 64 MiB of memory. One of the settings that OWASP's Password Storage Cheat Sheet recommends. */
 const SCRYPT_OPTIONS = { N: 2 ** 16, r: 8, p: 2, maxmem: 2 ** 27 };
@@ -77,6 +78,11 @@ export async function parseBackup(text: string, getPassphrase: () => Promise<str
   if (version === undefined)
     throw new InvalidBackup(text === "" ? "is empty" : "is not a backup written by `crm cluster backup`");
   if (Number(version) > FORMAT_VERSION) throw tooNew(`format ${version}`);
+  if (Number(version) < FORMAT_VERSION)
+    throw new InvalidBackup(
+      "was written by a development build of Quorate; restore it with that build, and then follow " +
+        '"From a development build" in docs/runbooks/upgrade.md',
+    );
   if (rest.length === 0 && checksum.length < checksumLine("").length)
     throw new InvalidBackup("is truncated: its checksum is missing; use another copy");
   if (checksum !== checksumLine(`${magic}\n${headerLine}\n${body}\n`) || rest.join("") !== "")

@@ -9,15 +9,14 @@ import { type Codec, DecodeError } from "../wire/codec.js";
 import { configuration } from "../wire/codecs/configuration.js";
 import { journalEntry } from "../wire/codecs/journal.js";
 import { clusterStatus } from "../wire/codecs/status.js";
-import { upgradeSavedEntry, upgradeSavedStatus } from "../wire/legacy-names.js";
 
 /** Validates a value by passing it through its wire codec, so that large types need no second schema. */
-function codecSchema<T>(codec: Codec<T>, upgrade = (value: object): object => value) {
+function codecSchema<T>(codec: Codec<T>) {
   return z.pipe(
     z.looseObject({}),
     z.transform((value, { issues }) => {
       try {
-        return codec.fromWire(codec.toWire(upgrade(value) as T));
+        return codec.fromWire(codec.toWire(value as T));
       } catch (error) {
         // Encoding assumes a well-formed value, and throws a TypeError otherwise.
         const message = error instanceof DecodeError ? error.message : "a field is missing or has the wrong type";
@@ -28,7 +27,7 @@ function codecSchema<T>(codec: Codec<T>, upgrade = (value: object): object => va
   );
 }
 
-const statusSchema = codecSchema(clusterStatus, upgradeSavedStatus);
+const statusSchema = codecSchema(clusterStatus);
 
 const schedulerInputSchema = z.object({
   configuration: codecSchema(configuration),
@@ -40,7 +39,7 @@ const schedulerInputSchema = z.object({
   now: z.number(),
 });
 
-const journalSchema = z.array(codecSchema(journalEntry, upgradeSavedEntry));
+const journalSchema = z.array(codecSchema(journalEntry));
 
 export function parseSchedulerInput(json: string): ClusterSnapshot {
   return parse(schedulerInputSchema, json);

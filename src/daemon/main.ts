@@ -20,11 +20,12 @@ import {
   runProgram,
   StartupError,
 } from "./program.js";
+import { StateFormatError } from "./store/state-format.js";
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
 import { deferOptimization } from "./system/jit.js";
 import { setRealtimePriority } from "./system/priority.js";
-import { catchesSignal, isRunning } from "./system/process-status.js";
+import { isRunning } from "./system/process-status.js";
 import { witnessKey } from "./witness/tls.js";
 
 const DEFAULT_CONFIG = DEFAULT_PATHS.configFile;
@@ -66,9 +67,9 @@ export async function quorated(argv: readonly string[]): Promise<number> {
     if (options.check) await printResult(settings, checkNode);
     else if (options.repairAddresses) await printResult(settings, repairAddresses);
     else if (options.witnessKey) process.stdout.write(`${formatWitnessKey(settings)}\n`);
-    else if (options.stop) await stopRunningDaemon(settings.config, () => "SIGTERM");
-    else if (options.restart) await stopRunningDaemon(settings.config, chooseRestartSignal);
-    else if (options.crash) await stopRunningDaemon(settings.config, () => "SIGKILL");
+    else if (options.stop) await stopRunningDaemon(settings.config, "SIGTERM");
+    else if (options.restart) await stopRunningDaemon(settings.config, RESTART_SIGNAL);
+    else if (options.crash) await stopRunningDaemon(settings.config, "SIGKILL");
     else await run(settings);
   });
 }
@@ -80,20 +81,12 @@ async function printResult(settings: DaemonSettings, command: typeof checkNode):
   process.stdout.write(`${lines.join("\n")}\n`);
 }
 
-async function stopRunningDaemon(
-  { stateDir }: QuorateConfig,
-  chooseSignal: (pid: number) => NodeJS.Signals,
-): Promise<void> {
+async function stopRunningDaemon({ stateDir }: QuorateConfig, signal: NodeJS.Signals): Promise<void> {
   const pid = await findLockHolder(stateDir);
   if (pid === undefined) return;
-  process.kill(pid, chooseSignal(pid));
+  process.kill(pid, signal);
   // The lock is released earlier, while a service manager would still consider the daemon running.
   while (isRunning(pid)) await delay(STOP_POLL_MS);
-}
-
-/** A version without announced restarts would die of the signal, so it is stopped cleanly instead. */
-function chooseRestartSignal(pid: number): NodeJS.Signals {
-  return catchesSignal(pid, RESTART_SIGNAL) ? RESTART_SIGNAL : "SIGTERM";
 }
 
 function formatWitnessKey({ config, clusterKey }: DaemonSettings): string {
@@ -160,6 +153,8 @@ function toStartupError(config: QuorateConfig, error: Error): StartupError {
   // Errors from the store worker keep their name, but not their class.
   if (error.name === StateDirectoryInUse.name)
     return new StartupError(ExitCode.doNotRespawn, `quorated: ${error.message}`);
+  if (error.name === StateFormatError.name)
+    return new StartupError(ExitCode.configuration, `quorated: cannot start: ${error.message}`);
   if (error.name === StateDirectoryError.name)
     return new StartupError(ExitCode.system, `quorated: cannot start: ${error.message}`);
   const { code } = error as NodeJS.ErrnoException;

@@ -5,7 +5,8 @@ import { request, response } from "./codecs/client-api.js";
 import { clusterState } from "./codecs/cluster-state.js";
 
 /** The version of all protocols. Compatible versions have the same major, and minors that differ by at most one. */
-export const PROTOCOL = { major: 1, minor: 0 } as const;
+export const PROTOCOL = { major: 2, minor: 0 } as const;
+const DEVELOPMENT_MAJOR = 1;
 
 export interface ProtocolVersion {
   readonly major: number;
@@ -17,6 +18,8 @@ export function checkProtocolVersion(peer: ProtocolVersion): string | undefined 
   const isCompatible = peer.major === PROTOCOL.major && Math.abs(peer.minor - PROTOCOL.minor) <= 1;
   if (isCompatible) return undefined;
   const mismatch = `protocol ${formatProtocol(peer)} is incompatible with ${formatProtocol(PROTOCOL)}`;
+  if (peer.major === DEVELOPMENT_MAJOR)
+    return `${mismatch}: that is a development build, which must be stopped; see docs/runbooks/upgrade.md`;
   return `${mismatch}: upgrade one minor version at a time`;
 }
 

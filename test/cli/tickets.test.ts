@@ -6,7 +6,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { additionalAccess } from "../../src/core/access/required-access.js";
-import { newestFeatureUsed } from "../../src/core/cib/feature-level.js";
 import { REVOKED_TICKET, type TicketArbitration, type TicketChange } from "../../src/core/cib/tickets.js";
 import { activeNodeNames } from "../../src/core/scheduler/current.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
@@ -61,7 +60,6 @@ test("a passive site is healthy, and says why its resources are stopped", async 
     resources.map(({ state }) => state.text),
     ["Stopped (no ticket)", "Stopped (no ticket)"],
   );
-  assert.equal(newestFeatureUsed(cluster.state.revision)?.name, "rsc_ticket");
 });
 
 test("a passive site reports a resource that could not start even with the ticket", async () => {

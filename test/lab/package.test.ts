@@ -9,10 +9,9 @@ import { mountPrivateRoot } from "../../lab/namespaces/root-overlay.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
-/** A mock systemctl that logs its arguments, reports every unit but the former exporter as active, and can start the daemon. */
+/** A mock systemctl that logs its arguments, reports every unit as active, and can start the daemon. */
 const SYSTEMCTL = `#!/bin/sh
 echo "$*" >>/run/systemctl.log
-[ "$3" != quorate-metrics.service ] || exit 3
 [ "$1" != start ] || setsid -f $(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/quorated.service) >/dev/null 2>&1
 `;
 /**

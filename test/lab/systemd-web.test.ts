@@ -14,23 +14,19 @@ function documentedCommands(heading: string): string {
   return /```sh\n(.*?)```/s.exec(section)?.[1] ?? "false";
 }
 
-const OLD_UNIT = "[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n";
-
 await inSystemdLab(import.meta.url, () => {
   const lab = openLabForFile();
 
-  test("quorate-web takes over from quorate-metrics, and works with TLS, a token and ACLs", async () => {
+  test("quorate-web works with TLS, a token and ACLs", async () => {
     const cluster = await SystemdCluster.boot(lab(), 1);
     const node = cluster.node("lb1");
     const expectOutput = (script: string, pattern: RegExp) =>
       eventually(`${script} prints ${pattern}`, async () => pattern.test(await node.sh(`${script} || true`))).catch(
         async (error: Error) => assert.fail(`${error.message}\n${await node.journalctl("--unit=quorate-web")}`),
       );
-    await node.writeFile("/usr/lib/systemd/system/quorate-metrics.service", OLD_UNIT);
-    await node.sh("systemctl enable --now quorate-metrics; rm /usr/lib/systemd/system/quorate-metrics.service");
     await node.sh("groupadd --system haclient-ro");
     await node.installPackage();
-    assert.equal(await node.sh("systemctl is-active quorate-metrics quorate-web"), "inactive\nactive\n");
+    await node.sh("systemctl enable --now quorate-web");
     await node.sh("test -s /usr/share/quorate/quorate-alerts.yml");
 
     await node.sh("crm cluster init --yes --name lab --interface eth0");

@@ -4,8 +4,7 @@
  * All events of a transition name its `decided` entry as their cause. Probes and first monitors with the expected
  * result are only counted, because there can be thousands. Text fields are for display and are never parsed.
  *
- * The kinds and field names are stored on disk (see wire/legacy-names.ts) and appear in the JSON output of `crm
- * history`.
+ * The kinds and field names are stored on disk and appear in the JSON output of `crm history`.
  */
 import type { RevisionVersion } from "../cib/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
@@ -25,7 +24,7 @@ export type JournalEvent =
       readonly lost: readonly NodeName[];
       /** The nodes that left cleanly. */
       readonly left: readonly NodeName[];
-      /** The time since the DC last received a heartbeat from any of the lost nodes. Older daemons omit it. */
+      /** The time since the DC last received a heartbeat from any of the lost nodes. */
       readonly silentMs?: Millis;
     }
   /** `note` explains the result, for example `2 of 3 votes`. */

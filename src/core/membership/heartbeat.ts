@@ -71,8 +71,6 @@ export interface HeartbeatAcks {
   readonly numbers: readonly number[];
   /** If quorum depends on witness votes: the time until they expire. Sent only by the DC. */
   readonly quorateMs?: Millis;
-  /** For receivers that do not know `claimMs`: it is longer than a lease without a gate. */
-  readonly extendedLease?: boolean;
   /** The sender's leased addresses are silent after this time, unless a later claim is acknowledged (lease/lease.ts). */
   readonly claimMs?: Millis;
 }

@@ -1,6 +1,5 @@
 /** Builds this node's heartbeat from the state of several subsystems. */
 
-import { leaseMs, lifetimeClaimMs } from "../lease/lease.js";
 import { buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
@@ -34,9 +33,7 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
 function leaseFlags({ state, now }: StepContext) {
   const watchdogArmed = isWatchdogArmed(state);
   if (!usesLeases(state)) return { watchdogArmed };
-  const claimMs = currentClaimMs(state, now.mono);
-  const isExtended = claimMs > lifetimeClaimMs(leaseMs(state.timing.tokenMs));
-  return { watchdogArmed, claimMs, ...(isExtended && { extendedLease: true }) };
+  return { watchdogArmed, claimMs: currentClaimMs(state, now.mono) };
 }
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */

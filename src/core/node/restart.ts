@@ -12,12 +12,11 @@
  * Safety argument: docs/internals/restarts.md. Scenarios: test/scenario/restart/announced-*.scn
  */
 
-import { ANNOUNCED_RESTART_LEVEL, BASE_FEATURE_LEVEL } from "../cib/feature-level.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import type { NodeStatus } from "../cib/status.js";
 import { EXTENDED_LEASE_MS } from "../lease/lease.js";
 import { actingView } from "../membership/membership.js";
-import { memberNames, type View } from "../membership/view.js";
+import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import { type Cause, cause } from "../model/trace.js";
@@ -67,15 +66,10 @@ export function handleRestartGranted(context: StepContext): void {
 }
 
 function announceRestart(context: StepContext, view: View): void {
-  const older = olderMembers(context, view);
-  const obstacle = findObstacle(context, older);
+  const obstacle = findObstacle(context);
   if (obstacle) {
     const text = `the resources will be moved away for the restart: ${obstacle.text}`;
     context.trace("info", "node.restart-moves-resources", { cause: obstacle }, text);
-  }
-  if (older.length > 0) {
-    beginShutdown(context);
-    return;
   }
   const timeoutMs = obstacle ? 0 : restartTimeoutMs(context);
   setShutdownState(context, { restart: { view: view.id } });
@@ -83,14 +77,8 @@ function announceRestart(context: StepContext, view: View): void {
   context.send([view.id.node], { kind: "request-restart", view: view.id, timeoutMs });
 }
 
-function olderMembers({ state, self }: StepContext, view: View): readonly NodeName[] {
-  const levelOf = (node: NodeName) => state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
-  return memberNames(view).filter((node) => node !== self && levelOf(node) < ANNOUNCED_RESTART_LEVEL);
-}
-
 /** Why the resources cannot keep running, or undefined if they can. */
-function findObstacle(context: StepContext, older: readonly NodeName[]): Cause | undefined {
-  if (older.length > 0) return cause("older-members", [older], `Quorate on ${older.join(", ")} is too old`);
+function findObstacle(context: StepContext): Cause | undefined {
   if (restartTimeoutMs(context) === 0) return cause("disabled", [], "daemon-restart-timeout is 0");
   // An armed watchdog would reset a slow node. Without it, the peers could not recover from a failed restart.
   const { watchdog, settings } = context.state;

@@ -34,7 +34,7 @@ export type PeerMessage =
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
   | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
 
-  // Readiness. Older versions drop these messages, which is safe.
+  // Readiness.
   /** All readiness attributes of the sender, for the DC. `round` answers a `check-readiness`, or is 0. */
   | { readonly kind: "readiness"; readonly view: ViewId; readonly attributes: Values; readonly round: number }
   | { readonly kind: "check-readiness"; readonly view: ViewId; readonly round: number }
@@ -54,7 +54,7 @@ export type PeerMessage =
       readonly response: Response;
     }
 
-  // Managed files and reloads (feature level 8).
+  // Managed files and reloads.
   /** The sender's `#files` attribute (cib/file-status.ts), for the DC. Empty to remove it. */
   | { readonly kind: "file-report"; readonly view: ViewId; readonly report: string }
   /** Reloads and monitors the receiver's instances of a primitive. Answered by `reloaded`; `error` is empty on success. */
@@ -197,10 +197,8 @@ export type RemainingTicketLeases = Readonly<Record<string, { readonly nonce: st
 
 export interface LastSeen {
   readonly node: NodeName;
-  /** For a DC that does not know `claimLeftMs`: the age of a heartbeat whose lease without a gate ends as late. */
-  readonly agoMs: Millis;
   /** Whole milliseconds until the node's last claim ends (lease/lease.ts). Negative if it has ended. */
-  readonly claimLeftMs?: Millis;
+  readonly claimLeftMs: Millis;
 }
 
 export interface PeerExitReport extends Member {

@@ -64,8 +64,6 @@ export interface ClusterRecord {
 interface NodeRecord {
   readonly lastRequestAt: Millis;
   readonly tokenMs: Millis;
-  /** False for an older node, which as the DC would ignore reported claims. */
-  readonly knowsClaims: boolean;
   /** The view that the node is requesting votes for, and since when. */
   readonly candidate?: { readonly view: View; readonly since: Millis };
 }
@@ -169,7 +167,6 @@ function handleClaim(
   now: Millis,
 ): VoteDecision {
   const { record, verdict } = vote;
-  if (request.claimMs === undefined) return vote;
   const claimAcknowledged = request.claimMs > 0 && mayAcknowledge(state, record, node, now);
   const claims = recordClaim(pruneClaims(record.claims, request, now), node, request.claimMs, claimAcknowledged, now);
   const otherClaims = verdict.verdict === "granted" ? claimsOutsideView(claims, request, state.startedAt, now) : [];
@@ -185,7 +182,6 @@ function handleClaim(
 }
 
 function mayAcknowledge(state: ArbiterState, record: ClusterRecord, node: NodeName, now: Millis): boolean {
-  if (Object.values(record.nodes).some(({ knowsClaims }) => !knowsClaims)) return false;
   const current = record.leases.at(-1);
   return current ? memberNames(current.view).includes(node) : now >= startupWaitEnd(state);
 }
@@ -214,7 +210,7 @@ function validateRequest(
     return cause("too-many-nodes", [], `the witness supports at most ${MAX_NODES} nodes per cluster`);
   if (!(leaseMs > 0 && tokenMs > 0))
     return cause("invalid-timeouts", [], "the lease duration and the token timeout must be positive");
-  if (!((request.claimMs ?? 0) >= 0)) return cause("invalid-timeouts", [], "the claim must not be negative");
+  if (!(request.claimMs >= 0)) return cause("invalid-timeouts", [], "the claim must not be negative");
   if (leaseMs > state.longestLeaseMs) {
     return cause(
       "lease-too-long",
@@ -254,7 +250,7 @@ export function staleRevisionCause(
 function recordRequest(
   record: ClusterRecord,
   node: NodeName,
-  { view, tokenMs, claimMs }: WitnessRequest,
+  { view, tokenMs }: WitnessRequest,
   now: Millis,
 ): ClusterRecord {
   const previous = record.nodes[node]?.candidate;
@@ -262,7 +258,6 @@ function recordRequest(
   const nodeRecord: NodeRecord = {
     lastRequestAt: now,
     tokenMs,
-    knowsClaims: claimMs !== undefined,
     ...(view ? { candidate: { view, since } } : {}),
   };
   return { ...record, nodes: { ...record.nodes, [node]: nodeRecord } };
@@ -302,9 +297,6 @@ function decideVote(
   const blocking = record.leases.filter((existing) => !isSuperseded(existing.view, view));
   if (blocking[0])
     return defer(leaseHeldCause(blocking[0]), Math.max(...blocking.map((existing) => existing.until)) - now);
-  const [claim] = request.claimMs === undefined ? claimsOutsideView(record.claims, request, -Infinity, now) : [];
-  if (claim)
-    return defer(cause("claim-running", [claim.node], `${claim.node} may hold a leased address`), claim.leftMs);
   if (now < startupWaitEnd(state) && !request.holdsLease) {
     return defer(
       cause("just-started", [], "the witness has just started, and an earlier lease may still be valid"),

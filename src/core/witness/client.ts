@@ -83,7 +83,7 @@ export interface WitnessClientEnvironment {
   /** The view in which this node acts as the DC. */
   readonly view: View | undefined;
   /** This node's claim to leased addresses (lease/lease.ts), given the time. */
-  readonly claimMs?: (now: Millis) => Millis;
+  readonly claimMs: (now: Millis) => Millis;
 }
 
 type WitnessClientEffect =
@@ -94,7 +94,7 @@ type WitnessClientStep = Step<WitnessClientState, WitnessClientEffect>;
 
 const REQUESTS_PER_TOKEN = 5;
 const LEASE_TOKENS = 3;
-/** With an older witness, address lifetimes must not outlast the votes, so at least one second must always remain. */
+/** An address lease that begins on these votes must not outlast them, and the shortest lifetime is one second. */
 const MIN_LEASE_MS: Millis = 1500;
 /** How long a view without quorum waits for a verdict before it proceeds without the votes. */
 const VERDICT_TIMEOUT_TOKENS = 1;
@@ -346,7 +346,7 @@ function sendRequest(
     reconfiguring: change !== undefined,
     ...(view ? { view } : {}),
     holdsLease: holdsVotes(state, view, undefined, now),
-    ...(env.claimMs && { claimMs: env.claimMs(now) }),
+    claimMs: env.claimMs(now),
   };
   const inFlight = { number, at: now, leaseMs: request.leaseMs, ...(view ? requestSubject(view, change) : {}) };
   return { state: { ...state, number, inFlight }, effects: [{ kind: "ask", witness, request }] };

@@ -31,8 +31,8 @@ export interface WitnessRequest {
   readonly reconfiguring: boolean;
   /** The sender's lease for `view` was still valid when it sent this request. */
   readonly holdsLease: boolean;
-  /** The sender's claim to leased addresses (lease/lease.ts), or 0. Absent if the sender is too old to know claims. */
-  readonly claimMs?: Millis;
+  /** The sender's claim to leased addresses (lease/lease.ts), or 0. */
+  readonly claimMs: Millis;
 }
 
 export interface RemainingClaim {
@@ -50,7 +50,7 @@ export interface WitnessResponse {
    */
   readonly verdict: "granted" | "wait" | "refused" | "noted";
   readonly leaseMs: Millis;
-  /** The witness's `longest_lease`. Absent from older witnesses. */
+  /** The witness's `longest_lease`. Absent with etcd, which has no such limit. */
   readonly longestLeaseMs?: Millis;
   /** The suggested delay before the next request; 0 for the regular interval. */
   readonly retryMs: Millis;

@@ -13,6 +13,7 @@ import type { DaemonSettings } from "../daemon.js";
 import { ExitCode, StartupError } from "../program.js";
 import { readAddressRepair, writeAddressRepair } from "../store/address-repair-file.js";
 import { HistoryFile } from "../store/history-file.js";
+import { checkNodeStateFormat } from "../store/state-format.js";
 import { findLockHolder, lockStateDirectory } from "../store/state-lock.js";
 import { bindError, isLocalAddress } from "../system/local-addresses.js";
 import { repairAdvice } from "./own-address.js";
@@ -115,6 +116,7 @@ function splitBrainWarning({ quorum }: MembershipConfig, { configuration }: Revi
 
 /** Oldest first. Empty for a new node. */
 async function readHistory({ config, self }: DaemonSettings): Promise<readonly Revision[]> {
+  await checkNodeStateFormat(config.stateDir);
   const path = join(config.stateDir, "history");
   return (await HistoryFile.load(path, { cluster: config.cluster, node: self })).revisions;
 }

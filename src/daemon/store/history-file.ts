@@ -19,6 +19,7 @@ import { shareStructure } from "../workers/delta.js";
 import { AppendOnlyFile } from "./append-only-file.js";
 import { formatLine, type Line, splitLines } from "./checksummed-line.js";
 import { readStateFile, replaceFile } from "./durable-file.js";
+import { STATE_FORMAT } from "./state-format.js";
 import { checkOwner, StateDirectoryError, type StateOwner } from "./state-owner.js";
 
 const headerSchema = z.object({ history: z.object({ cluster: z.string(), node: z.string() }) });
@@ -143,7 +144,7 @@ function newestEntries(lines: Buffer, index: readonly IndexEntry[]): readonly St
 }
 
 function formatHeader(owner: StateOwner): Buffer {
-  return Buffer.from(formatLine({ history: { cluster: owner.cluster, node: owner.node } }));
+  return Buffer.from(formatLine({ format: STATE_FORMAT, history: { cluster: owner.cluster, node: owner.node } }));
 }
 
 function readHeader(path: string, owner: StateOwner, [first]: readonly Line[]): boolean {

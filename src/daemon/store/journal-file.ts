@@ -15,7 +15,6 @@ import { dirname } from "node:path";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../core/journal/entries.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { journalEntry } from "../../wire/codecs/journal.js";
-import { upgradeStoredEntry } from "../../wire/legacy-names.js";
 import type { WorkerLogger } from "../log.js";
 import { formatLine, parseLine } from "./checksummed-line.js";
 import { readStateFile, syncDirectory } from "./durable-file.js";
@@ -139,7 +138,7 @@ async function readEntries(
 /** Returns undefined for an entry that this version cannot decode. */
 function decodeEntry(json: unknown): JournalEntry | undefined {
   try {
-    return json === undefined ? undefined : journalEntry.fromWire(upgradeStoredEntry(json));
+    return json === undefined ? undefined : journalEntry.fromWire(json);
   } catch {
     return undefined;
   }

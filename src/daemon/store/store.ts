@@ -32,17 +32,14 @@ import { claimDirectory } from "../system/claim-directory.js";
 import { HistoryFile, type LoadedHistory } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
 import { countSchema, revisionVersionSchema } from "./schemas.js";
+import { checkNodeStateFormat } from "./state-format.js";
 import { lockStateDirectory, type StateLock } from "./state-lock.js";
 import { checkOwner, type StateOwner } from "./state-owner.js";
 import { type LoadedRecord, TwoCopyFile } from "./two-copy-file.js";
 
-/** The epoch file stores the storage health in the field `memory`, with the values that version 0.1 used. */
-const HEALTH_TO_STORED = { intact: "whole", empty: "blank", damaged: "damaged" } as const;
-const STORED_TO_HEALTH = { whole: "intact", blank: "empty", damaged: "damaged" } as const;
-
 const epochRecordSchema = z.object({
   epoch: countSchema,
-  memory: z.enum(HEALTH_TO_STORED),
+  storageHealth: z.enum(["intact", "empty", "damaged"]),
   newest: z.optional(revisionVersionSchema),
 });
 
@@ -88,7 +85,7 @@ export class Store {
     this.newest = epochRecord.newest;
   }
 
-  /** Throws StateDirectoryInUse, StateDirectoryError or the file system's error. */
+  /** Throws StateFormatError, StateDirectoryInUse, StateDirectoryError or the file system's error. */
   static async open(
     directory: string,
     owner: StateOwner,
@@ -96,6 +93,7 @@ export class Store {
     wallMs: number,
     daemonPid = process.pid,
   ): Promise<Store> {
+    await checkNodeStateFormat(directory);
     await claimDirectory(directory, 0o750);
     const lock = await lockStateDirectory(directory, daemonPid);
     try {
@@ -122,7 +120,7 @@ export class Store {
     const assessment = assessStorage(directory, epochFile, loadedHistory, incarnationFile);
     const incarnation = nextIncarnation(parseIncarnation(incarnationFile.record), wallMs);
     // Write the storage health first, in case the power fails during the repair.
-    await epochFile.file.write(formatEpochRecord(assessment.epochRecord, owner));
+    await epochFile.file.write({ ...assessment.epochRecord, ...owner });
     const history = await loadedHistory.open();
     await incarnationFile.file.write({ incarnation, ...owner });
     const journal = await JournalFile.open(join(directory, "journal"), logger);
@@ -217,7 +215,7 @@ export class Store {
 
   private async updateEpochRecord(change: Partial<EpochRecord>): Promise<void> {
     const epochRecord = { ...this.epochRecord, ...change };
-    await this.files.epoch.write(formatEpochRecord(epochRecord, this.owner));
+    await this.files.epoch.write({ ...epochRecord, ...this.owner });
     this.epochRecord = epochRecord;
   }
 
@@ -249,7 +247,7 @@ function assessStorage(
   history: LoadedHistory,
   incarnationFile: LoadedRecord,
 ): Assessment {
-  const recorded = parseEpochRecord(epoch.record);
+  const recorded = epochRecordSchema.safeParse(epoch.record).data;
   const isAllMissing = epoch.missing && history.missing && incarnationFile.missing;
   const isNew = isAllMissing || (recorded?.epoch === 0 && recorded.storageHealth === "empty");
   const newest = newestVersion(history.revisions.map(({ version }) => version));
@@ -282,15 +280,6 @@ function assessStorage(
       ...(incarnationFile.damage ? [incarnationFile.damage] : []),
     ],
   };
-}
-
-function parseEpochRecord(record: object | undefined): EpochRecord | undefined {
-  const stored = epochRecordSchema.safeParse(record).data;
-  return stored && { epoch: stored.epoch, storageHealth: STORED_TO_HEALTH[stored.memory], newest: stored.newest };
-}
-
-function formatEpochRecord({ epoch, storageHealth, newest }: EpochRecord, owner: StateOwner): object {
-  return { epoch, memory: HEALTH_TO_STORED[storageHealth], newest, ...owner };
 }
 
 /**

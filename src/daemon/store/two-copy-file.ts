@@ -12,6 +12,7 @@ import { rename } from "node:fs/promises";
 import * as z from "zod/mini";
 import { formatLine, parseLine } from "./checksummed-line.js";
 import { overwrite, readStateFile, replaceFile } from "./durable-file.js";
+import { STATE_FORMAT } from "./state-format.js";
 
 const COPIES = 2;
 /** The block size of most file systems. */
@@ -61,7 +62,7 @@ export class TwoCopyFile {
     if (this.damaged) await rename(this.path, `${this.path}.${Date.now()}.corrupt`);
     this.damaged = false;
     const sequence = this.sequence + 1;
-    const copy = formatLine({ sequence, ...record }).padStart(COPY_BYTES);
+    const copy = formatLine({ format: STATE_FORMAT, sequence, ...record }).padStart(COPY_BYTES);
     if (this.nextSlot === undefined) await replaceFile(this.path, copy.repeat(COPIES));
     else await overwrite(this.path, copy, this.nextSlot * COPY_BYTES);
     this.sequence = sequence;
@@ -74,7 +75,7 @@ function parseCopies(content: Buffer): (Copy | undefined)[] {
     const text = content.toString("utf8", index * COPY_BYTES, (index + 1) * COPY_BYTES);
     const copy = copySchema.safeParse(parseLine(text.trim())).data;
     if (!copy) return undefined;
-    const { sequence, ...record } = copy;
+    const { format: _format, sequence, ...record } = copy;
     return { sequence, record };
   });
 }

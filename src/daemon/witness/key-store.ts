@@ -8,6 +8,7 @@ import { join } from "node:path";
 import * as z from "zod/mini";
 import { keyId } from "../../wire/psk.js";
 import { replaceFile } from "../store/durable-file.js";
+import { STATE_FORMAT } from "../store/state-format.js";
 
 const nonEmpty = z.string().check(z.minLength(1));
 
@@ -37,7 +38,7 @@ export class WitnessKeyStore {
   static async open(directory: string, configured: ReadonlyMap<string, Buffer>): Promise<WitnessKeyStore> {
     const path = join(directory, "keys.json");
     try {
-      const entries = z.array(entrySchema).parse(JSON.parse(await readFile(path, "utf8")));
+      const entries = z.array(entrySchema).parse(JSON.parse(await readFile(path, "utf8")).clusters);
       return new WitnessKeyStore(path, configured, entries);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
@@ -70,7 +71,7 @@ export class WitnessKeyStore {
       if (action === "commit-key" && hex !== next) throw new Error("the key was not staged");
       const updated = action === "stage-key" ? { ...rest, next: hex } : { ...rest, current: hex };
       const entries = [...this.entries.filter((other) => other.cluster !== cluster), updated];
-      await replaceFile(this.path, `${JSON.stringify(entries)}\n`);
+      await replaceFile(this.path, `${JSON.stringify({ format: STATE_FORMAT, clusters: entries })}\n`);
       this.entries = entries;
     });
     this.writing = done.catch(() => undefined);

@@ -13,6 +13,7 @@ import {
   runProgram,
   StartupError,
 } from "../program.js";
+import { checkWitnessStateFormat } from "../store/state-format.js";
 import { setRealtimePriority } from "../system/priority.js";
 import { CorruptRevisionsFile } from "./revisions-file.js";
 import { WitnessServer, type WitnessSettings } from "./server.js";
@@ -33,6 +34,9 @@ export async function quorateWitness(argv: readonly string[]): Promise<number> {
   return runProgram<Options>(command, argv, async (options) => {
     const config = await readConfig(options.config);
     const keys = await readKeys(config, options.config);
+    await checkWitnessStateFormat(config.stateDir).catch((error: Error) => {
+      throw new StartupError(ExitCode.configuration, `${PROGRAM}: cannot start: ${error.message}`);
+    });
     if (options.check)
       process.stdout.write(`${options.config}: valid; serves these clusters: ${[...keys.keys()].join(", ")}\n`);
     else await run(config, keys);

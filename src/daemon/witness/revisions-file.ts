@@ -11,6 +11,7 @@ import * as z from "zod/mini";
 import type { MinRevisions } from "../../core/witness/arbiter.js";
 import { replaceFile } from "../store/durable-file.js";
 import { revisionVersionSchema } from "../store/schemas.js";
+import { STATE_FORMAT } from "../store/state-format.js";
 import { claimDirectory } from "../system/claim-directory.js";
 
 const FILE_NAME = "revisions.json";
@@ -61,14 +62,14 @@ export class RevisionsFile {
 
   private async write(): Promise<void> {
     const { latest } = this;
-    await replaceFile(this.path, `${JSON.stringify(latest)}\n`);
+    await replaceFile(this.path, `${JSON.stringify({ format: STATE_FORMAT, clusters: latest })}\n`);
     this.saved = latest;
   }
 }
 
 function parse(path: string, text: string): MinRevisions {
   try {
-    return z.record(z.string(), revisionVersionSchema).parse(JSON.parse(text));
+    return z.record(z.string(), revisionVersionSchema).parse(JSON.parse(text).clusters);
   } catch {
     throw corruptFileError(path);
   }

@@ -38,7 +38,6 @@ export const heartbeat = record<Heartbeat>({
       quorate: flag,
       numbers: list(count),
       quorateMs: optional(number),
-      extendedLease: optional(flag),
       claimMs: optional(number),
     }),
   ),

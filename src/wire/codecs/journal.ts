@@ -6,7 +6,6 @@ import type { JournalSpan } from "../../core/journal/span.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
 import { count, enumeration, flag, list, number, optional, record, text, union } from "../codec.js";
 import { refusalCode, revisionVersion, viewId } from "./common.js";
-import { reason } from "./reason.js";
 import { fencingRecord, operationOutcome } from "./status.js";
 
 const change = enumeration(enums.Change, [
@@ -29,7 +28,7 @@ const summaryLine = record<SummaryLine>({
   subject: text,
   from: optional(text),
   to: optional(text),
-  because: list(reason),
+  because: list(text),
 });
 
 const dispatchedAction = record<DispatchedAction>({ resource: text, operation: text, interval: number, node: text });

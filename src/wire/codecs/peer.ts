@@ -58,7 +58,7 @@ const memberReport = record<MemberReport>({
   nodeStatus,
   highestCallId: number,
   peerExits: list(record<PeerExitReport>({ node: name, incarnation: count, agoMs: number })),
-  lastSeen: list(record<LastSeen>({ node: name, agoMs: number, claimLeftMs: optional(number) })),
+  lastSeen: list(record<LastSeen>({ node: name, claimLeftMs: number })),
   incomingMigrations: list(record<IncomingMigration>({ node: name, incarnation: count, operations: list(text) })),
   confirmedFencings: list(text),
   statusView: optional(viewId),

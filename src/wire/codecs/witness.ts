@@ -43,7 +43,7 @@ export const witnessFrame = union<WitnessFrame>({
     revision: revisionVersion,
     reconfiguring: flag,
     holdsLease: flag,
-    claimMs: optional(number),
+    claimMs: number,
   },
   response: {
     number: count,

@@ -51,11 +51,15 @@ test("every truncation and every changed character is detected", async () => {
 test("a backup from a newer version is refused", async () => {
   const text = formatBackup(BACKUP);
   const newer = [
-    "quorate-backup 2\nanother layout",
+    "quorate-backup 3\nanother format",
     rewritten(text, '"none"', '"another-cipher"'),
     rewritten(text, '{"created"', '{"more":1,"created"'),
     rewritten(text, '"configuration":{', '"configuration":{"more":1,'),
     formatBackup({ ...BACKUP, revision: { ...BACKUP.revision, featureLevel: supportedLevel() + 1 } }),
   ];
   for (const each of newer) await assert.rejects(parse(each), /written by a newer version/);
+});
+
+test("a backup from a development build is refused", async () => {
+  await assert.rejects(parse(rewritten(formatBackup(BACKUP), "backup 2", "backup 1")), /development build.*restore it/);
 });

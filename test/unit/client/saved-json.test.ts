@@ -14,12 +14,3 @@ test("a malformed file is rejected with the path of the invalid field", () => {
   );
   assert.throws(() => parseSchedulerInput('{"configuration": {}}'), /^Error: configuration: /);
 });
-
-test("structured reasons in the report of an earlier version become text", () => {
-  const decided = (reason: unknown) => {
-    const summary = [{ change: "start", subject: "vip", because: [reason] }];
-    return entry({ kind: "decided", transition: 1, why: "", summary, more: 0 });
-  };
-  const saved = [decided({ kind: "only-node", node: "lb1" })];
-  assert.deepEqual(parseJournal(JSON.stringify(saved)), [decided("only node (node: lb1)")]);
-});

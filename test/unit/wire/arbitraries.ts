@@ -693,7 +693,7 @@ const report = withOptional(
     nodeStatus,
     highestCallId: number,
     peerExits: fc.array(fc.record({ node: name, incarnation: count, agoMs: number }), few),
-    lastSeen: fc.array(fc.record({ node: name, agoMs: number }), few),
+    lastSeen: fc.array(fc.record({ node: name, claimLeftMs: number }), few),
     confirmedFencings: fc.array(text, few),
     incomingMigrations: fc.array(fc.record({ node: name, incarnation: count, operations: fc.array(text, few) }), few),
     statusNumber: count,
@@ -816,8 +816,9 @@ export const witnessFrame = oneOf<WitnessFrame>({
       revision: version,
       reconfiguring: fc.boolean(),
       holdsLease: fc.boolean(),
+      claimMs: number,
     },
-    { view: fc.record({ id: viewId, members }), claimMs: number },
+    { view: fc.record({ id: viewId, members }) },
   ),
   response: withOptional(
     {

@@ -10,8 +10,7 @@ import { noSuchObject, usageError } from "../../common/command-error.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
 
-export const NO_REPORT_HINT =
-  "it must be running and have a monitor, and needs one restart if an earlier version of Quorate started it";
+export const NO_REPORT_HINT = "it must be running and have a monitor";
 
 export const NO_QUORUM_HINT =
   "this node has no quorum, so it cannot see the proxies that serve; use a node that has quorum";

@@ -124,7 +124,7 @@ export function takeFinishedPreflight(context: StepContext): { change: Membershi
   const isComplete = problem !== "" || waitingFor.length === 0;
   if (!isComplete && context.now.mono < until) return undefined;
   setConfigDcState(context, { writing: false, preflight: undefined });
-  const timeout = `${waitingFor.join(", ")} did not test it in time; check the log there, and upgrade an older version`;
+  const timeout = `${waitingFor.join(", ")} did not test it in time; check the log there`;
   return { change, problem: isComplete ? problem : timeout };
 }
 

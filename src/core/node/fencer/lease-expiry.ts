@@ -30,7 +30,7 @@ export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[
   if (!usesLeases(state)) return [];
   return state.membership.roster.others.map((node) => {
     const claimLeftMs = Math.ceil(peerClaimEnd(state, node) - now.mono);
-    return { node, claimLeftMs, agoMs: Math.floor(leaseExpiredAt(0, state.timing.maxMs) - claimLeftMs) };
+    return { node, claimLeftMs };
   });
 }
 
@@ -38,11 +38,8 @@ export function mergeLastSeenReports(context: StepContext, reports: readonly Las
   if (reports.length === 0) return;
   const { mono } = context.now;
   const claimEndsAt = { ...context.dc.claimEndsAt };
-  for (const { node, agoMs, claimLeftMs } of reports) {
-    const endsAt =
-      claimLeftMs === undefined
-        ? leaseExpiredAt(mono - agoMs, context.state.timing.maxMs)
-        : Math.max(mono + claimLeftMs, claimExpiredAt(mono, claimLeftMs));
+  for (const { node, claimLeftMs } of reports) {
+    const endsAt = Math.max(mono + claimLeftMs, claimExpiredAt(mono, claimLeftMs));
     claimEndsAt[node] = Math.max(claimEndsAt[node] ?? Number.NEGATIVE_INFINITY, endsAt);
   }
   setFencerDcState(context, { claimEndsAt });

@@ -1,5 +1,4 @@
 /** The requests that read and change managed files, and `reload`. */
-import { MANAGED_FILES_LEVEL } from "../../cib/feature-level.js";
 import { beginRollout, findReloadTarget, notManaged, unregisterFiles } from "../../cib/file-changes.js";
 import { findFile, NO_FILES } from "../../cib/managed-files.js";
 import { memberNames } from "../../membership/view.js";
@@ -13,7 +12,7 @@ import { replyToClient } from "../context/reply.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
-import { findFeatureObstacle, membersBelowLevel } from "../peers/compatibility.js";
+import { findFeatureObstacle } from "../peers/compatibility.js";
 import type { ReloadRequest } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
@@ -63,8 +62,6 @@ export function reloadResource(
   );
   if (nodes.length === 0)
     return { code: "failed", message: `${id} is not running on ${node ?? "any online node"}: nothing was reloaded` };
-  const older = membersBelowLevel(context, MANAGED_FILES_LEVEL).filter((each) => nodes.includes(each));
-  if (older.length > 0) return { code: "invalid", message: `to reload, upgrade Quorate on ${older.join(", ")} first` };
   if (reloadRequests.length >= MAX_RELOAD_REQUESTS)
     return { code: "conflict", message: "too many reloads are in progress: try again later" };
   continueReload(context, { id: context.allocateCorrelationId(), client, resource, nodes, done: 0 });

@@ -7,13 +7,7 @@
  *
  * Never: a node stores, acknowledges or builds on a revision that it has decoded only in part.
  */
-import {
-  BASE_FEATURE_LEVEL,
-  MANAGED_FILES_LEVEL,
-  MULTI_SITE_LEVEL,
-  newestFeatureUsed,
-  supportedLevel,
-} from "../../cib/feature-level.js";
+import { BASE_FEATURE_LEVEL, newestFeatureUsed, supportedLevel } from "../../cib/feature-level.js";
 import { compareVersions, formatVersion, type RevisionVersion } from "../../cib/revision.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
@@ -32,36 +26,20 @@ export function findFeatureObstacle(context: StepContext, draft: object): string
   return `the change uses ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${olderMembers.join(", ")} first`;
 }
 
-/** The kinds of request that were added after level 1, and the level from which a DC understands them. */
-const REQUEST_LEVELS: Readonly<Partial<Record<Request["kind"], number>>> = {
-  reload: MANAGED_FILES_LEVEL,
-  "roll-out-files": MANAGED_FILES_LEVEL,
-  "unregister-files": MANAGED_FILES_LEVEL,
-  "restore-backup": MANAGED_FILES_LEVEL,
-  "change-ticket": MULTI_SITE_LEVEL,
-  "switch-ticket": MULTI_SITE_LEVEL,
-};
-
 /** Why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */
 export function findRequestObstacle(context: StepContext, dc: NodeName, request: Request): string | undefined {
   const { peerInfo, settings } = context.state;
   const level = peerInfo[dc]?.featureLevel;
-  if (level === undefined) return undefined;
-  const requirements = [
-    { name: request.kind, level: REQUEST_LEVELS[request.kind] ?? BASE_FEATURE_LEVEL },
-    // An older DC cannot recognize a feature that is only a new value in a known field, such as the name of an agent.
-    "configuration" in request && level < supportedLevel(settings.features)
-      ? newestFeatureUsed({ configuration: request.configuration }, settings.features)
-      : undefined,
-  ];
-  const unmet = requirements.find((each) => each && each.level > level);
-  return (
-    unmet && `the DC does not support ${unmet.name} (feature level ${unmet.level}): upgrade Quorate on ${dc} first`
-  );
+  if (level === undefined || level >= supportedLevel(settings.features)) return undefined;
+  // An older DC cannot recognize a feature that is only a new value in a known field, such as the name of an agent.
+  const configuration = "configuration" in request ? request.configuration : undefined;
+  const feature = newestFeatureUsed({ request: { [request.kind]: request }, configuration }, settings.features);
+  if (!feature || feature.level <= level) return undefined;
+  return `the DC does not support ${feature.name} (feature level ${feature.level}): upgrade Quorate on ${dc} first`;
 }
 
 /** The DC's other members whose feature level is lower than `level`. */
-export function membersBelowLevel(context: StepContext, level: number): readonly NodeName[] {
+function membersBelowLevel(context: StepContext, level: number): readonly NodeName[] {
   const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
   return memberNames(context.dc.view).filter((node) => node !== context.self && levelOf(node) < level);
 }

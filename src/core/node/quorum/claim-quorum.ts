@@ -30,7 +30,7 @@ export function quorumClaimEnd({ state, self, now }: StepContext): number {
 
 /**
  * The end of the newest claim that every member of this node's quorate view has acknowledged in that view. While it
- * runs, no later view has taken over an address. It also serves with a witness that is too old to acknowledge claims.
+ * runs, no later view has taken over an address.
  */
 export function viewClaimEnd(context: StepContext): number {
   const view = actingView(context.state.membership);

@@ -11,13 +11,7 @@
  * quorum of acknowledgements (claim-quorum.ts). Clusters that use neither send no acknowledgements.
  */
 
-import {
-  claimExpiredAt,
-  EXTENDED_LEASE_MS,
-  forgottenClaimsExpiredAt,
-  leaseMs,
-  lifetimeClaimMs,
-} from "../../lease/lease.js";
+import { claimExpiredAt, forgottenClaimsExpiredAt, leaseMs, lifetimeClaimMs } from "../../lease/lease.js";
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames, type View } from "../../membership/view.js";
@@ -39,7 +33,7 @@ const SEND_TIME_RETENTION_TOKENS = 3;
 export function buildHeartbeatAcks(
   context: StepContext,
   sequence: number,
-  flags: Pick<HeartbeatAcks, "watchdogArmed" | "extendedLease" | "claimMs">,
+  flags: Pick<HeartbeatAcks, "watchdogArmed" | "claimMs">,
 ): HeartbeatAcks {
   const { heartbeatAcks, membership, settings } = context.state;
   const keepSince = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
@@ -69,7 +63,8 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
   )
     return;
   const acknowledgedSentAt = acknowledgedSendTime(context.state, heartbeat);
-  const claimMs = acks?.claimMs ?? impliedClaimMs(context.state, heartbeat);
+  // A peer that has no leased resource yet sends no claim.
+  const claimMs = acks?.claimMs ?? lifetimeClaimMs(leaseMs(context.state.timing.maxMs));
   const peer: PeerAck = {
     incarnation,
     number: sequence,
@@ -111,11 +106,6 @@ export function restartMemberClaims(context: StepContext): void {
     peers[node] = { ...peer, claimEndsAt: Math.max(peer.claimEndsAt, claimExpiredAt(context.now.mono, peer.claimMs)) };
   }
   updateAcks(context, { peers });
-}
-
-/** The claim of a peer that is too old to state one. */
-function impliedClaimMs({ timing }: NodeState, { acks }: Heartbeat): number {
-  return lifetimeClaimMs(Math.max(leaseMs(timing.maxMs), acks?.extendedLease ? EXTENDED_LEASE_MS : 0));
 }
 
 /** A claim replaces the earlier ones, provided that it was sent after this daemon started. */

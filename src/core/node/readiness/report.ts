@@ -8,7 +8,6 @@ import type { StepContext } from "../context/step-context.js";
 import { recheck } from "./checks.js";
 import { setReadinessState } from "./writer.js";
 
-/** A DC of an older version drops the report. */
 const RESEND_MS: Millis = 10_000;
 /** A request repeats every check that has found a problem, but only this many others. */
 const MAX_REQUESTED_CHECKS = 50;

@@ -5,7 +5,6 @@
  * Never: an acknowledged revocation is undone by a node that missed it (`mergeTickets`).
  */
 
-import { MULTI_SITE_LEVEL } from "../../cib/feature-level.js";
 import {
   applyTicketChange,
   changesGrant,
@@ -20,7 +19,6 @@ import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import type { StepContext } from "../context/step-context.js";
 import { setTicket } from "../controller/tickets.js";
-import { membersBelowLevel } from "../peers/compatibility.js";
 import { recordRequest } from "./deduplication.js";
 
 export function changeTicket(
@@ -31,7 +29,7 @@ export function changeTicket(
   const { tickets } = context.state.status;
   const { ticket: name } = request;
   const before = findTicket(tickets, name);
-  const error = ticketChangeError(tickets, request) ?? automaticTicketError(context, request) ?? upgradeError(context);
+  const error = ticketChangeError(tickets, request) ?? automaticTicketError(context, request);
   if (error) return { code: "invalid", message: error };
   const changed = applyTicketChange(before, request);
   const after = changed && { ...changed, ...(before?.arbitration && { arbitration: before.arbitration }) };
@@ -60,10 +58,4 @@ function automaticTicketError({ state }: StepContext, change: TicketChange): str
   const { ticket } = change;
   const advice = `move it with \`crm site switchover ${ticket} SITE\`, or stop its resources with \`crm site ticket standby ${ticket}\``;
   return `ticket ${ticket} is granted and revoked automatically: ${advice}`;
-}
-
-function upgradeError(context: StepContext): string | undefined {
-  const older = membersBelowLevel(context, MULTI_SITE_LEVEL);
-  if (older.length === 0) return undefined;
-  return `tickets need feature level ${MULTI_SITE_LEVEL}: upgrade Quorate on ${older.join(", ")} first`;
 }

@@ -121,7 +121,7 @@ function buildCompetition({ request, viewSince, observation, env, now }: Situati
     views.set(holder.id.node, holder);
   views.set(env.self, view);
   const nodes = [...views].map(([node, candidate]) => {
-    const alive = { lastRequestAt: now, tokenMs: request.tokenMs, knowsClaims: true };
+    const alive = { lastRequestAt: now, tokenMs: request.tokenMs };
     return [node, { ...alive, ...(candidate && { candidate: { view: candidate, since: viewSince } }) }] as const;
   });
   const isHolderAlive = holder && sameViewId(views.get(holder.id.node)?.id, holder.id);

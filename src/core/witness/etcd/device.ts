@@ -138,7 +138,7 @@ function writeOrAnswer(state: EtcdDeviceState, query: Query, situation: Situatio
       effects: [send("votes", writeRequest(decision, claim, situation), request)],
     };
   }
-  const { claimMs = 0 } = request;
+  const { claimMs } = request;
   const isCovered = isClaimStored(state, situation) && claimMs <= (state.claim?.usableMs ?? 0);
   const claimAcknowledged = claimMs > 0 && isCovered && mayAcknowledgeClaim(situation);
   // A running lease may be about to lapse, so a longer claim should not wait for the next regular request.
@@ -195,7 +195,7 @@ function claimToWrite(
   situation: Situation,
 ): ClaimRecord | undefined {
   const { request, observation, env } = situation;
-  const { claimMs = 0, incarnation, number } = request;
+  const { claimMs, incarnation, number } = request;
   const { holder, claims } = observation.records;
   // A write by an excluded node would prolong the holder's wait for its claim.
   if (!memberNames(holder?.value.view).includes(env.self)) return undefined;

@@ -177,6 +177,7 @@ class Simulation {
       nodeIds: Object.fromEntries(NAMES.map((name, index) => [name, index + 1])),
       revision: { epoch: 0, number: 0 },
       strict: false,
+      claimMs: () => 0,
       view: isDc ? testNode.view : undefined,
     };
   }

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newestFeatureUsed } from "../../../../src/core/cib/feature-level.js";
 import { lockAttribute } from "../../../../src/core/cib/shutdown-locks.js";
 import type { NodeState } from "../../../../src/core/cib/status.js";
 import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
@@ -27,19 +26,4 @@ function flagsOfVip(state: NodeState): readonly string[] {
 test("the status shows the lock of a node that has left, but a node that was lost holds none", () => {
   assert.deepEqual(flagsOfVip("left"), ["LOCKED to lb1"]);
   assert.deepEqual(flagsOfVip("lost"), []);
-});
-
-test("shutdown-lock and start-delay need a feature level only with values that older nodes refused", () => {
-  const level = (configuration: object) => newestFeatureUsed({ configuration })?.level;
-  const withDelay = (value: string) => ({
-    resources: [{ child: { operations: [{ options: { "start-delay": value } }] } }],
-  });
-  assert.deepEqual(
-    ["true", "off"].map((value) => level({ properties: { "shutdown-lock": value } })),
-    [7, undefined],
-  );
-  assert.deepEqual(
-    ["5s", "0"].map((value) => level(withDelay(value))),
-    [7, undefined],
-  );
 });

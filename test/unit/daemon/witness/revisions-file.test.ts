@@ -32,7 +32,10 @@ test("a failed write is retried", async (context) => {
   assert.equal(file.isSaved, false);
   mkdirSync(directory);
   await file.save();
-  assert.equal(readFileSync(join(directory, "revisions.json"), "utf8"), '{"web":{"epoch":3,"number":9}}\n');
+  assert.equal(
+    readFileSync(join(directory, "revisions.json"), "utf8"),
+    '{"format":1,"clusters":{"web":{"epoch":3,"number":9}}}\n',
+  );
 });
 
 for (const text of ["", "{", "[]", "null", '{"web":3}', '{"web":{"epoch":-1,"number":0}}', '{"web":{"epoch":1}}']) {

@@ -67,6 +67,7 @@ function createQuery(node: string, epoch?: number): WitnessRequest {
     revision: { epoch: 0, number: 0 },
     reconfiguring: false,
     holdsLease: false,
+    claimMs: 0,
   };
 }
 

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { newestFeatureUsed } from "../../../../src/core/cib/feature-level.js";
 import { fenceDevices } from "../../../../src/core/fencing/device.js";
 import { parseCibXml } from "../../../../src/formats/cib-xml/parser.js";
 import { printCib } from "../../../../src/formats/cib-xml/printer.js";
@@ -97,15 +96,12 @@ clone c f meta priority=2`);
   assert.deepEqual(configuration, current.configuration);
 });
 
-test("a fence device inherits the options of its clone, which older nodes would not do", () => {
+test("a fence device inherits the options of its clone", () => {
   const cloned = (meta: string) => crm(`primitive f stonith:fence_x\nclone c f meta ${meta}`).configuration;
   assert.deepEqual(fenceDevices(cloned("provides=unfencing")), [
     { id: "f", agent: "fence_x", params: {}, unfences: true },
   ]);
   assert.deepEqual(fenceDevices(cloned("target-role=Stopped")), []);
-  assert.equal(newestFeatureUsed({ configuration: cloned("priority=1") })?.level, 7);
-  const { configuration } = crm("primitive f stonith:fence_x\nprimitive a Dummy\nclone c a");
-  assert.equal(newestFeatureUsed({ configuration }), undefined);
 });
 
 test("an agent's property set survives a round trip", () => {

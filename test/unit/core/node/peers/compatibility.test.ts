@@ -107,7 +107,8 @@ it("an older DC refuses a request that it cannot decode completely", () => {
 });
 
 it("a restore is not forwarded to a DC whose feature level is too low", () => {
-  const { world, run } = startCluster(withLowerFeatureLevel("a"));
+  const feature = { level: 2, name: "restore-backup", path: ["request", "restore-backup"] };
+  const { world, run } = startCluster(withLowerFeatureLevel("a", feature));
   const before = world.stateOf("b");
   assert.equal(before?.dc, "a");
   const { configuration, version } = before.revision;
@@ -155,4 +156,10 @@ it("a revision requires the highest level among the features that it uses", () =
   assert.equal(newestFeatureUsed({ configuration: { nodes: { a: {} } } }, features), undefined);
   assert.equal(newestFeatureUsed({ configuration }, features)?.level, 2);
   assert.equal(newestFeatureUsed({ configuration, files: [] }, features)?.level, 3);
+});
+
+it("a feature can be a new value of an option at any depth", () => {
+  const features = [{ level: 2, name: "delay", path: ["configuration", "**", "delay"], except: /^0$/ }];
+  const levelWith = (delay: string) => newestFeatureUsed({ configuration: { a: [{ delay }] } }, features)?.level;
+  assert.deepEqual([levelWith("0"), levelWith("5")], [undefined, 2]);
 });
