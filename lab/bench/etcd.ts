@@ -107,7 +107,7 @@ class SitePair {
     const request = commandRequest(["site", "ticket", "add", this.ticket]);
     for (const world of scenario.worlds) world.request(`${world.name}a`, "add ticket", request);
     scenario.runFor(tokenMs);
-    if (!scenario.worlds.every((world) => world.stateOf(`${world.name}a`)?.layout.tickets))
+    if (!scenario.worlds.every((world) => world.stateOf(`${world.name}a`)?.membership.tickets))
       throw new LabError(`the clusters refused ${this.ticket}`);
   }
 

@@ -71,7 +71,7 @@ async function startService(lab: Lab, cluster: Cluster, watch: ViewWatch): Promi
 
 /** Rotates between the active node, the DC and another node. */
 export function pickVictim(model: StatusModel, repetition: number): NodeName {
-  const names = Object.keys(model.state.layout.nodes);
+  const names = Object.keys(model.state.membership.nodes);
   const serving = activeNode(model, "web") ?? "";
   const { dc = "" } = model.state;
   const others = names.filter((name) => name !== serving && name !== dc);
@@ -96,7 +96,7 @@ function formatActions(cluster: Cluster): readonly string[] {
 }
 
 function fencingProblems(before: StatusModel, after: StatusModel): readonly string[] {
-  return Object.keys(after.state.layout.nodes).flatMap((node) => {
+  return Object.keys(after.state.membership.nodes).flatMap((node) => {
     const count = fenceCount(after, node) - fenceCount(before, node);
     return count > 0 ? [`${node} was fenced ${count} times`] : [];
   });

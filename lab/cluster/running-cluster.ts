@@ -117,7 +117,7 @@ function isIdle(model: StatusModel): boolean {
 }
 
 function isSettled(model: StatusModel): boolean {
-  const allMembers = Object.keys(model.state.layout.nodes).every((node) => isMember(model, node));
+  const allMembers = Object.keys(model.state.membership.nodes).every((node) => isMember(model, node));
   const stable = listInstances(model).every(
     (each) => !each.pending && each.on.every((placement) => !placement.pending && !placement.failed),
   );

@@ -31,7 +31,7 @@ export interface Backup {
   /** The text of the node's quorate.yaml. */
   readonly nodeConfig: string;
   /** Has secrets, but no credentials. */
-  readonly revision: Revision & { readonly layout: MembershipConfig };
+  readonly revision: Revision & { readonly membership: MembershipConfig };
 }
 
 /** The message completes a sentence that begins with the file's name. */
@@ -94,10 +94,10 @@ export async function parseBackup(text: string, getPassphrase: () => Promise<str
 function parseContent(json: string): Backup {
   const content = parseJson(contentSchema, json);
   try {
-    const { layout, ...revision } = revisionCodec.fromWire(content.revision);
+    const { membership, ...revision } = revisionCodec.fromWire(content.revision);
     if ((revision.featureLevel ?? BASE_FEATURE_LEVEL) > supportedLevel()) throw tooNew(content.version);
-    if (!layout) throw new InvalidBackup("is damaged: it lists no nodes");
-    return { ...content, revision: { ...revision, layout } };
+    if (!membership) throw new InvalidBackup("is damaged: it lists no nodes");
+    return { ...content, revision: { ...revision, membership } };
   } catch (error) {
     throw error instanceof DecodeError ? tooNew(`${content.version}; ${error.message}`) : error;
   }

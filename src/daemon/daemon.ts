@@ -125,7 +125,7 @@ export class Daemon {
     const repair = await readAddressRepair(config.stateDir);
     const loop = new Loop(this.nodeSettings(store, watchdog, repair), store.disk);
     this.loop = loop;
-    await waitForOwnAddress(this.settings, loop.state().layout, this.logger, {
+    await waitForOwnAddress(this.settings, loop.state().membership, this.logger, {
       signal: this.callbacks.interrupted,
       onWaiting: () => notifier.reportWaitingForAddress(),
     });
@@ -139,12 +139,12 @@ export class Daemon {
       state: () => loop.state(),
       history: () => loop.history(),
       journal: () => loop.journal(),
-      invite: () => newToken({ ...config, self }, loop.state().layout),
+      invite: () => newToken({ ...config, self }, loop.state().membership),
     };
     const ipc = await this.register(IpcProxy.open(config.runDir, host, this.logger));
     await executor.open();
     const joinHost = {
-      membership: () => loop.state().layout,
+      membership: () => loop.state().membership,
       credentials: () => loop.credentials(),
       keyring: () => loop.keyring(),
       request: (author: string, request: Request) => ipc.request(author, request),
@@ -154,7 +154,7 @@ export class Daemon {
     const { epoch, revisions } = store.disk;
     const fields = { incarnation: store.incarnation, epoch, revisions: revisions.length };
     this.logger.info(fields, `starting quorated ${version}`);
-    const membershipFile = new MembershipFileSync(configFile, config.membership, loop.state().layout, this.logger);
+    const membershipFile = new MembershipFileSync(configFile, config.membership, loop.state().membership, this.logger);
     this.closers.unshift(() => membershipFile.close());
     const onChange = () => {
       ipc.changed();
@@ -171,7 +171,7 @@ export class Daemon {
   private openCorosyncConf(loop: Loop): CorosyncConfFile | undefined {
     if (this.settings.configFile !== DEFAULT_PATHS.configFile) return undefined;
     const file = new CorosyncConfFile(COROSYNC_DIRECTORY, this.settings.config.cluster, this.logger);
-    file.update(loop.state().layout);
+    file.update(loop.state().membership);
     this.closers.unshift(() => file.close());
     return file;
   }
@@ -223,7 +223,7 @@ export class Daemon {
     const { config, self, version } = this.settings;
     const { cluster, tokenMs, membership } = config;
     return {
-      ...{ cluster, self, version, layout: membership, incarnation, tokenMs },
+      ...{ cluster, self, version, membership, incarnation, tokenMs },
       clusterKey: this.settings.clusterKey.toString("hex"),
       ...(watchdog ? { watchdog: watchdog.settings } : {}),
       ...(addressRepair ? { addressRepair } : {}),
@@ -247,7 +247,7 @@ export class Daemon {
     const { config, self } = this.settings;
     const { cluster, port, tokenMs, linkMode: mode } = config;
     // Use the committed membership configuration, because quorate.yaml may be out of date.
-    const nodes = loop.state().layout.nodes;
+    const nodes = loop.state().membership.nodes;
     const common = { cluster, ...toLinkKeys(loop.keyring()), self, incarnation, port, nodes };
     const joinServer: ListenerHost = {
       keyFor: (identity) => this.joinServer?.keyFor(identity),

@@ -271,7 +271,7 @@ export class Loop {
         host.reply(effect.id, effect.response);
         break;
       case "membership-config":
-        host.setMembership(effect.layout);
+        host.setMembership(effect.membership);
         break;
       case "keepalive-interval":
         host.setKeepaliveInterval(effect.intervalMs);

@@ -46,7 +46,7 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
       : { style: "bad", text: describeWaitForDevice(waiting) };
   }
   if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
-  const nodesWithoutWatchdog = sortedKeys(state.layout.nodes).filter((node) => !hasArmedWatchdog(node, state));
+  const nodesWithoutWatchdog = sortedKeys(state.membership.nodes).filter((node) => !hasArmedWatchdog(node, state));
   const withoutDevice = nodesWithoutWatchdog.filter((node) => !hasDevice(node, state));
   if (withoutDevice.length > 0) return { style: "bad", text: `no device for ${withoutDevice.join(" ")}` };
   const tests = nodesWithoutWatchdog.map((node) => ({

@@ -23,12 +23,12 @@ export interface FileProblem {
   readonly remedy: string;
 }
 
-export function fileRows({ revision: { files = NO_FILES }, status, layout }: ClusterState): FileRow[] {
+export function fileRows({ revision: { files = NO_FILES }, status, membership }: ClusterState): FileRow[] {
   return files.current.map((file) => {
     const { content: _content, hash: _hash, size: _size, rollout: _rollout, ...row } = file;
     return {
       ...row,
-      nodes: sortedKeys(layout.nodes).map((node) => ({ node, ...fileState(files, file, status, node) })),
+      nodes: sortedKeys(membership.nodes).map((node) => ({ node, ...fileState(files, file, status, node) })),
     };
   });
 }

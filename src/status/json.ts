@@ -39,7 +39,9 @@ export function statusJson(model: StatusModel) {
     quorum: quorumJson(state),
     nodes: view.nodes.map((node) => nodeJson(node, model)),
     witness: state.witness ? witnessJson(state.witness) : null,
-    ...(state.etcd ? { etcd: { endpoints: state.layout.etcd?.endpoints ?? [], problems: state.etcd.problems } } : {}),
+    ...(state.etcd
+      ? { etcd: { endpoints: state.membership.etcd?.endpoints ?? [], problems: state.etcd.problems } }
+      : {}),
     ...(state.faults ? { faults: state.faults } : {}),
     ...(state.mismatches ? { mismatches: state.mismatches } : {}),
     stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),
@@ -82,7 +84,7 @@ function summaryJson({ state, view }: StatusModel) {
 
 /** `reconfiguring` is true during a change of nodes or votes. */
 function quorumJson(state: ClusterState) {
-  const { layout: membership, revision, quorate, quorumNote: note } = state;
+  const { membership, revision, quorate, quorumNote: note } = state;
   const options = quorumValues(membership.quorum);
   const voters = sortedNames(votersOf(membership));
   const { votes, expected, requiredVotes: needed } = voteCounts(state);
@@ -94,7 +96,7 @@ function quorumJson(state: ClusterState) {
     needed,
     options,
     voters,
-    reconfiguring: revision.layoutBefore !== undefined,
+    reconfiguring: revision.previousMembership !== undefined,
   };
 }
 
@@ -147,8 +149,8 @@ function nodeJson(node: NodeView, model: StatusModel) {
   const operations = state.status.nodes[node.name]?.operations ?? {};
   return {
     name: node.name,
-    id: state.layout.nodes[node.name]?.id ?? null,
-    votes: state.layout.nodes[node.name]?.votes ?? 0,
+    id: state.membership.nodes[node.name]?.id ?? null,
+    votes: state.membership.nodes[node.name]?.votes ?? 0,
     statusText: node.statusText,
     state: node.state,
     online: node.online,

@@ -21,7 +21,7 @@ export interface VoteCounts {
 }
 
 /** Returns the vote counts that the DC published for the current view. Until then, or outside a view, `votes` is 0. */
-export function voteCounts({ layout: membership, status, view, quorate }: ClusterState): VoteCounts {
+export function voteCounts({ membership, status, view, quorate }: ClusterState): VoteCounts {
   const published = status.quorum;
   if (
     view &&

@@ -14,7 +14,7 @@ export interface NodeEvents {
 
 /** Whether the remaining nodes would have quorum. The witness is assumed to vote for them unless it is silent. */
 export function hasQuorumAfter(state: ClusterState, { up = [], down = [], fail = [] }: NodeEvents): boolean {
-  const { status, layout: config, witness, quorate } = state;
+  const { status, membership: config, witness, quorate } = state;
   const current = Object.keys(status.nodes).filter((name) => status.nodes[name]?.state === "member");
   const members = [...new Set([...current, ...up])].filter((name) => !down.includes(name) && !fail.includes(name));
   const canHaveQuorum = quorate || members.some((name) => !current.includes(name));

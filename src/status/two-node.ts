@@ -7,7 +7,7 @@ const ADD_WITNESS = "add a witness: crm cluster init qdevice --qnetd-hostname HO
 const CAVEAT = `two-node-mode=availability: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
 
 export function usesAvailabilityMode({ state }: StatusModel): boolean {
-  return isAvailabilityMode(state.revision.configuration, state.layout);
+  return isAvailabilityMode(state.revision.configuration, state.membership);
 }
 
 /** Whether the local partition may run resources. If not, its status says nothing about the nodes that do. */
@@ -22,7 +22,7 @@ export function twoNodeWarnings(model: StatusModel): string[] {
 }
 
 /** Two nodes without a third vote cannot fail over, although nothing looks wrong while both are up. */
-function quorumWarnings({ state: { layout: config, recorded }, view }: StatusModel): string[] {
+function quorumWarnings({ state: { membership: config, recorded }, view }: StatusModel): string[] {
   // A CIB file does not have the quorum options.
   if (recorded) return [];
   const nodes = Object.keys(config.nodes);

@@ -68,8 +68,8 @@ export type Connection =
 
 /** Opens the text view if the options ask for something that the tables do not show. */
 export function newLiveModel(display: DisplayOptions, rows: number, columns: number): LiveModel {
-  const { onlyNode: _, onlyResource: __, ...layout } = display;
-  const fitsTables = isDeepStrictEqual({ ...layout, inactive: false }, DEFAULT_DISPLAY);
+  const { onlyNode: _, onlyResource: __, ...membership } = display;
+  const fitsTables = isDeepStrictEqual({ ...membership, inactive: false }, DEFAULT_DISPLAY);
   return {
     // The header has the essentials of the summary. The `D` key shows the rest.
     display: withoutSections(display, SUMMARY_SECTIONS),

@@ -51,7 +51,7 @@ export class Feed {
     const now = Date.now();
     if (!this.snapshot || Math.abs(now - this.snapshot.time) > SNAPSHOT_LIFETIME_MS) {
       const projection = this.options.showDetails
-        ? reportProjection([state.revision], Object.keys(state.layout.nodes))
+        ? reportProjection([state.revision], Object.keys(state.membership.nodes))
         : PUBLIC_PROJECTION;
       this.snapshot = new Snapshot(projectState(state, projection), projectJournal(this.journal, projection), now);
     }

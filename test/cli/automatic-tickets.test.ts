@@ -51,7 +51,7 @@ test("a ticket becomes automatic only with etcd, valid options and a site that w
   await succeeds("--yes site ticket revoke web");
   await fails("site switchover web sim", /not an automatic ticket/);
   assert.match(await succeeds("site ticket add web --preferred sim"), /without watchdog fencing/);
-  assert.deepEqual(cluster.state.layout.tickets, { web: { leaseMs: 10_000, preferredSite: "sim" } });
+  assert.deepEqual(cluster.state.membership.tickets, { web: { leaseMs: 10_000, preferredSite: "sim" } });
 });
 
 test("a switchover waits for the grant, and needs a site that is online", async () => {

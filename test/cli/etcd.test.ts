@@ -32,11 +32,11 @@ async function crm(line: string): Promise<string> {
 }
 
 async function assertRefused(line: string, expected: RegExp): Promise<void> {
-  const { etcd } = cluster.state.layout;
+  const { etcd } = cluster.state.membership;
   const { exitCode, stdout, stderr } = await runner.run("crm", line.split(" "));
   assert.match(stdout + stderr, expected);
   assert.notEqual(exitCode, 0);
-  assert.deepEqual(cluster.state.layout.etcd, etcd);
+  assert.deepEqual(cluster.state.membership.etcd, etcd);
 }
 
 function put(key: string, value: string): void {
@@ -67,7 +67,7 @@ test("the options are committed only if every node can use etcd", async () => {
   assert.equal(owner(), undefined);
   cluster.etcd.heal();
   await crm(`${SET} --user quorate --password-file /etc/quorate/password`);
-  assert.equal(owner(), cluster.state.layout.etcd?.clusterId);
+  assert.equal(owner(), cluster.state.membership.etcd?.clusterId);
   assert.match(await crm("cluster etcd show"), /https:\/\/etcd2:2379\n.*User: +quorate\n.*State: +connected/s);
 });
 
@@ -78,11 +78,11 @@ test("the steady state does not write", () => {
 });
 
 test("a change keeps the identity and the other options", async () => {
-  const { etcd } = cluster.state.layout;
+  const { etcd } = cluster.state.membership;
   await crm("cluster etcd set --cacert /ca.crt");
-  assert.deepEqual(cluster.state.layout.etcd, { ...etcd, caFile: "/ca.crt" });
+  assert.deepEqual(cluster.state.membership.etcd, { ...etcd, caFile: "/ca.crt" });
   await crm("cluster etcd set --cacert=");
-  assert.deepEqual(cluster.state.layout.etcd, etcd);
+  assert.deepEqual(cluster.state.membership.etcd, etcd);
   await assertRefused("cluster etcd set --prefix /other/", /first run: crm cluster etcd remove/);
 });
 
@@ -106,7 +106,7 @@ test("a restored snapshot and deleted records are reported, and the name is regi
   assert.match(healthAfterCheck(), /its cluster id has changed/);
   store.deletePrefix(OWNER_KEY);
   assert.match(healthAfterCheck(), /records have disappeared/);
-  assert.equal(owner(), cluster.state.layout.etcd?.clusterId);
+  assert.equal(owner(), cluster.state.membership.etcd?.clusterId);
 });
 
 test("removing etcd frees the name", async () => {
@@ -123,7 +123,7 @@ test("the name of another cluster is taken over only on request, and only once",
   assert.equal(owner(), "other");
 
   await crm("--yes cluster etcd take-over");
-  assert.equal(owner(), cluster.state.layout.etcd?.clusterId);
+  assert.equal(owner(), cluster.state.membership.etcd?.clusterId);
   assert.doesNotMatch(healthAfterCheck(), /etcd/);
   await assertRefused("--yes cluster etcd take-over", /no other cluster/);
 

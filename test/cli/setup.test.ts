@@ -80,11 +80,11 @@ test("a second run changes nothing, and other options keep the administrator's c
 test("the mode is the safest that the cluster allows", () => {
   const modeOf = (size: number, lines: readonly string[], hasWitness = false, twoNode = size === 2 && !hasWitness) => {
     const { state } = cluster;
-    const nodes = Object.fromEntries(Object.entries(state.layout.nodes).slice(0, size));
+    const nodes = Object.fromEntries(Object.entries(state.membership.nodes).slice(0, size));
     const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } as never;
-    const layout = { nodes, quorum: { ...DEFAULT_QUORUM, twoNode, ...(hasWitness && { witness }) } };
+    const membership = { nodes, quorum: { ...DEFAULT_QUORUM, twoNode, ...(hasWitness && { witness }) } };
     const configuration = readConfiguration(["property cluster-name=web", ...lines], { lb1: 1, lb2: 2, lb3: 3 });
-    return chooseMode({ ...state, layout, revision: { ...state.revision, configuration } }).name;
+    return chooseMode({ ...state, membership, revision: { ...state.revision, configuration } }).name;
   };
   const device = (hosts: string) => `primitive power stonith:fence_sim params pcmk_host_list="${hosts}"`;
   assert.equal(modeOf(1, []), "single node");

@@ -157,8 +157,14 @@ for (const [name, state] of Object.entries(CLUSTERS)) {
 }
 
 function printStateAsCib(state: ClusterState): string {
-  const { revision, status, layout, quorate, dc } = state;
-  const snapshot = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(layout), quorate, now: NOW };
+  const { revision, status, membership, quorate, dc } = state;
+  const snapshot = {
+    configuration: revision.configuration,
+    status,
+    nodeIds: nodeIdsByName(membership),
+    quorate,
+    now: NOW,
+  };
   const input = { ...snapshotToInput(snapshot), ...(dc === undefined ? {} : { dc }) };
   // Use the schema and feature set of Debian's Pacemaker.
   const version = { epoch: "4", num_updates: "0", admin_epoch: "0" };

@@ -122,7 +122,7 @@ await inLab(import.meta.url, () => {
     }
     for (const node of cluster.nodes) node.startDaemon();
     const { state } = await cluster.waitFor("the addresses are committed", ({ state: { revision } }) =>
-      Object.values(revision.layout?.nodes ?? {}).every(({ addresses }) => addresses[0]?.startsWith("198.18.9.")),
+      Object.values(revision.membership?.nodes ?? {}).every(({ addresses }) => addresses[0]?.startsWith("198.18.9.")),
     );
     assert.equal(state.revision.configuration.properties["stonith-timeout"], "42s");
     await assertNobodyFenced();

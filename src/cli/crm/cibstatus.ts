@@ -122,8 +122,8 @@ async function injectOperation({ args, session }: Invocation): Promise<number> {
   );
 }
 
-function isNode({ layout }: ClusterState, word: string): boolean {
-  return Object.hasOwn(layout.nodes, word);
+function isNode({ membership }: ClusterState, word: string): boolean {
+  return Object.hasOwn(membership.nodes, word);
 }
 
 /** The interval in milliseconds of the first configured operation with this name, or 0 if there is none. */

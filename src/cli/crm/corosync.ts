@@ -32,7 +32,7 @@ export const COROSYNC: Commands = {
     summary: "Show the nodes and quorum options in corosync.conf format.",
     run: async ({ session }) => {
       const state = await session.state();
-      session.print(printCorosyncConf(state.cluster, state.layout, currentTiming(state).tokenMs));
+      session.print(printCorosyncConf(state.cluster, state.membership, currentTiming(state).tokenMs));
       return ExitCode.ok;
     },
   },
@@ -41,7 +41,7 @@ export const COROSYNC: Commands = {
     summary: "Show one corosync.conf value, such as quorum.two_node.",
     run: async ({ args, session }) => {
       const state = await session.state();
-      const values = corosyncValues(state.cluster, state.layout, currentTiming(state).tokenMs);
+      const values = corosyncValues(state.cluster, state.membership, currentTiming(state).tokenMs);
       const path = args[0] ?? "";
       const value = values.get(path);
       if (value === undefined) throw noSuchObject(`unknown path ${path}${formatSuggestion(path, [...values.keys()])}`);
@@ -54,8 +54,8 @@ export const COROSYNC: Commands = {
     summary:
       "Set a value on all nodes: totem.token, quorum.OPTION, nodelist.node.N.quorum_votes or nodelist.node.N.ringN_addr.",
     run: async ({ args, session, line }) => {
-      const { layout } = await session.state();
-      const change = parseCorosyncChange(layout, args[0] ?? "", args[1] ?? "");
+      const { membership } = await session.state();
+      const change = parseCorosyncChange(membership, args[0] ?? "", args[1] ?? "");
       if (change.kind === "refused") throw usageError(change.reason);
       if (change.kind === "timing") {
         await setTiming({ session, line }, change.setting);
@@ -70,7 +70,7 @@ export const COROSYNC: Commands = {
     arguments: "<add|remove> <argument...>",
     summary: "Add a link, given as NODE=ADDRESS for every node, or remove the last link, given by its number.",
     run: async ({ args, session, line }) => {
-      const edits = linkEdits((await session.state()).layout, args);
+      const edits = linkEdits((await session.state()).membership, args);
       const message = await session.request({
         kind: "change-membership",
         edits,

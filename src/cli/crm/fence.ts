@@ -34,7 +34,7 @@ export const FENCE: Commands = {
     summary: "Show the fence devices of each node and when fencing was last tested.",
     run: async ({ args, session }) => {
       const state = await session.state();
-      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [requireNode(state, args[0])];
+      const nodes = args[0] === undefined ? sortedKeys(state.membership.nodes) : [requireNode(state, args[0])];
       session.print(nodes.map((node) => formatNodeFencing(node, state)));
       return ExitCode.ok;
     },

@@ -11,8 +11,8 @@ import { problemText } from "../../formats/common/problem.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
-export function findIssues(configuration: Configuration, { layout }: ClusterState): readonly Issue[] {
-  return validateConfiguration(configuration, { nodes: Object.keys(layout.nodes) });
+export function findIssues(configuration: Configuration, { membership }: ClusterState): readonly Issue[] {
+  return validateConfiguration(configuration, { nodes: Object.keys(membership.nodes) });
 }
 
 export function formatIssue(issue: Issue): string {
@@ -42,7 +42,7 @@ export async function findAgentIssues(
 
 /** Translates the legacy options that a command has set. They override the existing values of their successors. */
 export function translateEdited(before: ClusterState, after: Configuration): Translated {
-  const nodes = Object.keys(before.layout.nodes);
+  const nodes = Object.keys(before.membership.nodes);
   return translateChange(before.revision.configuration, after, { nodes, isInInput: () => false });
 }
 

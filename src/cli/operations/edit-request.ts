@@ -8,7 +8,7 @@ import type { CommandContext } from "./session.js";
 
 /** Throws CommandError if the cluster refuses the edit. `state` is only used to translate it and to find warnings. */
 export async function requestEdit({ session, line: comment }: CommandContext, state: ClusterState, edit: Edit) {
-  const edited = applyEdit(state.revision.configuration, edit, Object.keys(state.layout.nodes));
+  const edited = applyEdit(state.revision.configuration, edit, Object.keys(state.membership.nodes));
   if (edited.kind === "refused") {
     await session.request({ kind: "edit", edit, comment });
     return;

@@ -30,7 +30,7 @@ export async function waitForRotation(session: Session): Promise<boolean> {
     }
     if (isAnnounced) continue;
     isAnnounced = true;
-    const { witness } = state.layout.quorum;
+    const { witness } = state.membership.quorum;
     const participants = witness && !isEtcdWitness(witness) ? "all nodes and the witness" : "all nodes";
     session.info(`waiting for ${participants} to store the new cluster key; it is safe to interrupt this command`);
   }

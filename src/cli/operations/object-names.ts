@@ -7,8 +7,8 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 
 export function requireNode(state: ClusterState, name: string): NodeName {
-  if (Object.hasOwn(state.layout.nodes, name)) return name;
-  throw notFoundError(`Node "${name}" is not a cluster node`, name, sortedKeys(state.layout.nodes));
+  if (Object.hasOwn(state.membership.nodes, name)) return name;
+  throw notFoundError(`Node "${name}" is not a cluster node`, name, sortedKeys(state.membership.nodes));
 }
 
 export function requireResource(state: ClusterState, id: string): ResourceId {

@@ -67,10 +67,10 @@ function statusLines(model: StatusModel, request: StatusRequest): readonly strin
 /** Rejects unknown names: the empty output for a misspelt name would look like a healthy node. */
 function checkFilters(model: StatusModel, options: DisplayOptions): void {
   const { onlyNode, onlyResource } = options;
-  const { layout, revision } = model.state;
+  const { membership, revision } = model.state;
   const tags = (revision.configuration.tags ?? []).map(({ id }) => id);
   if (onlyNode !== undefined && !model.view.nodes.some(({ name }) => isNodeShown(name, model, options)))
-    throw unknownNameError("node", onlyNode, [...sortedKeys(layout.nodes), ...tags]);
+    throw unknownNameError("node", onlyNode, [...sortedKeys(membership.nodes), ...tags]);
   if (onlyResource !== undefined && filterResources(model, { ...DEFAULT_DISPLAY, onlyResource }).length === 0)
     throw unknownNameError("resource", onlyResource, [
       ...allResources(revision.configuration).map(({ id }) => id),

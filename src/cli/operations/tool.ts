@@ -148,7 +148,7 @@ export async function targetNode(options: ParsedOptions, session: Session, state
   const agentNode = session.environment.OCF_RESKEY_CRM_meta_on_node;
   const name = options.get("node") ?? agentNode;
   if (name !== undefined && name === agentNode) return name;
-  const { self, layout } = state ?? (await session.state());
-  if (name === undefined || Object.hasOwn(layout.nodes, name)) return name ?? self;
-  return Object.keys(layout.nodes).find((node) => node.toLowerCase() === name.toLowerCase()) ?? name;
+  const { self, membership } = state ?? (await session.state());
+  if (name === undefined || Object.hasOwn(membership.nodes, name)) return name ?? self;
+  return Object.keys(membership.nodes).find((node) => node.toLowerCase() === name.toLowerCase()) ?? name;
 }

@@ -110,7 +110,7 @@ async function printDevicesForNode(session: Session, name: string, quiet: boolea
 async function listDeviceTargets(session: Session, device: string): Promise<string[]> {
   const state = await session.state();
   const targets: string[] = [];
-  for (const node of sortedKeys(state.layout.nodes))
+  for (const node of sortedKeys(state.membership.nodes))
     if (await canFence(session, state, device, node)) targets.push(node);
   return targets;
 }

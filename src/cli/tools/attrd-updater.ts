@@ -90,7 +90,7 @@ async function query(options: ParsedOptions, name: string, session: Session): Pr
   const state = await session.state();
   const valueOn = (host: string) =>
     readAttribute(state, host, name, "reboot") ?? readAttribute(state, host, privateAttributeName(name), "reboot");
-  const nodesWithValue = sortedKeys(state.layout.nodes).filter((host) => valueOn(host) !== undefined);
+  const nodesWithValue = sortedKeys(state.membership.nodes).filter((host) => valueOn(host) !== undefined);
   const hosts = options.has("all") ? nodesWithValue : [await targetNode(options, session, state)];
   // As in Pacemaker, an attribute that only other nodes have is empty. mariadb logs a failed query as an error.
   const attributes = hosts.map((host) => ({ name, host, value: valueOn(host) ?? "" }));

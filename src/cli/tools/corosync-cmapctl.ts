@@ -63,27 +63,27 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
 }
 
 function cmapEntries(state: ClusterState): Record<string, Entry> {
-  const { cluster, layout, self } = state;
+  const { cluster, membership, self } = state;
   const { tokenMs } = currentTiming(state);
   return {
     ...nodeEntries(state),
-    "nodelist.local_node_pos": ["u32", nodesById(layout).indexOf(self)],
+    "nodelist.local_node_pos": ["u32", nodesById(membership).indexOf(self)],
     "quorum.provider": ["str", "corosync_votequorum"],
-    "quorum.two_node": ["u8", Number(layout.quorum.twoNode)],
-    "quorum.wait_for_all": ["u8", Number(layout.quorum.waitForAll)],
+    "quorum.two_node": ["u8", Number(membership.quorum.twoNode)],
+    "quorum.wait_for_all": ["u8", Number(membership.quorum.waitForAll)],
     "runtime.config.totem.token": ["u32", tokenMs],
-    "runtime.votequorum.this_node_id": ["u32", layout.nodes[self]?.id ?? 0],
-    "runtime.votequorum.two_node": ["u8", Number(layout.quorum.twoNode)],
+    "runtime.votequorum.this_node_id": ["u32", membership.nodes[self]?.id ?? 0],
+    "runtime.votequorum.two_node": ["u8", Number(membership.quorum.twoNode)],
     "totem.cluster_name": ["str", cluster],
     "totem.token": ["u32", tokenMs],
   };
 }
 
 /** fence_scsi derives a node's reservation key from its position, so all nodes must list them in the same order. */
-function nodeEntries({ layout, view }: ClusterState): Record<string, Entry> {
+function nodeEntries({ membership, view }: ClusterState): Record<string, Entry> {
   const entries: Record<string, Entry> = {};
-  for (const [position, name] of nodesById(layout).entries()) {
-    const { id = 0, addresses = [], votes = 1 } = layout.nodes[name] ?? {};
+  for (const [position, name] of nodesById(membership).entries()) {
+    const { id = 0, addresses = [], votes = 1 } = membership.nodes[name] ?? {};
     const prefix = `nodelist.node.${position}`;
     entries[`${prefix}.name`] = ["str", name];
     entries[`${prefix}.nodeid`] = ["u32", id];

@@ -62,6 +62,6 @@ async function monitor(session: Session): Promise<number> {
 }
 
 /** A key that changes whenever the output would, apart from its date. */
-function statusFingerprint({ view, quorate, quorumNote, layout }: ClusterState): string {
-  return JSON.stringify([memberNames(view), quorate, quorumNote, nodesById(layout), layout]);
+function statusFingerprint({ view, quorate, quorumNote, membership }: ClusterState): string {
+  return JSON.stringify([memberNames(view), quorate, quorumNote, nodesById(membership), membership]);
 }

@@ -54,17 +54,17 @@ async function run(options: ParsedOptions, session: Session): Promise<number> {
 function queryLines(
   command: Exclude<Command, "remove">,
   options: ParsedOptions,
-  { self, layout, view, quorate }: ClusterState,
+  { self, membership, view, quorate }: ClusterState,
 ): string[] {
   const members = memberNames(view);
   switch (command) {
     case "name":
       return [self];
     case "cluster-id":
-      return [String(layout.nodes[self]?.id ?? "")];
+      return [String(membership.nodes[self]?.id ?? "")];
     case "list":
-      return sortedKeys(layout.nodes).map(
-        (node) => `${layout.nodes[node]?.id} ${node} ${members.includes(node) ? "member" : "lost"}`,
+      return sortedKeys(membership.nodes).map(
+        (node) => `${membership.nodes[node]?.id} ${node} ${members.includes(node) ? "member" : "lost"}`,
       );
     case "partition":
       return [members.join(" ")];
@@ -72,7 +72,7 @@ function queryLines(
       return [quorate ? "1" : "0"];
     case "name-for-id": {
       const id = options.get("name-for-id");
-      const name = sortedKeys(layout.nodes).find((node) => String(layout.nodes[node]?.id) === id);
+      const name = sortedKeys(membership.nodes).find((node) => String(membership.nodes[node]?.id) === id);
       if (name === undefined) throw noSuchObject(`no node has the ID ${id}; to list the nodes, run: crm_node --list`);
       return [name];
     }

@@ -62,13 +62,15 @@ function query(options: ParsedOptions, state: ClusterState): CommandOutput {
   }
 }
 
-function listNodes(options: ParsedOptions, { layout }: ClusterState): CommandOutput {
+function listNodes(options: ParsedOptions, { membership }: ClusterState): CommandOutput {
   const type = options.get("nodes") || "all";
   const types = type.split(",");
   const invalid = types.find((each) => !["all", "cluster", "guest", "remote"].includes(each));
   if (invalid !== undefined) throw usageError(`unknown node type '${invalid}': use all, cluster, guest or remote`);
   const hasClusterNodes = types.some((each) => each === "all" || each === "cluster");
-  const nodes = hasClusterNodes ? nodesById(layout).map((name) => ({ name, id: String(layout.nodes[name]?.id) })) : [];
+  const nodes = hasClusterNodes
+    ? nodesById(membership).map((name) => ({ name, id: String(membership.nodes[name]?.id) }))
+    : [];
   const formatNode = ({ name, id }: { name: string; id: string }) => {
     if (options.has("bash-export")) return `export ${name}=${id}`;
     return options.has("quiet") ? name : `cluster node: ${name} (${id})`;

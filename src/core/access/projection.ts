@@ -69,7 +69,7 @@ export function projectState(state: ClusterState, projection: Projection): Clust
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
     ...pick(state, "links", "witness", "etcd", "stalls", "peers", "faults", "mismatches", "keyRotation"),
     activity: projection.output(state.activity),
-    layout: projectMembership(state.layout),
+    membership: projectMembership(state.membership),
     revision: projectRevision(state.revision, projection),
     status: projectStatus(state, projection),
   };
@@ -77,7 +77,7 @@ export function projectState(state: ClusterState, projection: Projection): Clust
 
 function projectMembership(membership: MembershipConfig): MembershipConfig {
   const nodes = mapValues(membership.nodes, (node) => pick(node, "id", "addresses", "votes"));
-  return { ...pick(membership, "quorum", "standing", "etcd", "tickets"), nodes };
+  return { ...pick(membership, "quorum", "adjustments", "etcd", "tickets"), nodes };
 }
 
 function projectRevision(revision: Revision, projection: Projection): Revision {
@@ -87,8 +87,8 @@ function projectRevision(revision: Revision, projection: Projection): Revision {
     comment: projection.comment(revision.comment),
     configuration,
     ...(revision.files && { files: projectFiles(revision.files, configuration, projection.output) }),
-    ...(revision.layout && { layout: projectMembership(revision.layout) }),
-    ...(revision.layoutBefore && { layoutBefore: projectMembership(revision.layoutBefore) }),
+    ...(revision.membership && { membership: projectMembership(revision.membership) }),
+    ...(revision.previousMembership && { previousMembership: projectMembership(revision.previousMembership) }),
   };
 }
 

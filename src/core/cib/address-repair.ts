@@ -36,7 +36,7 @@ export function pendingRepairs(
   );
   return repair.nodes.filter(
     ({ node, stored }) =>
-      later.length > 0 && later.every(({ layout }) => deepEqual(layout?.nodes[node]?.addresses, stored)),
+      later.length > 0 && later.every(({ membership }) => deepEqual(membership?.nodes[node]?.addresses, stored)),
   );
 }
 

@@ -4,7 +4,7 @@ import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 import type { MembershipConfig, MembershipNode } from "./membership-config.js";
 import { quorumValues } from "./options/quorum-options.js";
 
-/** Returns phrases such as `votes of lb1: 1 -> 3` and `two_node: true -> false`. Ignores `standing`. */
+/** Returns phrases such as `votes of lb1: 1 -> 3` and `two_node: true -> false`. Ignores `adjustments`. */
 export function describeMembershipChanges(before: MembershipConfig, after: MembershipConfig): readonly string[] {
   const names = sortedNames(new Set([...sortedKeys(before.nodes), ...sortedKeys(after.nodes)]));
   const oldValues = quorumValues(before.quorum);

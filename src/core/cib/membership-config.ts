@@ -12,7 +12,7 @@ export interface MembershipConfig {
   /** The options as the administrator set them. */
   readonly quorum: QuorumOptions;
   /** The DC's automatic adjustments. If absent, all nodes vote and the first listed tie-breaker applies. */
-  readonly standing?: QuorumStanding;
+  readonly adjustments?: QuorumAdjustments;
   readonly etcd?: EtcdOptions;
   /** The tickets that are granted automatically through etcd, by name. Absent if there are none. */
   readonly tickets?: Readonly<Record<string, TicketOptions>>;
@@ -39,7 +39,7 @@ export interface EtcdOptions {
 export const DEFAULT_ETCD_PREFIX = "/quorate/";
 
 /** Quorum settings that a quorate DC adjusts automatically, through an ordinary membership change. */
-export interface QuorumStanding {
+export interface QuorumAdjustments {
   /**
    * The nodes whose votes count; all nodes if absent. A new node votes only once it has joined, so that adding it
    * cannot cost the cluster its quorum. last_man_standing removes nodes that have left.

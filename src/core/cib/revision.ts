@@ -40,12 +40,12 @@ export interface Revision {
   /** Set if this revision undoes its parent, which some member could not store. */
   readonly revertsParent?: boolean;
   /** The membership configuration. If absent, the one in quorate.yaml applies. */
-  readonly layout?: MembershipConfig;
+  readonly membership?: MembershipConfig;
   /**
    * The previous membership configuration, during a change (joint consensus). Until the next revision, a view needs
    * quorum under both, so that two partitions cannot be quorate under different configurations.
    */
-  readonly layoutBefore?: MembershipConfig;
+  readonly previousMembership?: MembershipConfig;
   /** The timing in effect, which the DC moves towards the property `timing`. If absent, quorate.yaml applies. */
   readonly timing?: Timing;
 }

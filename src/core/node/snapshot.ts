@@ -29,7 +29,7 @@ export function clusterState(state: NodeState): ClusterState {
     cluster: settings.cluster,
     self: settings.self,
     version: settings.version,
-    layout: membershipConfig,
+    membership: membershipConfig,
     fileTokenMs: state.fileTokenMs,
     ...(view ? { view, dc: view.id.node } : {}),
     quorate: quorum?.quorate ?? false,

@@ -249,7 +249,7 @@ export interface ClusterState {
   /** The Quorate version of this node. */
   readonly version: string;
   /** The membership configuration: nodes, addresses, votes and quorum options. */
-  readonly layout: MembershipConfig;
+  readonly membership: MembershipConfig;
   /** The token in this node's quorate.yaml, which `revision.timing` overrides. */
   readonly fileTokenMs?: Millis;
   readonly view?: View;

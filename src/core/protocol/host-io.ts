@@ -137,8 +137,8 @@ export type NodeEffect =
   | { readonly kind: "generate-key" }
   /** Completed once, by `witness-key-updated`. */
   | { readonly kind: "update-witness-key"; readonly correlationId: number; readonly update: WitnessKeyUpdate }
-  /** Reconfigures the links for the nodes and addresses in `layout`, the new membership configuration. */
-  | { readonly kind: "membership-config"; readonly layout: MembershipConfig }
+  /** Reconfigures the links for the nodes and addresses in `membership`, the new membership configuration. */
+  | { readonly kind: "membership-config"; readonly membership: MembershipConfig }
   /** Sets the interval of the keepalives on connections to peers. Initially it is `NodeSettings.tokenMs`. */
   | { readonly kind: "keepalive-interval"; readonly intervalMs: Millis }
   /**
@@ -304,7 +304,7 @@ export interface NodeSettings {
   /** The content of the key file. Absent in hosts without encryption. */
   readonly clusterKey?: ClusterKey;
   /** The membership configuration in quorate.yaml, which includes this node. Used until a revision contains one. */
-  readonly layout: MembershipConfig;
+  readonly membership: MembershipConfig;
   /** The last offline repair on this node. */
   readonly addressRepair?: AddressRepair;
   /** Greater than the incarnation of every earlier daemon on this node. */

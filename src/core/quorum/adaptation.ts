@@ -13,7 +13,7 @@
  * Rules: votequorum(5), `last_man_standing` and `auto_tie_breaker_node`.
  */
 
-import type { MembershipConfig, QuorumStanding } from "../cib/membership-config.js";
+import type { MembershipConfig, QuorumAdjustments } from "../cib/membership-config.js";
 import { type NodeName, sortedNames } from "../model/names.js";
 import { type Cause, cause, joinCauses } from "../model/trace.js";
 import { tieBreakerOf, votersOf } from "./quorum.js";
@@ -31,7 +31,7 @@ export function adaptMembership(
 ): MembershipAdaptation | undefined {
   const voters = nextVoters(config, members, windowElapsed);
   const tieBreaker = nextTieBreaker(config, members);
-  const next = withStanding(config, voters, tieBreaker);
+  const next = withAdjustments(config, voters, tieBreaker);
   const reasons = [...votersReason(config, voters), ...tieBreakerReason(config, next)];
   return reasons.length > 0 ? { config: next, cause: joinCauses(reasons) } : undefined;
 }
@@ -74,17 +74,17 @@ function tieBreakerReason(before: MembershipConfig, after: MembershipConfig): re
     : [];
 }
 
-/** Sets `standing`, omitting values that equal the defaults. */
-function withStanding(
-  { standing: _before, ...config }: MembershipConfig,
+/** Sets `adjustments`, omitting values that equal the defaults. */
+function withAdjustments(
+  { adjustments: _before, ...config }: MembershipConfig,
   voters: readonly NodeName[],
   tieBreaker: NodeName | undefined,
 ): MembershipConfig {
   const rule = config.quorum.autoTieBreaker;
   const defaultTieBreaker = rule?.kind === "nodes" ? rule.nodes[0] : undefined;
-  const standing: QuorumStanding = {
+  const adjustments: QuorumAdjustments = {
     ...(voters.length < Object.keys(config.nodes).length ? { voters } : {}),
     ...(tieBreaker !== undefined && tieBreaker !== defaultTieBreaker ? { tieBreaker } : {}),
   };
-  return Object.keys(standing).length > 0 ? { ...config, standing } : config;
+  return Object.keys(adjustments).length > 0 ? { ...config, adjustments } : config;
 }

@@ -91,9 +91,9 @@ function addNode(config: MembershipConfig, edit: Extract<MembershipEdit, { kind:
   const nodes = { ...config.nodes, [node]: { id, addresses, votes } };
   const disablesTwoNode = config.quorum.twoNode && Object.keys(nodes).length > 2;
   const waitForAllNote = config.quorum.waitForAll ? " (wait_for_all stays on)" : "";
-  const standing = { ...config.standing, voters: votersOf(config) };
+  const adjustments = { ...config.adjustments, voters: votersOf(config) };
   const next = withQuorumOptions(
-    { ...config, nodes, standing },
+    { ...config, nodes, adjustments },
     disablesTwoNode ? { ...config.quorum, twoNode: false } : config.quorum,
   );
   return editSucceeded(
@@ -113,18 +113,18 @@ function removeNode(config: MembershipConfig, node: NodeName): MembershipEditRes
   const tieBreakerEdit = withoutTieBreaker(config.quorum, node);
   const disablesTwoNode = tieBreakerEdit.quorum.twoNode && Object.keys(nodes).length < 2;
   const quorum = disablesTwoNode ? { ...tieBreakerEdit.quorum, twoNode: false } : tieBreakerEdit.quorum;
-  const { standing, ...rest } = config;
-  const voters = standing?.voters?.filter((voter) => voter !== node);
-  const tieBreaker = standing?.tieBreaker === node ? undefined : standing?.tieBreaker;
+  const { adjustments, ...rest } = config;
+  const voters = adjustments?.voters?.filter((voter) => voter !== node);
+  const tieBreaker = adjustments?.tieBreaker === node ? undefined : adjustments?.tieBreaker;
   const allNodesVote = voters?.length === Object.keys(nodes).length;
-  const remainingStanding = {
+  const remainingAdjustments = {
     ...(voters && !allNodesVote ? { voters } : {}),
     ...(tieBreaker === undefined ? {} : { tieBreaker }),
   };
   const next = {
     ...rest,
     nodes,
-    ...(Object.keys(remainingStanding).length > 0 ? { standing: remainingStanding } : {}),
+    ...(Object.keys(remainingAdjustments).length > 0 ? { adjustments: remainingAdjustments } : {}),
   };
   const notes = [
     ...tieBreakerEdit.notes,
@@ -228,8 +228,10 @@ function changeTicket(
 }
 
 /** Restores the votes that last_man_standing removed. */
-function restoreAllVoters({ standing, ...config }: MembershipConfig): MembershipConfig {
-  return standing?.tieBreaker === undefined ? config : { ...config, standing: { tieBreaker: standing.tieBreaker } };
+function restoreAllVoters({ adjustments, ...config }: MembershipConfig): MembershipConfig {
+  return adjustments?.tieBreaker === undefined
+    ? config
+    : { ...config, adjustments: { tieBreaker: adjustments.tieBreaker } };
 }
 
 function formatProblem({ message, hint }: { readonly message: string; readonly hint?: string }): string {

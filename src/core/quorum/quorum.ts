@@ -84,18 +84,18 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   };
 }
 
-function votersNote({ nodes, quorum, standing }: MembershipConfig): Cause | undefined {
-  if (!standing?.voters) return undefined;
+function votersNote({ nodes, quorum, adjustments }: MembershipConfig): Cause | undefined {
+  if (!adjustments?.voters) return undefined;
   if (quorum.lastManStanding) return cause("last_man_standing", [], " (last_man_standing)");
-  const missing = sortedKeys(nodes).filter((node) => !standing.voters?.includes(node));
+  const missing = sortedKeys(nodes).filter((node) => !adjustments.voters?.includes(node));
   return cause("not-joined", [missing], ` (not counted until joined: ${missing.join(" ")})`);
 }
 
 /** The expected votes, excluding the witness. Never less than the sum of the voters' votes. */
 export function expectedVotes(config: MembershipConfig): number {
-  const { standing, quorum } = config;
+  const { adjustments, quorum } = config;
   const votes = sumVotes(votersOf(config), config);
-  return standing?.voters && quorum.lastManStanding ? votes : Math.max(quorum.expectedVotes ?? 0, votes);
+  return adjustments?.voters && quorum.lastManStanding ? votes : Math.max(quorum.expectedVotes ?? 0, votes);
 }
 
 /** True if both configurations make the same sets of nodes quorate, so that no joint reconfiguration is needed. */
@@ -112,13 +112,16 @@ function quorumSignature(config: MembershipConfig): unknown {
 }
 
 /** The nodes whose votes currently count. */
-export function votersOf({ nodes, standing }: MembershipConfig): readonly NodeName[] {
-  return standing?.voters ?? Object.keys(nodes);
+export function votersOf({ nodes, adjustments }: MembershipConfig): readonly NodeName[] {
+  return adjustments?.voters ?? Object.keys(nodes);
 }
 
 /** The total votes of `nodes`. Nodes that are not currently voters count as 0. */
-export function sumVotes(nodes: readonly NodeName[], { nodes: configuredNodes, standing }: MembershipConfig): number {
-  const voters = standing?.voters;
+export function sumVotes(
+  nodes: readonly NodeName[],
+  { nodes: configuredNodes, adjustments }: MembershipConfig,
+): number {
+  const voters = adjustments?.voters;
   const nodeVotes = (node: NodeName) => (!voters || voters.includes(node) ? (configuredNodes[node]?.votes ?? 0) : 0);
   return nodes.reduce((sum, node) => sum + nodeVotes(node), 0);
 }
@@ -141,7 +144,7 @@ export function maxWitnessVotes(config: MembershipConfig): number {
 export function tieBreakerOf(config: MembershipConfig): NodeName | undefined {
   const rule = config.quorum.autoTieBreaker;
   if (!rule) return undefined;
-  const current = config.standing?.tieBreaker;
+  const current = config.adjustments?.tieBreaker;
   const isListed = rule.kind === "nodes" && current !== undefined && rule.nodes.includes(current);
   return isListed ? current : firstTieBreaker(rule, config);
 }

@@ -24,8 +24,8 @@ export async function checkNode(settings: DaemonSettings): Promise<readonly stri
   const history = await readHistory(settings);
   const newest = history.at(-1);
   const repairs = pendingRepairs(await readAddressRepair(config.stateDir), history);
-  const effective = newest?.layout ? withRepairs(newest.layout, repairs) : config.membership;
-  const source = newest?.layout ? `revision ${formatVersion(newest.version)} in ${config.stateDir}` : configFile;
+  const effective = newest?.membership ? withRepairs(newest.membership, repairs) : config.membership;
+  const source = newest?.membership ? `revision ${formatVersion(newest.version)} in ${config.stateDir}` : configFile;
   const differences = describeMembershipChanges(config.membership, effective);
   const warnings = [
     ...(differences.length > 0 ? [`${source} takes precedence over the file: ${differences.join("; ")}`] : []),
@@ -61,16 +61,16 @@ async function findBindProblems({ config }: DaemonSettings, addresses: readonly 
 export async function repairAddresses(settings: DaemonSettings): Promise<readonly string[]> {
   const { config, configFile } = settings;
   const newest = (await readHistory(settings)).at(-1);
-  if (!newest?.layout) {
+  if (!newest?.membership) {
     requireUsable(settings, config.membership, newest);
     return [`nothing to repair: no addresses are stored on this node, so those in ${configFile} apply`];
   }
-  const { layout } = newest;
-  const nodes = Object.entries(layout.nodes).flatMap(([node, { addresses: stored }]) => {
+  const { membership } = newest;
+  const nodes = Object.entries(membership.nodes).flatMap(([node, { addresses: stored }]) => {
     const addresses = config.membership.nodes[node]?.addresses ?? stored;
     return deepEqual(addresses, stored) ? [] : [{ node, stored, addresses }];
   });
-  const repaired = withRepairs(layout, nodes);
+  const repaired = withRepairs(membership, nodes);
   const lock = await lockStateDirectory(config.stateDir);
   try {
     requireUsable(settings, repaired, newest);
@@ -80,7 +80,7 @@ export async function repairAddresses(settings: DaemonSettings): Promise<readonl
   }
   if (nodes.length === 0) return [`nothing to repair: the stored addresses are those in ${configFile}`];
   return [
-    ...describeMembershipChanges(layout, repaired),
+    ...describeMembershipChanges(membership, repaired),
     "Start quorated now. Stopped nodes need the same repair; on running nodes, `crm status` shows what to do.",
     ...splitBrainWarning(repaired, newest),
   ];

@@ -180,13 +180,13 @@ export class AccessControl {
   }
 
   private permissionsOf(name: string): readonly Permission[] | undefined {
-    const { revision, layout } = this.state();
+    const { revision, membership } = this.state();
     const { configuration } = revision;
     const granted = userPermissions(name, configuration);
     if (!granted) return undefined;
     const byUser = this.permissionCache(revision);
     const permissions =
-      byUser.get(name) ?? withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(layout) });
+      byUser.get(name) ?? withWrittenMatches(granted, configuration, { nodeIds: nodeIdsByName(membership) });
     byUser.set(name, permissions);
     return permissions;
   }
@@ -290,7 +290,7 @@ export class AccessControl {
   }
 
   private currentRevision() {
-    const { revision, layout: membership } = this.state();
+    const { revision, membership } = this.state();
     return { ...revision, nodes: Object.keys(membership.nodes) };
   }
 

@@ -131,7 +131,7 @@ export class JoinServer implements ListenerHost {
     const { cluster, tokenMs, port, linkMode } = this.settings;
     const key = Buffer.from(this.host.keyring().current, "hex");
     const knownKeyIds = knownKeys(this.host.credentials().keys).map((knownKey) => keyId(Buffer.from(knownKey, "hex")));
-    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, layout: this.host.membership() };
+    return { kind: "welcome", cluster, key, knownKeyIds, tokenMs, port, linkMode, membership: this.host.membership() };
   }
 }
 

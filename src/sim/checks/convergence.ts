@@ -63,7 +63,7 @@ function versionsIn(revisions: readonly Revision[]): string {
 }
 
 function partitionProblems<State>(world: World<State>, state: ClusterState): readonly string[] {
-  const { revision, status, layout: membership, quorate, self } = state;
+  const { revision, status, membership, quorate, self } = state;
   const configuration = withSecretValues(revision);
   const now = world.machine(self).wall;
   const { graph, placements } = schedule({
@@ -95,10 +95,7 @@ function roleMismatches<State>(world: World<State>, state: ClusterState, node: N
     : [`promoted on ${node}: ${actual || "nothing"}; according to ${state.self}: ${recorded || "nothing"}`];
 }
 
-function promotedOn(
-  { revision, status, layout: membership, quorate }: ClusterState,
-  node: NodeName,
-): ReadonlySet<string> {
+function promotedOn({ revision, status, membership, quorate }: ClusterState, node: NodeName): ReadonlySet<string> {
   const configuration = withSecretValues(revision);
   const input = { configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);

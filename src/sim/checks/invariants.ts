@@ -160,7 +160,7 @@ export class Invariants {
     this.#stalledIn.delete(node);
   }
 
-  stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "layout" | "witness">): void {
+  stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "membership" | "witness">): void {
     const { view, quorate } = state;
     if (!view) {
       const last = this.#claims.get(node);
@@ -168,7 +168,7 @@ export class Invariants {
       return;
     }
     if (this.#claims.get(node)?.view !== view) this.#checkInstalledView(node, view);
-    const { twoNode } = state.layout.quorum;
+    const { twoNode } = state.membership.quorum;
     const reliesOnWitness = view.id.node !== node && (state.witness?.grantedVotes ?? 0) > 0;
     this.#claims.set(node, { view, quorate, twoNode, reliesOnWitness });
     if (quorate && !twoNode && !reliesOnWitness) this.#checkSingleQuorum(node, view);

@@ -299,7 +299,7 @@ export class FaultInjector<State> {
 
   /** Adds the replaced nodes that could not be added when their fault ended. */
   #addMissingNodes(): void {
-    for (const { layout: membership, quorate } of dcStates(this.world)) {
+    for (const { membership, quorate } of dcStates(this.world)) {
       const missing = this.world.options.nodes.filter((node) => !membership.nodes[node]);
       if (quorate) for (const node of missing) this.#addNode(node);
     }

@@ -258,9 +258,9 @@ function keepsActing(step: Step, _now: Now, before: NodeState): Step {
 }
 
 function inflateOwnVotes(settings: NodeSettings): NodeSettings {
-  const ownNode = settings.layout.nodes[settings.self];
-  const nodes = ownNode ? { ...settings.layout.nodes, [settings.self]: { ...ownNode, votes: 100 } } : {};
-  return { ...settings, layout: { ...settings.layout, nodes } };
+  const ownNode = settings.membership.nodes[settings.self];
+  const nodes = ownNode ? { ...settings.membership.nodes, [settings.self]: { ...ownNode, votes: 100 } } : {};
+  return { ...settings, membership: { ...settings.membership, nodes } };
 }
 
 function hidesPresence(input: NodeInput, { settings }: NodeState): NodeInput {

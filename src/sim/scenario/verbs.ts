@@ -377,7 +377,7 @@ function crm<State>(scenario: Scenario<State>, words: readonly string[]): readon
 function join<State>(scenario: Scenario<State>, node: NodeName, address: string): readonly string[] {
   const [dc] = dcStates(scenario.world);
   if (!dc) return ["no DC"];
-  const admission = admitNode(dc.layout, { node, addresses: [address] });
+  const admission = admitNode(dc.membership, { node, addresses: [address] });
   if (admission.kind === "known") return ["already a member"];
   if (admission.kind === "refused") return ["refused"];
   const request = { kind: "change-membership", edits: admission.edits, force: false, comment: `join ${node}` } as const;
@@ -387,7 +387,7 @@ function join<State>(scenario: Scenario<State>, node: NodeName, address: string)
 
 function finishJoin<State>(scenario: Scenario<State>): readonly string[] {
   const [dc] = dcStates(scenario.world);
-  const set = dc && quorumForSize(dc.layout, dc.revision.configuration);
+  const set = dc && quorumForSize(dc.membership, dc.revision.configuration);
   if (!set) return ["quorum options unchanged"];
   const edits = [{ kind: "quorum", set, remove: [] }] as const;
   scenario.world.request(dc.self, "finish-join", {
@@ -568,8 +568,8 @@ function formatHistory<State>(scenario: Scenario<State>, node: NodeName): readon
   const revisions = buildHistory(scenario.world.machine(node).disk.state.revisions);
   const orphans = findOrphans(revisions).map(({ revision }) => revision);
   const lines = revisions.map((revision) => {
-    const { version, author, comment, layoutBefore } = revision;
-    const flags = { joint: layoutBefore && true, orphaned: orphans.includes(revision) || undefined };
+    const { version, author, comment, previousMembership } = revision;
+    const flags = { joint: previousMembership && true, orphaned: orphans.includes(revision) || undefined };
     return scenario.formatter.event(formatVersion(version), { author, ...flags, comment: storedText(comment) });
   });
   return lines.reverse();
@@ -612,7 +612,7 @@ function findGate<State>(scenario: Scenario<State>, words: readonly string[]): G
 function formatReport<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {
   const state = scenario.world.reportOf(node);
   if (!state) throw new RangeError(`${node} has no running daemon`);
-  const { revision, status, layout: membership, quorate, faults = [] } = state;
+  const { revision, status, membership, quorate, faults = [] } = state;
   const input = { configuration: revision.configuration, status, nodeIds: nodeIdsByName(membership), quorate, now: 0 };
   const instances = currentView(input).resources.flatMap(instanceViews);
   return [

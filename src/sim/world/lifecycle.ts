@@ -112,7 +112,7 @@ export class Lifecycle<State> {
       cluster: this.world.name,
       version: "sim",
       self: name,
-      layout: this.world.localMembership(name),
+      membership: this.world.localMembership(name),
       incarnation: disk.nextIncarnation(machine.wall),
       tokenMs: this.world.options.tokenMs,
       ...(this.world.options.canReboot === false ? {} : { canReboot: true }),

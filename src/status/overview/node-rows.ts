@@ -14,11 +14,11 @@ export function nodeRows(model: StatusModel): NodeRow[] {
     const active = instances.filter(({ on }) => on.some((location) => location.node === name));
     return {
       name,
-      addresses: state.layout.nodes[name]?.addresses ?? [],
+      addresses: state.membership.nodes[name]?.addresses ?? [],
       state: nodeState(node),
       online,
       dc: name === state.dc,
-      votes: state.layout.nodes[name]?.votes ?? 0,
+      votes: state.membership.nodes[name]?.votes ?? 0,
       resources: active.map(({ historyId }) => historyId),
       ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
       ...(fencing && { fencing: { text: fencing.text.replace(/^fencing /, ""), tone: fencing.style } }),

@@ -30,7 +30,7 @@ function failedLinkLine({ peer, link, address, since }: LinkStatus, { self, link
 
 /** Renders the output of `corosync-cfgtool -s`: for each local link, which peers are connected. */
 export function ringStatusLines(state: ClusterState): readonly string[] {
-  const { layout: membership, self, links } = state;
+  const { membership, self, links } = state;
   const nodes = Object.entries(membership.nodes).sort(([, a], [, b]) => a.id - b.id);
   const localNode = membership.nodes[self];
   const linkNumbers = Array.from({ length: linkCount(membership) }, (_, linkNumber) => linkNumber);
@@ -52,7 +52,7 @@ function connectionText(status: LinkStatus | undefined): string {
 }
 
 /** Renders the output of `corosync-cfgtool -n`: the reachable nodes and the links to each. */
-export function nodeStatusLines({ layout: membership, self, links }: ClusterState): readonly string[] {
+export function nodeStatusLines({ membership, self, links }: ClusterState): readonly string[] {
   const localNode = membership.nodes[self];
   const reachable = nodesById(membership).filter((node) => links.some(({ peer, up }) => peer === node && up));
   const lines = reachable.flatMap((node) => [

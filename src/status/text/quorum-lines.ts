@@ -14,7 +14,7 @@ import { underlined } from "./lines.js";
 export function quorumToolLines(state: ClusterState, now: number, parsable = false): string[] {
   const { votes, expected, requiredVotes } = voteCounts(state);
   const members = memberNames(state.view);
-  const { layout: membership, self } = state;
+  const { membership, self } = state;
   return [
     ...underlined("Quorum information"),
     fieldLine("Date", formatDate(now)),
@@ -42,7 +42,7 @@ export function memberLines(state: ClusterState, parsable = false): string[] {
   return [
     ...underlined("Membership information"),
     `    Nodeid      Votes${qdeviceColumn("Qdevice")} Name`,
-    ...nodesById(state.layout)
+    ...nodesById(state.membership)
       .filter((node) => members.includes(node))
       .map((node) => memberLine(state, node, qdeviceColumn(witnessFlags(state)))),
     ...witnessLine(state, voteCounts(state).votes, qdeviceColumn("")),
@@ -57,7 +57,7 @@ function witnessFlags({ witness }: ClusterState): string {
 }
 
 /** The witness's votes are the total minus the votes of the members. */
-function witnessLine({ layout: membership, view }: ClusterState, votes: number, qdeviceColumn: string): string[] {
+function witnessLine({ membership, view }: ClusterState, votes: number, qdeviceColumn: string): string[] {
   if (!membership.quorum.witness) return [];
   const voters = votersOf(membership);
   const votingMembers = memberNames(view).filter((node) => voters.includes(node));
@@ -69,14 +69,14 @@ function fieldLine(name: string, value: string): string {
   return `${`${name}:`.padEnd(18)}${value}`.trimEnd();
 }
 
-function memberLine({ layout: membership, self }: ClusterState, node: NodeName, qdeviceColumn: string): string {
+function memberLine({ membership, self }: ClusterState, node: NodeName, qdeviceColumn: string): string {
   const { id, votes } = membership.nodes[node] as MembershipNode;
   const countedVotes = votersOf(membership).includes(node) ? votes : 0;
   const label = node === self ? `${node} (local)` : node;
   return `${String(id).padStart(10)} ${String(countedVotes).padStart(10)}${qdeviceColumn} ${label}`;
 }
 
-function quorumFlags({ layout: membership, quorate }: ClusterState): string[] {
+function quorumFlags({ membership, quorate }: ClusterState): string[] {
   const { twoNode, waitForAll, lastManStanding, autoTieBreaker, witness } = membership.quorum;
   return [
     ...(twoNode ? ["2Node"] : []),
@@ -91,12 +91,12 @@ function quorumFlags({ layout: membership, quorate }: ClusterState): string[] {
 /** Renders `crm cluster quorum show`: the quorum state, every option, and the votes of each node. */
 export function quorumLines(state: ClusterState): string[] {
   const { requiredVotes } = voteCounts(state);
-  const { layout: membership, revision } = state;
+  const { membership, revision } = state;
   const values = quorumValues(membership.quorum);
   const voters = votersOf(membership);
   return [
     `quorum: ${state.quorate ? "yes" : "NO"}, ${state.quorumNote}, ${requiredVotes} needed`,
-    ...(revision.layoutBefore
+    ...(revision.previousMembership
       ? ["membership change in progress: quorum is required in both the old and the new configuration"]
       : []),
     "options:",

@@ -38,7 +38,7 @@ export function maintenanceLines({ view }: BaseStatusModel, options: DisplayOpti
 
 function dcLines({ state }: StatusModel, options: DisplayOptions): Line[] {
   if (state.dc === undefined) return [item(1, "Current DC: ", styled("NONE", "bad"))];
-  const id = options.detail ? ` (${state.layout.nodes[state.dc]?.id ?? "?"})` : "";
+  const id = options.detail ? ` (${state.membership.nodes[state.dc]?.id ?? "?"})` : "";
   const quorum: Span = state.quorate ? styled("with quorum", "good") : styled("WITHOUT quorum", "bad");
   return [item(1, `Current DC: ${state.dc}${id} (version ${state.version}) - partition `, quorum)];
 }
@@ -59,7 +59,7 @@ function countLines(model: StatusModel): Line[] {
   ];
   const note = notes.length > 0 ? [styled(` (${notes.join(", ")})`, "warning")] : [];
   return [
-    item(1, pluralize(Object.keys(model.state.layout.nodes).length, "node"), " configured"),
+    item(1, pluralize(Object.keys(model.state.membership.nodes).length, "node"), " configured"),
     item(1, pluralize(total, "resource instance"), " configured", ...note),
   ];
 }

@@ -28,7 +28,7 @@ function describeVotes({ grantedVotes, maxVotes, reason, leaseLeftMs, contact }:
 
 /** Renders the output of `corosync-qdevice-tool -sv`. */
 export function qdeviceLines(state: ClusterState): string[] {
-  const { witness, layout: membership, cluster, self } = state;
+  const { witness, membership, cluster, self } = state;
   if (!witness || !membership.quorum.witness) return ["no witness is configured (quorum.witness)"];
   const formatNodeId = (node: string) => String(membership.nodes[node]?.id ?? "?");
   return [

@@ -37,7 +37,7 @@ function instanceXml(instance: InstanceView, { state }: StatusModel, promotable:
   const { on, targetRole } = instance;
   const uncleanNodes = new Set(on.flatMap((location) => (location.unclean ? [location.node] : [])));
   const locations = on.map(({ node }) =>
-    element("node", { name: node, id: nodeId(node, state.layout), cached: !uncleanNodes.has(node) }),
+    element("node", { name: node, id: nodeId(node, state.membership), cached: !uncleanNodes.has(node) }),
   );
   return element(
     "resource",

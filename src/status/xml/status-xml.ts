@@ -78,7 +78,7 @@ function summaryXml(model: StatusModel, { sections }: DisplayOptions): XmlElemen
 }
 
 function dcXml({ state }: StatusModel): XmlElement {
-  const { dc, version, layout: membership, quorate } = state;
+  const { dc, version, membership, quorate } = state;
   if (dc === undefined) return element("current_dc", { present: false });
   const id = nodeId(dc, membership);
   return element("current_dc", { present: true, version, name: dc, id, with_quorum: quorate, mixed_version: false });
@@ -93,7 +93,7 @@ function timesXml({ state, now }: StatusModel): XmlElement[] {
 function countsXml(model: StatusModel): XmlElement[] {
   const { total, disabled, blocked } = resourceCounts(model);
   return [
-    element("nodes_configured", { number: Object.keys(model.state.layout.nodes).length }),
+    element("nodes_configured", { number: Object.keys(model.state.membership.nodes).length }),
     element("resources_configured", { number: total, disabled, blocked }),
   ];
 }
@@ -115,7 +115,7 @@ function nodeXml(node: NodeView, { state, view }: StatusModel): XmlElement {
   const instances = view.resources.flatMap(instanceViews);
   return element("node", {
     name: node.name,
-    id: nodeId(node.name, state.layout),
+    id: nodeId(node.name, state.membership),
     online: node.online,
     standby: node.standby,
     standby_onfail: node.standbyOnFail,

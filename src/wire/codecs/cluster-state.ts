@@ -23,7 +23,7 @@ export const clusterState = record<Omit<ClusterState, "recorded">>({
   cluster: text,
   self: text,
   version: text,
-  layout: membershipConfig,
+  membership: membershipConfig,
   view: optional(view),
   dc: optional(text),
   quorate: flag,

@@ -33,7 +33,7 @@ export interface JoinWelcome {
   readonly port: number;
   readonly linkMode: "passive" | "active";
   /** The membership configuration: nodes, addresses, votes and quorum options. */
-  readonly layout: MembershipConfig;
+  readonly membership: MembershipConfig;
 }
 
 export const joinToken = record<JoinToken>({
@@ -52,7 +52,7 @@ export const joinFrame = union<JoinFrame>({
     tokenMs: number,
     port: count,
     linkMode: enumeration(enums.LinkMode, ["passive", "active"]),
-    layout: membershipConfig,
+    membership: membershipConfig,
   },
   refused: { code: refusalCode, message: text },
 });

@@ -4,8 +4,8 @@ import type {
   EtcdOptions,
   MembershipConfig,
   MembershipNode,
+  QuorumAdjustments,
   QuorumOptions,
-  QuorumStanding,
   TicketOptions,
   TieBreaker,
   WitnessOptions,
@@ -61,7 +61,7 @@ const quorumOptions = record<QuorumOptions>({
 export const membershipConfig = record<MembershipConfig>({
   nodes: dictionary(record<MembershipNode>({ id: number, addresses: list(text), votes: count })),
   quorum: quorumOptions,
-  standing: optional(record<QuorumStanding>({ voters: optional(nameList), tieBreaker: optional(text) })),
+  adjustments: optional(record<QuorumAdjustments>({ voters: optional(nameList), tieBreaker: optional(text) })),
   etcd: optional(etcdOptions),
   tickets: optionalItems(dictionary(ticketOptions)),
 });

@@ -74,7 +74,7 @@ export class SimulatedCluster {
         cluster.submit(request, { author, reply: (reply) => cluster.ipc?.reply(id, reply) }),
       refused: () => undefined,
       state: () => cluster.state,
-      invite: () => newToken({ cluster: "sim", self: LOCAL_NODE, port: 5405 }, cluster.state.layout),
+      invite: () => newToken({ cluster: "sim", self: LOCAL_NODE, port: 5405 }, cluster.state.membership),
     });
     return cluster;
   }

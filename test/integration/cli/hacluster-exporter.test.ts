@@ -36,10 +36,10 @@ async function scrape(context: TestContext, socket: string): Promise<string> {
 
 test("ha_cluster_exporter collects Pacemaker and corosync metrics from Quorate's tools", { skip }, async (context) => {
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
-  const { layout: membership } = WEB_CLUSTER;
+  const { membership } = WEB_CLUSTER;
   const daemon = await cannedDaemon({
     ...WEB_CLUSTER,
-    layout: { ...membership, quorum: { ...membership.quorum, witness } },
+    membership: { ...membership, quorum: { ...membership.quorum, witness } },
     witness: { ...witness, contact: "answers", grantedVotes: 0, maxVotes: 1, reason: "", leaseLeftMs: 0 },
   });
   context.after(() => daemon.close());

@@ -5,7 +5,7 @@ import { type Backup, formatBackup, InvalidBackup, parseBackup } from "../../../
 import { supportedLevel } from "../../../src/core/cib/feature-level.js";
 import { clusterState } from "../status/cluster-states.js";
 
-const { revision, layout } = clusterState({});
+const { revision, membership } = clusterState({});
 const BACKUP: Backup = {
   created: 1000,
   version: "0.1.0",
@@ -13,7 +13,7 @@ const BACKUP: Backup = {
   cluster: "web",
   keyId: "0123456789ab",
   nodeConfig: "cluster: web\n",
-  revision: { ...revision, layout, secrets: { db: { password: "sécret" } } },
+  revision: { ...revision, membership, secrets: { db: { password: "sécret" } } },
 };
 
 const parse = (text: string, passphrase = "") => parseBackup(text, async () => passphrase);

@@ -19,7 +19,7 @@ export function stateWithActivity(activity: string): ClusterState {
     cluster: "web",
     self: "lb1",
     version: "1",
-    layout: { nodes: {}, quorum: DEFAULT_QUORUM },
+    membership: { nodes: {}, quorum: DEFAULT_QUORUM },
     quorate: true,
     quorumNote: "",
     links: [],

@@ -32,7 +32,7 @@ export function stubCore(behaviour: StubBehaviour): NodeCore<StubState> {
       cluster: settings.cluster,
       self: settings.self,
       version: "stub",
-      layout: settings.layout,
+      membership: settings.membership,
       quorate: false,
       quorumNote: "",
       links: [],

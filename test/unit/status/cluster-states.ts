@@ -144,7 +144,7 @@ export function clusterState({
     cluster: "web",
     self: "lb1",
     version: "0.1.0",
-    layout: MEMBERSHIP,
+    membership: MEMBERSHIP,
     dc: "lb1",
     quorate: true,
     quorumNote: "3 of 3 votes",

@@ -134,15 +134,15 @@ test("availability mode warns of what it does not guarantee, but only while two_
   const properties = { ...CONFIGURATION.properties, "two-node-mode": "availability" };
   const state = clusterState({ configuration: { ...CONFIGURATION, properties } });
   assert.match(health(state), /^0/);
-  const layout = { ...state.layout, quorum: { ...state.layout.quorum, twoNode: true } };
-  assert.match(health({ ...state, layout }), /^1 .*both nodes may hold an address.*crm cluster init qdevice/);
+  const membership = { ...state.membership, quorum: { ...state.membership.quorum, twoNode: true } };
+  assert.match(health({ ...state, membership }), /^1 .*both nodes may hold an address.*crm cluster init qdevice/);
 });
 
 test("two nodes warn if the loss of one ends quorum", () => {
   const state = clusterState();
-  const { lb3: _, ...nodes } = state.layout.nodes;
+  const { lb3: _, ...nodes } = state.membership.nodes;
   const pair = (quorum: object) =>
-    health({ ...state, layout: { ...state.layout, nodes, quorum: { ...state.layout.quorum, ...quorum } } });
+    health({ ...state, membership: { ...state.membership, nodes, quorum: { ...state.membership.quorum, ...quorum } } });
   assert.match(pair({}), /^1 .*quorum is lost if lb1 or lb2 fails; add a witness/);
   assert.doesNotMatch(pair({ twoNode: true }), /quorum is lost/);
   assert.doesNotMatch(pair({ witness: { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } }), /quorum is lost/);

@@ -265,7 +265,7 @@ const membershipConfig: fc.Arbitrary<MembershipConfig> = withOptional(
   {
     etcd: etcdOptions,
     tickets: dictionary(ticketOptions),
-    standing: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }),
+    adjustments: withOptional({}, { voters: fc.array(text, few), tieBreaker: text }),
   },
 );
 
@@ -306,8 +306,8 @@ const revision: fc.Arbitrary<Revision> = withOptional(
     parent: version,
     requestId: text,
     revertsParent: fc.boolean(),
-    layout: membershipConfig,
-    layoutBefore: membershipConfig,
+    membership: membershipConfig,
+    previousMembership: membershipConfig,
     credentials,
     files: withOptional(
       { current: fileList, previous: fileList, results: fc.array(rolloutResult, few) },
@@ -480,7 +480,7 @@ const clusterState: fc.Arbitrary<ClusterState> = withOptional(
     cluster: text,
     self: text,
     version: text,
-    layout: membershipConfig,
+    membership: membershipConfig,
     quorate: fc.boolean(),
     quorumNote: text,
     revision,
@@ -846,7 +846,7 @@ export const joinFrame = oneOf<JoinFrame>({
     tokenMs: number,
     port: fc.nat(65_535),
     linkMode: fc.constantFrom("passive" as const, "active" as const),
-    layout: membershipConfig,
+    membership: membershipConfig,
   }),
   refused: fc.record(refusal),
 });

@@ -55,7 +55,7 @@ async function create(call: Invocation): Promise<number> {
 }
 
 async function collectBackup(session: Session): Promise<Backup> {
-  const { cluster, self, version, layout, revision, quorate } = await session.state();
+  const { cluster, self, version, membership, revision, quorate } = await session.state();
   const config = readNodeConfig();
   if (!config) throw new CommandError(ExitCode.noInput, `${DEFAULT_PATHS.configFile} is missing; use another node`);
   if (revision.time === 0)
@@ -71,7 +71,11 @@ async function collectBackup(session: Session): Promise<Backup> {
     cluster,
     keyId: await localKeyId(config),
     nodeConfig: await readText(DEFAULT_PATHS.configFile),
-    revision: { ...revision, layout, ...(revision.files && { files: await withContents(session, revision.files) }) },
+    revision: {
+      ...revision,
+      membership,
+      ...(revision.files && { files: await withContents(session, revision.files) }),
+    },
   };
 }
 
@@ -99,8 +103,8 @@ async function verify(call: Invocation): Promise<number> {
 
 /** Lists the content of a backup by name. Shows no values. */
 export function describeBackup(backup: Backup): readonly string[] {
-  const { version, layout, configuration, secrets = {}, files } = backup.revision;
-  const { witness } = layout.quorum;
+  const { version, membership, configuration, secrets = {}, files } = backup.revision;
+  const { witness } = membership.quorum;
   const list = (items: readonly string[]) => items.join(", ") || "none";
   const secretNames = Object.entries(secrets).flatMap(([id, values]) =>
     Object.keys(values).map((name) => `${id}.${name}`),
@@ -108,7 +112,7 @@ export function describeBackup(backup: Backup): readonly string[] {
   return formatTable([
     ["Cluster:", `${clusterName(backup)}, revision ${formatVersion(version)}`],
     ["Created:", `${formatDate(backup.created)} on ${backup.node}, by Quorate ${backup.version}`],
-    ["Nodes:", list(nodesById(layout).map((node) => `${node} (${layout.nodes[node]?.addresses.join(" ")})`))],
+    ["Nodes:", list(nodesById(membership).map((node) => `${node} (${membership.nodes[node]?.addresses.join(" ")})`))],
     [
       "Witness:",
       witness && !isEtcdWitness(witness) ? `${witness.address} port ${witness.port}` : (witness?.address ?? "none"),

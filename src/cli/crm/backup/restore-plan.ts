@@ -74,7 +74,7 @@ export function matchNodes(saved: MembershipConfig, target: MembershipConfig, sp
 
 /** Requires that `matchNodes` finds a replacement for every node. */
 export function planRestore(backup: Backup, target: MembershipConfig, options: RestoreOptions): RestorePlan {
-  const { layout: saved, configuration: original } = backup.revision;
+  const { membership: saved, configuration: original } = backup.revision;
   const nodes = matchNodes(saved, target, options.nodes);
   const dropped = nodesById(saved).filter((node) => nodes.get(node) === "");
   const kept = new Map([...nodes].filter(([, to]) => to !== ""));

@@ -76,7 +76,7 @@ async function restore(call: Invocation): Promise<number> {
   requireRootOnLiveCluster(session);
   const backup = await readBackup(call);
   const savedConfig = parseSavedConfig(backup);
-  const nodes = parseNodeMap((options.node as string[] | undefined) ?? [], backup.revision.layout);
+  const nodes = parseNodeMap((options.node as string[] | undefined) ?? [], backup.revision.membership);
   const existing = readNodeConfig();
   refuseOtherCluster(existing, undefined);
   refuseOtherWatchdog(existing, options.watchdog);
@@ -88,8 +88,8 @@ async function restore(call: Invocation): Promise<number> {
   const config = existing ?? (await newClusterConfig(backup, savedConfig, options));
   const isSameCluster = existing !== undefined && (await localKeyId(existing)) === backup.keyId;
   const refuseSurvivors = (target: MembershipConfig) =>
-    options.stopped === true ? undefined : refuseRunningNodes(backup.revision.layout, savedConfig.port, target);
-  await refuseSurvivors(before?.layout ?? config.membership);
+    options.stopped === true ? undefined : refuseRunningNodes(backup.revision.membership, savedConfig.port, target);
+  await refuseSurvivors(before?.membership ?? config.membership);
   session.terminal.printError(describeBackup(backup).join("\n"));
 
   const dryRun = options.dryRun === true;
@@ -100,14 +100,14 @@ async function restore(call: Invocation): Promise<number> {
     await runSteps((text) => session.info(text), steps, dryRun);
     if (dryRun) return ExitCode.ok;
   }
-  const state = await gatherNodes(session, backup.revision.layout, nodes, dryRun);
+  const state = await gatherNodes(session, backup.revision.membership, nodes, dryRun);
   if (!state) return dryRun ? ExitCode.ok : ExitCode.temporary;
 
   // Waiting for the other nodes can take long.
   refuseConfigured(session, state);
-  await refuseSurvivors(state.layout);
+  await refuseSurvivors(state.membership);
   const keepFencing = isSameCluster || options.keepFencing === true;
-  const plan = planRestore(backup, state.layout, { nodes, keepFencing, stopped: options.stopped === true });
+  const plan = planRestore(backup, state.membership, { nodes, keepFencing, stopped: options.stopped === true });
   for (const [from, to] of plan.nodes)
     if (to !== from) session.info(to ? `${to} replaces ${from}` : `${from} is dropped`);
   if (isConfigured(state)) printOverwrite(session, state, backup, plan);
@@ -132,9 +132,9 @@ function parseSavedConfig({ nodeConfig }: Backup): QuorateConfig {
 }
 
 /** Throws CommandError if the configuration is invalid, or needs agents that this machine lacks. */
-async function requireRestorable({ revision: { configuration, secrets, layout } }: Backup): Promise<void> {
+async function requireRestorable({ revision: { configuration, secrets, membership } }: Backup): Promise<void> {
   const issues = [
-    ...validateConfiguration(configuration, { nodes: nodesById(layout) }),
+    ...validateConfiguration(configuration, { nodes: nodesById(membership) }),
     // The old cluster may have been forced to accept parameters that their agent does not declare.
     ...(await findAgentIssues(configuration)).filter(({ path }) => !path.includes("params")),
   ];
@@ -211,8 +211,8 @@ async function gatherNodes(
   specified: NodeMap,
   dryRun: boolean,
 ): Promise<ClusterState | undefined> {
-  const findMissing = ({ layout }: ClusterState) => {
-    const matched = matchNodes(saved, layout, specified);
+  const findMissing = ({ membership }: ClusterState) => {
+    const matched = matchNodes(saved, membership, specified);
     return nodesById(saved).filter((node) => !matched.has(node));
   };
   const state = await waitUntilMember(session);
@@ -229,11 +229,14 @@ async function gatherNodes(
   }
   session.info("waiting for them to join; if you interrupt this command, repeat it later");
   return waitForState(session.states(), DEFAULT_TOKEN_TTL_MS, "not all machines have joined", (current) => {
-    const { layout, status, revision, quorate } = current;
-    const areMembers = nodesById(layout).every((node) => status.nodes[node]?.state === "member");
+    const { membership, status, revision, quorate } = current;
+    const areMembers = nodesById(membership).every((node) => status.nodes[node]?.state === "member");
     // A join continues after the node has become a member: it gets its vote, and the second node enables two_node.
     const isSettled =
-      quorate && !revision.layoutBefore && !layout.standing?.voters && !quorumForSize(layout, revision.configuration);
+      quorate &&
+      !revision.previousMembership &&
+      !membership.adjustments?.voters &&
+      !quorumForSize(membership, revision.configuration);
     return areMembers && isSettled && findMissing(current).length === 0 ? current : undefined;
   });
 }
@@ -250,18 +253,18 @@ function machineWarnings(
   return [
     saved.watchdog && !current.watchdog && addSetting(`watchdog: { device: ${saved.watchdog.device} }`),
     saved.reboot && !current.reboot && addSetting(`reboot: ${saved.reboot}`),
-    linkCount(revision.layout) > linkCount(state.layout) &&
-      `the old cluster had ${linkCount(revision.layout)} links; to add one, run: crm corosync link add NODE=ADDRESS...`,
-    revision.layout.quorum.witness &&
-      !isEtcdWitness(revision.layout.quorum.witness) &&
+    linkCount(revision.membership) > linkCount(state.membership) &&
+      `the old cluster had ${linkCount(revision.membership)} links; to add one, run: crm corosync link add NODE=ADDRESS...`,
+    revision.membership.quorum.witness &&
+      !isEtcdWitness(revision.membership.quorum.witness) &&
       state.cluster === cluster &&
       `the old witness keeps a record of the name ${cluster}, and may refuse its vote; see the restore runbook`,
-    revision.layout.etcd &&
-      !state.layout.etcd &&
+    revision.membership.etcd &&
+      !state.membership.etcd &&
       "the old cluster used etcd; to connect this one, run: crm cluster etcd set",
-    ...Object.keys(revision.layout.tickets ?? {}).map(
+    ...Object.keys(revision.membership.tickets ?? {}).map(
       (ticket) =>
-        !state.layout.tickets?.[ticket] &&
+        !state.membership.tickets?.[ticket] &&
         `ticket ${ticket} was automatic; to restore that, run: crm site ticket add ${ticket}`,
     ),
   ].filter((warning) => typeof warning === "string");
@@ -284,7 +287,7 @@ async function waitForFiles(session: Session, { revision: { files } }: Backup): 
     INSTALL_TIMEOUT_MS,
     "the files are not installed yet",
     (state) => {
-      const outdated = nodesById(state.layout).flatMap((node) => {
+      const outdated = nodesById(state.membership).flatMap((node) => {
         const states = files.current.map((file) => fileState(files, file, state.status, node));
         const detail = states.find((each) => each.state === "outdated")?.detail;
         return detail === undefined ? [] : [{ node, detail }];

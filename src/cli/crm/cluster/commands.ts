@@ -56,8 +56,8 @@ export const CLUSTER: Commands = {
       if (options.qdevice !== true && args.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
       const exitCode = options.qdevice === true ? await removeWitness(call) : await removeNodes(call, args);
       if (exitCode !== ExitCode.ok) return exitCode;
-      const { layout, revision } = await call.session.state();
-      if (quorumForSize(layout, revision.configuration)) {
+      const { membership, revision } = await call.session.state();
+      if (quorumForSize(membership, revision.configuration)) {
         call.session.info(
           "two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true",
         );

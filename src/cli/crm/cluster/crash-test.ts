@@ -98,8 +98,8 @@ async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): P
 }
 
 async function testSplitBrain({ session }: Invocation, state: ClusterState): Promise<number> {
-  const { self, layout, status } = state;
-  const peers = sortedKeys(layout.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
+  const { self, membership, status } = state;
+  const peers = sortedKeys(membership.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
   if (peers.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
   const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
   const question = `Do you want to isolate ${self} from ${peers.join(" ")}`;
@@ -107,7 +107,7 @@ async function testSplitBrain({ session }: Invocation, state: ClusterState): Pro
   const earlierFencingIds = new Set(status.fencing.map(({ id }) => id));
   const startMs = performance.now();
   const reconnect = await isolateFrom(
-    peers.flatMap((node) => layout.nodes[node]?.addresses ?? []),
+    peers.flatMap((node) => membership.nodes[node]?.addresses ?? []),
     TIMEOUT_MS,
   );
   session.info(`blocked traffic between ${self} and ${peers.join(" ")}`);

@@ -100,7 +100,7 @@ async function interruptible(waiting: Promise<unknown>): Promise<void> {
 
 function busiestNode(state: ClusterState): NodeName {
   const view = clusterView(state);
-  const [first = state.self, ...others] = sortedKeys(state.layout.nodes);
+  const [first = state.self, ...others] = sortedKeys(state.membership.nodes);
   const serviceCount = (node: NodeName) => servicesOn(view, node).length;
   return others.reduce((busiest, node) => (serviceCount(node) > serviceCount(busiest) ? node : busiest), first);
 }

@@ -37,7 +37,7 @@ export const ETCD: Command = {
 
 async function configured({ session }: Invocation) {
   const state = await session.state();
-  const { etcd } = state.layout;
+  const { etcd } = state.membership;
   if (!etcd) throw noSuchObject("etcd is not configured; run: crm cluster etcd set --endpoints URL,...");
   return { state, etcd };
 }
@@ -64,7 +64,7 @@ async function show(call: Invocation): Promise<number> {
 /** Options that are not given keep their values. An empty value unsets one. */
 async function set(call: Invocation): Promise<number> {
   const { options, session } = call;
-  const before = (await session.state()).layout.etcd;
+  const before = (await session.state()).membership.etcd;
   const given = (name: string) => (options[name] === undefined ? undefined : String(options[name]));
   const file = (name: string) => given(name) && resolve(given(name) ?? "");
   const endpoints =

@@ -44,7 +44,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     {
       subject: "nodes",
       problems: [...checkNodes(state), ...describeMismatches(state, "cluster", "protocol", "address")],
-      okText: `${sortedKeys(state.layout.nodes).join(" ")} online, with quorum`,
+      okText: `${sortedKeys(state.membership.nodes).join(" ")} online, with quorum`,
     },
     { subject: "links", problems: checkLinks(state), okText: "all up in both directions" },
     { subject: "clocks", problems: checkClocks(state, local), okText: "less than a second apart" },
@@ -86,8 +86,8 @@ function checkToken(state: ClusterState): HealthCheck {
 }
 
 function checkNodes(state: ClusterState): readonly string[] {
-  const { layout, status, quorate, quorumNote, faults = [], mismatches = [] } = state;
-  const absent = sortedKeys(layout.nodes).filter(
+  const { membership, status, quorate, quorumNote, faults = [], mismatches = [] } = state;
+  const absent = sortedKeys(membership.nodes).filter(
     (node) => node !== state.self && status.nodes[node]?.state !== "member",
   );
   // The token and the key file are known from earlier heartbeats, and do not show that a node is still running.
@@ -168,8 +168,8 @@ function checkDisk({ freeBytes, config }: LocalHealth): readonly string[] {
   ];
 }
 
-function checkNodeConfig({ layout }: ClusterState, { config }: LocalHealth): readonly string[] {
-  const differences = config ? describeMembershipChanges(config.membership, layout) : [];
+function checkNodeConfig({ membership }: ClusterState, { config }: LocalHealth): readonly string[] {
+  const differences = config ? describeMembershipChanges(config.membership, membership) : [];
   return differences.length === 0
     ? []
     : [`differs from the cluster's membership configuration, which takes precedence: ${differences.join("; ")}`];

@@ -96,20 +96,20 @@ async function join(call: Invocation): Promise<number> {
   const steps = [
     { description, isDone: () => hasJoined(session), run: requestAdmission },
     keyStep(() => receivedWelcome().key),
-    configStep(() => printQuorateYaml({ ...receivedWelcome(), membership: receivedWelcome().layout, ...watchdog })),
+    configStep(() => printQuorateYaml({ ...receivedWelcome(), membership: receivedWelcome().membership, ...watchdog })),
     startStep(),
   ];
   await runSteps(log, steps, dryRun);
   if (dryRun) return ExitCode.ok;
-  const { layout, revision } = await waitUntilMember(session);
-  const nodeNames = Object.keys(layout.nodes);
-  const quorumSettings = quorumForSize(layout, revision.configuration);
+  const { membership, revision } = await waitUntilMember(session);
+  const nodeNames = Object.keys(membership.nodes);
+  const quorumSettings = quorumForSize(membership, revision.configuration);
   if (quorumSettings)
     await session.request(
       membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, HISTORY_COMMENT, false),
     );
   if (quorumSettings) log("enabled two_node: either node has quorum alone");
-  if (nodeNames.length === 2 && !layout.quorum.witness && usesWatchdogFencing(revision.configuration))
+  if (nodeNames.length === 2 && !membership.quorum.witness && usesWatchdogFencing(revision.configuration))
     log("watchdog fencing needs a third node or a witness: until then, the loss of one node can reset the other");
   log(
     `${joiner.node} joined ${token.cluster}; the other nodes are ${nodeNames.filter((name) => name !== joiner.node).join(" ")}`,

@@ -50,13 +50,13 @@ function hasPeers({ view }: ClusterState): boolean {
 }
 
 export function findRestartObstacle(state: ClusterState): string | undefined {
-  const { self, view, quorate, status, layout, witness } = state;
+  const { self, view, quorate, status, membership, witness } = state;
   if (!view || !quorate) return undefined;
   const stranded = strandedMembers({
     members: memberNames(view),
     leaving: [self],
     status,
-    config: layout,
+    config: membership,
     // `grantedVotes` is 0 while the members have quorum by themselves.
     witnessVotes: witness && witness.contact !== "silent" ? witness.maxVotes : 0,
   });

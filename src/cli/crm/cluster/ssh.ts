@@ -55,7 +55,7 @@ export async function resolveTargetNodes(session: Session, names: readonly strin
 /** Reads the node list from the daemon, or from quorate.yaml if the daemon is not running. */
 async function readNodeAddresses(session: Session) {
   const source = (await session.liveState().catch(() => undefined)) ?? readLocalMembership();
-  const addressEntries = Object.entries(source.layout.nodes).map(
+  const addressEntries = Object.entries(source.membership.nodes).map(
     ([node, { addresses }]) => [node, addresses[0] ?? node] as const,
   );
   return { self: source.self, addresses: new Map(addressEntries) };
@@ -63,7 +63,7 @@ async function readNodeAddresses(session: Session) {
 
 function readLocalMembership() {
   const config = readNodeConfig();
-  if (config) return { self: config.node ?? machineName(), layout: config.membership };
+  if (config) return { self: config.node ?? machineName(), membership: config.membership };
   throw new CommandError(ExitCode.noInput, "this machine is not a cluster node; run the command on a cluster node");
 }
 

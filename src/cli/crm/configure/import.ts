@@ -56,7 +56,7 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   const { session } = call;
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
-  const quorum = call.options.apply ? (await session.pendingChanges.state()).layout.quorum : undefined;
+  const quorum = call.options.apply ? (await session.pendingChanges.state()).membership.quorum : undefined;
   const { configuration, membership, sources, problems, notes } = importKeepalived(assignFilesToNodes(files), {
     include: readIncludedFiles,
     readScript,

@@ -50,7 +50,7 @@ export async function readConfiguration(
 ): Promise<ParsedConfiguration> {
   const base = state.revision.configuration;
   const merge = method === "update" ? { merge: (loaded: Configuration) => mergeConfiguration(base, loaded) } : {};
-  const context = { nodeIds: nodeIdsByName(state.layout), base, dropInvalid, ...merge };
+  const context = { nodeIds: nodeIdsByName(state.membership), base, dropInvalid, ...merge };
   const formatter = file === undefined ? problemText : formatProblem;
   const result = await parse(text, file === "-" ? "stdin" : (file ?? ""), format ?? detectFormat(text), context);
   if (result.kind === "problems")

@@ -50,9 +50,10 @@ export function planRemoval(ids: readonly string[], state: ClusterState, force: 
   };
 }
 
-function checkDeletion(id: string, knownIds: readonly string[], { layout }: ClusterState): void {
+function checkDeletion(id: string, knownIds: readonly string[], { membership }: ClusterState): void {
   if (knownIds.includes(id)) return;
-  if (Object.hasOwn(layout.nodes, id)) throw usageError(`${id} is a node; to remove it, run: crm node delete ${id}`);
+  if (Object.hasOwn(membership.nodes, id))
+    throw usageError(`${id} is a node; to remove it, run: crm node delete ${id}`);
   throw unknownObject(id, knownIds);
 }
 

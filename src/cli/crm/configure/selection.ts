@@ -16,11 +16,11 @@ import { objectIds, unknownObject } from "../../operations/object-names.js";
 /** Returns the ids that match, or undefined if there are no filters. `changed` compares with `before`. */
 export function selectObjects(
   words: readonly string[],
-  { revision, layout }: ClusterState,
+  { revision, membership }: ClusterState,
   before: Configuration,
 ): readonly string[] | undefined {
   if (words.length === 0) return undefined;
-  const nodeIds = nodeIdsByName(layout);
+  const nodeIds = nodeIdsByName(membership);
   const context = {
     statements: crmStatements(revision.configuration, nodeIds),
     before: crmStatements(before, nodeIds),

@@ -42,7 +42,7 @@ const OPTION_SETS: Readonly<Record<string, OptionKeyword>> = {
 function withValue(state: ClusterState, path: string, value: string): Configuration {
   const { configuration } = state.revision;
   const resources = allResources(configuration);
-  const nodes = Object.keys(state.layout.nodes);
+  const nodes = Object.keys(state.membership.nodes);
   const knownIds = [...resources.map(({ id }) => id), ...nodes, ...Object.keys(OPTION_SETS)];
   const id = knownIds.filter((each) => path.startsWith(`${each}.`)).sort((a, b) => b.length - a.length)[0];
   if (id === undefined) {

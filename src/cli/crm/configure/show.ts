@@ -35,9 +35,9 @@ export async function save({ args, session }: Invocation): Promise<number> {
 
 export async function exportCib({ args: [file = ""], session }: Invocation): Promise<number> {
   const { exportForPacemaker } = await import("../../../formats/cib-xml/pacemaker-export.js");
-  const { revision, layout } = await session.pendingChanges.state();
+  const { revision, membership } = await session.pendingChanges.state();
   const configuration = file === "-" ? obscureSecrets(revision.configuration, isSecretName) : revision.configuration;
-  const { text, warnings } = exportForPacemaker(configuration, { nodeIds: nodeIdsByName(layout) });
+  const { text, warnings } = exportForPacemaker(configuration, { nodeIds: nodeIdsByName(membership) });
   for (const warning of warnings) session.warn(warning);
   if (file === "-") session.print(text.trimEnd().split("\n"));
   else await writePrivateFile(file, text);
@@ -82,11 +82,11 @@ export async function configurationText(
 
 async function formatConfiguration(
   configuration: Configuration,
-  { layout }: ClusterState,
+  { membership }: ClusterState,
   format: string | undefined,
   ids: readonly string[] | undefined,
 ): Promise<string> {
-  const nodeIds = nodeIdsByName(layout);
+  const nodeIds = nodeIdsByName(membership);
   if (format === undefined) {
     const { printCrmText } = await import("../../../formats/crm/printer.js");
     return printCrmText(configuration, nodeIds, { secrets: true, ...(ids ? { ids } : {}) });

@@ -54,9 +54,9 @@ export async function showConfiguration(call: Invocation): Promise<number> {
   if (status !== undefined) throw usageError(`unexpected argument '${status}' after ${reference}`);
   const { revision } = await resolveSnapshot(reference, session);
   const { printCrmText } = await import("../../../formats/crm/printer.js");
-  const { layout } = await session.liveState();
+  const { membership } = await session.liveState();
   session.info(`revision ${formatVersion(revision.version)} by ${revision.author}: ${revision.comment}`);
-  session.print(printCrmText(revision.configuration, nodeIdsByName(layout)).trimEnd().split("\n"));
+  session.print(printCrmText(revision.configuration, nodeIdsByName(membership)).trimEnd().split("\n"));
   return ExitCode.ok;
 }
 

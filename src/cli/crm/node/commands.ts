@@ -97,7 +97,7 @@ export const NODE: Commands = {
     summary: "Show nodes and their attributes.",
     run: async ({ args, session }) => {
       const state = await session.state();
-      const nodes = args[0] === undefined ? sortedKeys(state.layout.nodes) : [requireNode(state, args[0])];
+      const nodes = args[0] === undefined ? sortedKeys(state.membership.nodes) : [requireNode(state, args[0])];
       session.print(nodes.flatMap((node) => formatNode(node, state)));
       return ExitCode.ok;
     },
@@ -122,7 +122,7 @@ export const NODE: Commands = {
     summary: "Show the link addresses of the given nodes, or list all node names.",
     run: async ({ args, session }) => {
       const state = await session.state();
-      const { nodes } = state.layout;
+      const { nodes } = state.membership;
       const lines = args.flatMap((nodeName) => nodes[requireNode(state, nodeName)]?.addresses ?? []);
       session.print(args.length > 0 ? lines : sortedKeys(nodes));
       return ExitCode.ok;
@@ -136,7 +136,7 @@ export function parseNodeArguments(args: readonly string[], all: boolean, state:
   const lifetime = last === "reboot" || last === "forever" ? last : undefined;
   const names = lifetime ? args.slice(0, -1) : args;
   if (all && names.length > 0) throw usageError(`--all cannot be combined with a node name ('${names[0]}')`);
-  const nodes = all ? sortedKeys(state.layout.nodes) : names.map((name) => requireNode(state, name));
+  const nodes = all ? sortedKeys(state.membership.nodes) : names.map((name) => requireNode(state, name));
   return { nodes: nodes.length > 0 ? [...new Set(nodes)] : [state.self], reboot: lifetime === "reboot" };
 }
 
@@ -196,7 +196,7 @@ export function formatNode(node: NodeName, state: ClusterState): string[] {
   const offline = status === "member" ? "" : "(offline)";
   const attributes = state.revision.configuration.nodes[node]?.attributes ?? {};
   return [
-    `${node}(${state.layout.nodes[node]?.id}): member${offline}`,
+    `${node}(${state.membership.nodes[node]?.id}): member${offline}`,
     ...sortedKeys(attributes).map((name) => `\t${name}=${attributes[name]}`),
   ];
 }

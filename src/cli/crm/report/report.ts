@@ -79,7 +79,7 @@ export async function report({ args, options, session }: Invocation): Promise<nu
 
 async function loadRedactionRules(session: Session): Promise<Projection> {
   try {
-    return reportProjection(await session.revisions(), Object.keys((await session.liveState()).layout.nodes));
+    return reportProjection(await session.revisions(), Object.keys((await session.liveState()).membership.nodes));
   } catch {
     session.warn(
       "the configuration cannot be read, so logs are masked by parameter name only: check them before sharing",
@@ -118,7 +118,7 @@ function commandsByFile({ from, to }: TimeRange): ReportFiles {
     "revisions.txt": "configure history",
     "journal.txt": `${journal} --detail`,
     "journal.json": `${journal} --output-as json`,
-    "layout.txt": "corosync show",
+    "membership.txt": "corosync show",
     "links.txt": "corosync status ring",
     "quorum.txt": "corosync status quorum",
     "fencing.txt": "fence show",

@@ -18,7 +18,7 @@ interface Finding {
 
 /** Prints the results. Throws CommandError if a check fails, unless the command is forced. */
 export async function checkHosts(session: Session, state: ClusterState, plan: LoadBalancer): Promise<void> {
-  const nodes = sortedKeys(state.layout.nodes);
+  const nodes = sortedKeys(state.membership.nodes);
   const resources = [...plan.vips, plan.proxy].map((resource) => withProposal(resource, state, plan));
   const checkNode = async (node: NodeName): Promise<Finding[]> => {
     if (state.status.nodes[node]?.state !== "member")

@@ -76,7 +76,7 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
       ExitCode.error,
       `${stopped.id} is configured, but not running: run \`crm why ${stopped.id}\``,
     );
-  const withoutProxy = sortedKeys(state.layout.nodes).filter((node) => !proxyNodes.includes(node));
+  const withoutProxy = sortedKeys(state.membership.nodes).filter((node) => !proxyNodes.includes(node));
   if (withoutProxy.length > 0)
     session.warn(`${proxy.agent.type} is not running on ${withoutProxy.join(", ")}: run \`crm why ${proxy.id}\``);
   const vip = vips[0]?.id ?? "";

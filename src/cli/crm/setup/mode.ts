@@ -17,8 +17,8 @@ export interface Mode {
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
 /** Throws CommandError if the quorum options rule out a failover. */
-export function chooseMode({ layout, revision: { configuration } }: ClusterState): Mode {
-  const nodes = sortedKeys(layout.nodes);
+export function chooseMode({ membership, revision: { configuration } }: ClusterState): Mode {
+  const nodes = sortedKeys(membership.nodes);
   if (nodes.length === 1) {
     return {
       name: "single node",
@@ -26,8 +26,8 @@ export function chooseMode({ layout, revision: { configuration } }: ClusterState
       advice: ["Add a node: run `crm cluster token` here and its output there, and then repeat this command."],
     };
   }
-  if (nodes.length > 2 || layout.quorum.witness) {
-    const voters = `${nodes.length} nodes${layout.quorum.witness ? " and a witness" : ""}`;
+  if (nodes.length > 2 || membership.quorum.witness) {
+    const voters = `${nodes.length} nodes${membership.quorum.witness ? " and a witness" : ""}`;
     return {
       name: "leases",
       explanation: [
@@ -37,7 +37,7 @@ export function chooseMode({ layout, revision: { configuration } }: ClusterState
       advice: [],
     };
   }
-  if (!layout.quorum.twoNode) {
+  if (!membership.quorum.twoNode) {
     throw new CommandError(
       ExitCode.invalidConfiguration,
       "two_node is off, so losing one of the two nodes can stop the other; nothing was changed. " +

@@ -34,7 +34,7 @@ export async function completionSource(session: Session): Promise<CompletionSour
     throw error;
   });
   return {
-    nodes: state ? sortedKeys(state.layout.nodes) : [],
+    nodes: state ? sortedKeys(state.membership.nodes) : [],
     configuration: state?.revision.configuration ?? EMPTY_CONFIGURATION,
     servers: () => (state ? backendServers(buildStatusModel(state, Date.now())).map(serverName) : []),
     agents: () => installedAgents().map(formatAgent),

@@ -37,7 +37,7 @@ export const MANUAL_TICKET_COMMANDS: Readonly<Record<string, TicketCommand>> = {
 };
 
 function arbitrationLines(state: ClusterState, ticket: TicketView): readonly string[] {
-  const options = findTicket(state.layout.tickets, ticket.name);
+  const options = findTicket(state.membership.tickets, ticket.name);
   const { arbitration } = ticket;
   if (!options || !arbitration) return [];
   const { waitMs = 0, sites } = arbitration;

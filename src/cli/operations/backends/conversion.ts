@@ -72,9 +72,9 @@ export function parseChange(before: XmlElement, after: XmlElement, options?: Rea
  * Adapts a configuration that was read from XML to the cluster: drops the ids and XML notes that only the round trip
  * through XML has added. Returns the cluster's own configuration object if nothing else differs.
  */
-export function rebasedConfiguration(parsed: Configuration, { revision, layout }: ClusterState): Configuration {
+export function rebasedConfiguration(parsed: Configuration, { revision, membership }: ClusterState): Configuration {
   const base = revision.configuration;
-  const print = (configuration: Configuration) => printCib(configuration, { nodeIds: nodeIdsByName(layout) });
+  const print = (configuration: Configuration) => printCib(configuration, { nodeIds: nodeIdsByName(membership) });
   const exact = withoutEmptyNodes(parsed);
   const text = print(exact);
   if (text === print(base)) return base;

@@ -27,7 +27,7 @@ export function documentState(document: CibDocument): ClusterState {
     cluster: properties["cluster-name"] ?? "",
     self: nodes.find(({ name }) => name === hostname().split(".")[0])?.name ?? hostname(),
     version: properties["dc-version"] ?? "unknown",
-    layout: {
+    membership: {
       // Heartbeat clusters used UUIDs as node ids.
       nodes: Object.fromEntries(
         nodes.map(({ name, id }, index) => [name, { id: Number(id) || index + 1, addresses: [], votes: 1 }]),

@@ -54,9 +54,9 @@ export interface RevisionDraft {
   /** Defaults to the current managed files. */
   readonly files?: ManagedFiles | undefined;
   /** The new membership configuration, if the revision changes it. */
-  readonly layout?: MembershipConfig | undefined;
+  readonly membership?: MembershipConfig | undefined;
   /** The previous membership configuration, in the joint revision of a change (see `Revision`). */
-  readonly layoutBefore?: MembershipConfig | undefined;
+  readonly previousMembership?: MembershipConfig | undefined;
   /** Defaults to the current timing. */
   readonly timing?: Timing | undefined;
 }
@@ -109,8 +109,8 @@ export function proposeRevision(
   buildContinuation: (revision: Revision) => Continuation,
 ): void {
   const {
-    layout: membershipConfig,
-    layoutBefore,
+    membership: membershipConfig,
+    previousMembership,
     requestId,
     secrets: _secrets,
     credentials = context.dc.revision.credentials,
@@ -125,8 +125,8 @@ export function proposeRevision(
   const revision: Revision = {
     version: { epoch: context.dc.view.id.epoch, number: revisionNumber },
     parent,
-    ...(membershipConfig ? { layout: membershipConfig } : {}),
-    ...(layoutBefore ? { layoutBefore } : {}),
+    ...(membershipConfig ? { membership: membershipConfig } : {}),
+    ...(previousMembership ? { previousMembership } : {}),
     ...(requestId ? { requestId } : {}),
     ...content,
     ...(secrets ? { secrets } : {}),
@@ -256,7 +256,7 @@ export function confirmCurrentRevision(
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
-  const { version, configuration, layout: membershipConfig, layoutBefore } = context.dc.revision;
+  const { version, configuration, membership: membershipConfig, previousMembership } = context.dc.revision;
   if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
     changeStatus(context, [], { kind: "reply", to: client, message });
     return undefined;
@@ -268,8 +268,8 @@ export function confirmCurrentRevision(
       cause("confirm", [formatVersion(version)], `confirm revision ${formatVersion(version)}`),
     ),
     configuration,
-    layout: membershipConfig,
-    layoutBefore,
+    membership: membershipConfig,
+    previousMembership,
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
   return undefined;
@@ -281,7 +281,7 @@ function hasAllNodes(context: StepContext): boolean {
 
 /** Whether every future quorum will know of the current revision. */
 function isDurable(context: StepContext): boolean {
-  const { version, layoutBefore } = context.dc.revision;
+  const { version, previousMembership } = context.dc.revision;
   const members = memberNames(context.dc.view);
   const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(context, node, version));
   if (holders.length === members.length) return isWitnessUpToDate(context);
@@ -290,7 +290,7 @@ function isDurable(context: StepContext): boolean {
   return evaluateQuorum({
     members: holders,
     config: membershipConfig,
-    previousConfig: layoutBefore,
+    previousConfig: previousMembership,
     allSeen: true,
     witnessVotes: 0,
   }).quorate;
@@ -302,8 +302,9 @@ function isDurable(context: StepContext): boolean {
  * leased addresses can then start.
  */
 export function activateRevision(context: StepContext, revision: Revision): void {
-  const { configuration, secrets, layoutBefore } = context.dc.revision;
-  const enablesLeases = layoutBefore?.quorum.twoNode && revision.layout?.quorum.witness && !revision.layoutBefore;
+  const { configuration, secrets, previousMembership } = context.dc.revision;
+  const enablesLeases =
+    previousMembership?.quorum.twoNode && revision.membership?.quorum.witness && !revision.previousMembership;
   setConfigDcState(context, { writing: false });
   setCommittedRevision(context, revision);
   journalRevision(context, revision);

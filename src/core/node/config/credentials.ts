@@ -150,7 +150,7 @@ export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenI
  */
 export function maintainCredentials(context: StepContext): void {
   const { phase, writing, proposalRetryAt, revision } = context.dc;
-  if (!revision.credentials || revision.layoutBefore || phase !== "ready" || writing) return;
+  if (!revision.credentials || revision.previousMembership || phase !== "ready" || writing) return;
   if (proposalRetryAt > context.now.mono || findWriteObstacle(context)) return;
   const update = completeJoins(context, revision.credentials) ?? advanceRotation(context, revision.credentials);
   if (!update) return;
@@ -182,6 +182,6 @@ function completeJoins(context: StepContext, credentials: Credentials): Credenti
 }
 
 function buildDraft(context: StepContext, author: string, comment: string, credentials: Credentials): RevisionDraft {
-  const { configuration, layout, layoutBefore } = context.dc.revision;
-  return { author, configuration, layout, layoutBefore, comment, credentials };
+  const { configuration, membership, previousMembership } = context.dc.revision;
+  return { author, configuration, membership, previousMembership, comment, credentials };
 }

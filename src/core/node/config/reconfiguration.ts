@@ -106,7 +106,8 @@ export function changeMembership(
   credentials?: Credentials,
 ): Refusal | undefined {
   const oldConfig = currentMembershipConfig(context.state);
-  const unfinished = context.dc.revision.layoutBefore && "an earlier change of nodes or votes is still in progress";
+  const unfinished =
+    context.dc.revision.previousMembership && "an earlier change of nodes or votes is still in progress";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
   const edited = applyMembershipEdits(oldConfig, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
@@ -119,7 +120,7 @@ export function changeMembership(
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
   const client: RequestOrigin = { node: queued.from, id: queued.id };
   if (deepEqual(oldConfig, target)) return confirmCurrentRevision(context, client, "no change needed");
-  const featureObstacle = findFeatureObstacle(context, { layout: target });
+  const featureObstacle = findFeatureObstacle(context, { membership: target });
   if (featureObstacle) return { code: "invalid", message: featureObstacle };
   const watchdogError = watchdogConfigError(context, configuration, context.state.timing.maxMs, target.quorum.twoNode);
   if (watchdogError)
@@ -285,7 +286,7 @@ function beginChange(
       author,
       comment,
       configuration: withoutRemovedNodes(configuration, oldConfig, target),
-      layout: target,
+      membership: target,
       credentials,
     };
     proposeRevision(context, draft, (revision) => ({ kind: "final-written", ...reply, revision }));
@@ -296,8 +297,8 @@ function beginChange(
     author,
     comment: JOINT_COMMENT_PREFIX + comment,
     configuration,
-    layout: target,
-    layoutBefore: oldConfig,
+    membership: target,
+    previousMembership: oldConfig,
     credentials,
   };
   proposeRevision(context, draft, (revision) => ({ kind: "joint-written", ...reply, revision }));
@@ -338,14 +339,18 @@ export function onJointRevisionWritten(
  * Proposes the final revision, with the author and comment of the joint one unless another revision came in between.
  */
 function proposeFinalRevision(context: StepContext, client: RequestOrigin | undefined, message: string): void {
-  const { author, comment, configuration, layout, layoutBefore } = context.dc.revision;
+  const { author, comment, configuration, membership, previousMembership } = context.dc.revision;
   const attribution = comment.startsWith(JOINT_COMMENT_PREFIX)
     ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
     : {
         author: "quorated",
         comment: traceCause(context, cause("complete-joint", [], "complete a change of nodes or votes")),
       };
-  const draft = { ...attribution, configuration: withoutRemovedNodes(configuration, layoutBefore, layout), layout };
+  const draft = {
+    ...attribution,
+    configuration: withoutRemovedNodes(configuration, previousMembership, membership),
+    membership,
+  };
   proposeRevision(context, draft, (revision) => ({
     kind: "final-written",
     ...(client ? { to: client } : {}),
@@ -381,7 +386,7 @@ export function onFinalRevisionWritten(
   message: string,
   error: string,
 ): void {
-  if (!error && !context.dc.revision.layoutBefore && isQuorate(context.state)) {
+  if (!error && !context.dc.revision.previousMembership && isQuorate(context.state)) {
     // The witness has seen no joint revision for this change, so it must acknowledge this one like any other.
     commitRevision(context, client, revision, message, "");
     return;
@@ -392,7 +397,7 @@ export function onFinalRevisionWritten(
     return;
   }
   delayNextProposal(context);
-  if (!context.dc.revision.layoutBefore) {
+  if (!context.dc.revision.previousMembership) {
     rollBackRevision(context, client, revision, error);
     return;
   }
@@ -414,7 +419,7 @@ function delayNextProposal(context: StepContext): void {
 export function maintainMembershipConfig(context: StepContext): void {
   const { writing, proposalRetryAt, revision, view } = context.dc;
   if (writing || proposalRetryAt > context.now.mono) return;
-  if (revision.layoutBefore) {
+  if (revision.previousMembership) {
     const isOnAllDisks = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
     if (!isOnAllDisks || findWriteObstacle(context) || !hasQuorum(context)) return;
     // A quorum of the new configuration alone may have no member that knows of an absent node's lease.
@@ -423,7 +428,7 @@ export function maintainMembershipConfig(context: StepContext): void {
     const { to: client, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
     setConfigDcState(context, { pendingReconfiguration: undefined });
     if (restarted.length > 0) {
-      cancelRemoval(context, client, restarted, revision.layoutBefore);
+      cancelRemoval(context, client, restarted, revision.previousMembership);
       return;
     }
     proposeFinalRevision(context, client, message);
@@ -462,8 +467,8 @@ function commitAddressRepairs(context: StepContext): boolean {
   return startPreflight(context, change, false);
 }
 
-function adaptsAutomatically({ quorum, standing }: MembershipConfig): boolean {
-  return quorum.lastManStanding || quorum.autoTieBreaker?.kind === "nodes" || standing !== undefined;
+function adaptsAutomatically({ quorum, adjustments }: MembershipConfig): boolean {
+  return quorum.lastManStanding || quorum.autoTieBreaker?.kind === "nodes" || adjustments !== undefined;
 }
 
 function lastManStandingWindowEnd({ installedAt }: DcState, config: MembershipConfig): number {
@@ -539,7 +544,7 @@ function isRemoved(context: StepContext, config: MembershipConfig): boolean {
 export function applyMembershipConfig(context: StepContext): boolean {
   const revision = newestRevision(context.state);
   if (revision === context.state.examinedRevision) return false;
-  if (context.state.examinedRevision?.layoutBefore) restartMemberClaims(context);
+  if (context.state.examinedRevision?.previousMembership) restartMemberClaims(context);
   setConfigState(context, { examinedRevision: revision });
   const oldConfig = context.state.membershipConfig;
   const config = effectiveMembershipConfig(context.state);
@@ -551,7 +556,7 @@ export function applyMembershipConfig(context: StepContext): boolean {
     nodeIds: nodeIdsByName(config),
     membershipConfigSince: revision.version,
   });
-  context.emit({ kind: "membership-config", layout: config });
+  context.emit({ kind: "membership-config", membership: config });
   reconfigureLinks(context);
   return true;
 }

@@ -78,12 +78,12 @@ interface PendingPreflight {
   readonly problem: string;
 }
 
-export function initialConfigState({ layout, clusterKey, tokenMs }: NodeSettings): ConfigSlice {
+export function initialConfigState({ membership, clusterKey, tokenMs }: NodeSettings): ConfigSlice {
   return {
-    membershipConfig: layout,
+    membershipConfig: membership,
     examinedRevision: undefined,
     membershipConfigSince: undefined,
-    nodeIds: nodeIdsByName(layout),
+    nodeIds: nodeIdsByName(membership),
     revisionSentAt: {},
     timing: steadyTiming(tokenMs),
     fileTokenMs: tokenMs,

@@ -84,7 +84,7 @@ export function witnessTimingError(
 export function maintainTiming(context: StepContext): void {
   const { state, dc, now } = context;
   const { revision } = dc;
-  if (dc.writing || revision.layoutBefore) return;
+  if (dc.writing || revision.previousMembership) return;
   const current = revision.timing ?? steadyTiming(state.fileTokenMs);
   const next = nextTiming(current, targetToken(state, revision.configuration));
   if (!next || !mayWriteStep(context, next)) {
@@ -126,11 +126,11 @@ function stepDelayMs({ status }: NodeState, current: Timing, next: Timing): Mill
 }
 
 function proposeStep(context: StepContext, timing: Timing): void {
-  const { configuration, layout } = context.dc.revision;
+  const { configuration, membership } = context.dc.revision;
   const { minMs, tokenMs, maxMs } = timing;
   const comment = traceCause(context, cause("timing", [minMs, tokenMs, maxMs], `use token ${formatTiming(timing)}`));
   setConfigDcState(context, { timingStep: undefined });
-  const draft = { author: "quorated", comment, configuration, layout, timing };
+  const draft = { author: "quorated", comment, configuration, membership, timing };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", revision, message: "" }));
 }
 

@@ -12,7 +12,7 @@ import type { NodeState } from "./state.js";
 
 /** The membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
 export function currentMembershipConfig(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
-  return newestRevision(state).layout ?? state.settings.layout;
+  return newestRevision(state).membership ?? state.settings.membership;
 }
 
 /**
@@ -27,8 +27,11 @@ export function effectiveMembershipConfig(state: Pick<NodeState, "revisions" | "
 }
 
 /** The nodes that a joint revision removes. Empty for any other revision. */
-export function nodesToRemove({ layout, layoutBefore }: Revision): readonly (readonly [NodeName, MembershipNode])[] {
-  return Object.entries(layoutBefore?.nodes ?? {}).filter(([node]) => !layout?.nodes[node]);
+export function nodesToRemove({
+  membership,
+  previousMembership,
+}: Revision): readonly (readonly [NodeName, MembershipNode])[] {
+  return Object.entries(previousMembership?.nodes ?? {}).filter(([node]) => !membership?.nodes[node]);
 }
 
 export function newestRevision(state: Pick<NodeState, "revisions">): Revision {

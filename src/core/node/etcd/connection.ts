@@ -111,7 +111,7 @@ function updateProblem(context: StepContext): void {
 export function maintainEtcd(context: StepContext): void {
   const { state, now } = context;
   // A joint configuration may still need the votes of an etcd that is being removed.
-  const options = state.membershipConfig.etcd ?? newestRevision(state).layoutBefore?.etcd;
+  const options = state.membershipConfig.etcd ?? newestRevision(state).previousMembership?.etcd;
   if (!deepEqual(options, state.etcd.options)) applyOptions(context, options);
   if (!options) return;
   const { registration, registering, rollback } = state.etcd;

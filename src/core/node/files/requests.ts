@@ -33,14 +33,14 @@ export function changeFiles(
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the managed files: ${obstacle}` };
-  const { files: before = NO_FILES, configuration, layout, layoutBefore } = context.dc.revision;
+  const { files: before = NO_FILES, configuration, membership, previousMembership } = context.dc.revision;
   const files =
     request.kind === "roll-out-files"
       ? beginRollout(before, configuration, request.files, { rollout: request.id, author, time: context.now.wall })
       : unregisterFiles(before, request.paths);
   if ("code" in files) return files;
   const { comment, attempt } = request;
-  const draft = { requestId: attempt?.id, author, comment, configuration, layout, layoutBefore, files };
+  const draft = { requestId: attempt?.id, author, comment, configuration, membership, previousMembership, files };
   const featureObstacle = findFeatureObstacle(context, draft);
   if (featureObstacle) return { code: "invalid", message: featureObstacle };
   const to = { node: from, id };

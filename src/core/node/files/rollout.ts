@@ -130,14 +130,15 @@ function withdrawInstructions(context: StepContext): void {
 
 function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollout, ending: Ending): void {
   const { writing, proposalRetryAt, revision } = context.dc;
-  if (writing || revision.layoutBefore || proposalRetryAt > context.now.mono || findWriteObstacle(context)) return;
+  if (writing || revision.previousMembership || proposalRetryAt > context.now.mono || findWriteObstacle(context))
+    return;
   const result = { id: rollout.id, paths: rollout.files.map(({ path }) => path), ...ending, time: context.now.wall };
   const text = describeRolloutEvent({ ...result, step: result.outcome });
   const draft = {
     author: "quorated",
     comment: traceCause(context, cause(result.outcome, [result.id], text)),
     configuration: revision.configuration,
-    layout: revision.layout,
+    membership: revision.membership,
     files: endRollout(files, result),
   };
   proposeRevision(context, draft, (written) => ({ kind: "final-written", revision: written, message: "" }));

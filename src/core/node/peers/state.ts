@@ -32,10 +32,14 @@ export interface PeersSlice {
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
-  const { self, incarnation, tokenMs, layout } = settings;
+  const { self, incarnation, tokenMs, membership } = settings;
   return {
-    membership: createMembership({ self, incarnation, tokenMs, nodeIds: nodeIdsByName(layout) }, disk.epoch, now.mono),
-    links: createLinks(self, layout, now.mono, now.wall),
+    membership: createMembership(
+      { self, incarnation, tokenMs, nodeIds: nodeIdsByName(membership) },
+      disk.epoch,
+      now.mono,
+    ),
+    links: createLinks(self, membership, now.mono, now.wall),
     linksWithoutCarrier: [],
     reservedEpoch: disk.epoch,
     reserveRetryAt: now.mono,

@@ -17,7 +17,7 @@ export function quorumClaimEnd({ state, self, now }: StepContext): number {
   const { heartbeatAcks, witness, membership } = state;
   const peers = Object.entries(heartbeatAcks.peers);
   const witnessSentAt = (isWitnessBeingReplaced(state) ? undefined : witness.claimSentAt) ?? Number.NEGATIVE_INFINITY;
-  const configs = { config: currentMembershipConfig(state), previousConfig: newestRevision(state).layoutBefore };
+  const configs = { config: currentMembershipConfig(state), previousConfig: newestRevision(state).previousMembership };
   const hasQuorum = (sentAt: number) => {
     const members: NodeName[] = [self, ...peers.flatMap(([node, peer]) => (peer.claimSentAt >= sentAt ? node : []))];
     const witnessVotes = witnessSentAt >= sentAt ? Number.POSITIVE_INFINITY : 0;

@@ -24,15 +24,18 @@ import { setQuorumDcState } from "./writer.js";
 /** Evaluates quorum from the DC's current state. */
 export function computeQuorumStatus(context: StepContext): QuorumStatus {
   const { view } = context.dc;
-  const { layoutBefore } = newestRevision(context.state);
-  const { codes, ...result } = evaluateViewQuorum(context, currentMembershipConfig(context.state), layoutBefore);
+  const { previousMembership } = newestRevision(context.state);
+  const { codes, ...result } = evaluateViewQuorum(context, currentMembershipConfig(context.state), previousMembership);
   traceCause(context, { code: codes.join(","), text: result.note });
   return { view: view.id, ...result };
 }
 
 export function hasQuorum(context: StepContext): boolean {
-  return evaluateViewQuorum(context, currentMembershipConfig(context.state), newestRevision(context.state).layoutBefore)
-    .quorate;
+  return evaluateViewQuorum(
+    context,
+    currentMembershipConfig(context.state),
+    newestRevision(context.state).previousMembership,
+  ).quorate;
 }
 
 /** Evaluates the current view under the given configuration, or under the joint configuration if two are given. */

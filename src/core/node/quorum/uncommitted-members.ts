@@ -40,7 +40,7 @@ export function recordUncommittedMembers(context: StepContext): void {
 export function findUncommittedMembers(context: StepContext): readonly NodeName[] {
   const { revision, view } = context.dc;
   const leaving = nodesToRemove(revision).map(([node]) => node);
-  const committedConfig = revision.layoutBefore ?? membershipConfigOf(context, revision);
+  const committedConfig = revision.previousMembership ?? membershipConfigOf(context, revision);
   return memberNames(view).filter((node) => {
     return leaving.includes(node) || (sumVotes([node], committedConfig) === 0 && !isOnEveryDisk(context, node));
   });
@@ -55,7 +55,7 @@ function isOnEveryDisk(context: StepContext, node: NodeName): boolean {
  */
 function membershipConfigOnDisk(context: StepContext, member: NodeName): MembershipConfig | undefined {
   const newest = [...storedVersionsOf(context, member)].sort(compareVersions).at(-1);
-  if (!newest) return context.state.settings.layout;
+  if (!newest) return context.state.settings.membership;
   const revision = findRevision(context.state.revisions, newest);
   return revision && membershipConfigOf(context, revision);
 }

@@ -103,11 +103,11 @@ export function awaitsWitness(context: StepContext): boolean {
 function dependsOnWitness(state: NodeState): boolean {
   const { dc, membership } = state;
   if (!dc) return false;
-  const { layoutBefore } = newestRevision(state);
+  const { previousMembership } = newestRevision(state);
   const inputs = {
     members: memberNames(dc.view),
     config: currentMembershipConfig(state),
-    previousConfig: layoutBefore,
+    previousConfig: previousMembership,
   };
   const quorateWith = (witnessVotes: number) => {
     return evaluateQuorum({ ...inputs, allSeen: membership.allSeen, witnessVotes }).quorate;
@@ -162,8 +162,8 @@ export function sameWitnessStatus(a: NodeState, b: NodeState): boolean {
 function buildEnvironment(state: NodeState): WitnessClientEnvironment {
   const { settings, nodeIds, dc } = state;
   const { incarnation, tokenMs } = settings;
-  const { version, layoutBefore } = newestRevision(state);
-  const strict = layoutBefore !== undefined;
+  const { version, previousMembership } = newestRevision(state);
+  const strict = previousMembership !== undefined;
   const witness = witnessToQuery(state);
   const mustStoreRevision = strict || (witness !== undefined && dependsOnWitness(state));
   const query = { revision: version, ...(mustStoreRevision ? { change: version } : {}), strict, view: dc?.view };
@@ -186,12 +186,12 @@ function witnessToQuery(state: NodeState): WitnessOptions | undefined {
 /** The previous configuration if the witness is being removed, because the joint one still needs its votes. */
 function witnessConfig(state: NodeState): MembershipConfig {
   const config = state.membershipConfig;
-  return config.quorum.witness ? config : (newestRevision(state).layoutBefore ?? config);
+  return config.quorum.witness ? config : (newestRevision(state).previousMembership ?? config);
 }
 
 export function isWitnessBeingReplaced(state: NodeState): boolean {
-  const { layoutBefore } = newestRevision(state);
-  return layoutBefore !== undefined && replacesWitness(layoutBefore, currentMembershipConfig(state));
+  const { previousMembership } = newestRevision(state);
+  return previousMembership !== undefined && replacesWitness(previousMembership, currentMembershipConfig(state));
 }
 
 /** Whether the change swaps one witness for another. Neither witness's votes count during such a change. */

@@ -82,7 +82,7 @@ function logRevision(context: StepContext, revision: Revision): void {
   const fields = {
     version: formatVersion(revision.version),
     author: revision.author,
-    joint: revision.layoutBefore && true,
+    joint: revision.previousMembership && true,
     comment: storedText(revision.comment),
   };
   if (revisions.at(-1) === revision) context.trace("info", "config.revision", fields, text);

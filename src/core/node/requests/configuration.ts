@@ -102,7 +102,7 @@ function writeConfiguration(
     newLeaseError(context, configuration);
   const error = fencingError ?? witnessTimingError(context.state, tokenMs);
   if (error) return { code: "invalid", message: error };
-  const { layout, layoutBefore } = context.dc.revision;
+  const { membership, previousMembership } = context.dc.revision;
   const client = requestClient(queued);
   const draft = {
     requestId: queued.request.attempt?.id,
@@ -111,8 +111,8 @@ function writeConfiguration(
     configuration,
     ...(secrets ? { secrets } : {}),
     ...(files && { files }),
-    layout,
-    layoutBefore,
+    membership,
+    previousMembership,
   };
   const featureObstacle = findFeatureObstacle(context, draft);
   if (featureObstacle) return { code: "invalid", message: featureObstacle };

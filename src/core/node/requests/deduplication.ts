@@ -41,10 +41,12 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
 function revisionOutcome(revision: Revision, later: readonly Revision[]): "applied" | Refusal {
   const reverted: Refusal = { code: "failed", message: `revision ${formatVersion(revision.version)} was reverted` };
   if (later.at(-1)?.revertsParent) return reverted;
-  if (!revision.layoutBefore) return "applied";
-  const completion = later.findLast(({ layoutBefore }, index) => !layoutBefore && !later[index - 1]?.revertsParent);
+  if (!revision.previousMembership) return "applied";
+  const completion = later.findLast(
+    ({ previousMembership }, index) => !previousMembership && !later[index - 1]?.revertsParent,
+  );
   if (!completion) return { code: "outcome-unknown", message: "the membership change is still in progress" };
-  return nodesToRemove(revision).some(([node]) => completion.layout?.nodes[node]) ? reverted : "applied";
+  return nodesToRemove(revision).some(([node]) => completion.membership?.nodes[node]) ? reverted : "applied";
 }
 
 /** Returns the status change that records the ID of a request of the class `status`. */

@@ -174,7 +174,7 @@ function activeInstances(scenario: AgentScenario, status: StatusModel): readonly
 }
 
 function expectedInstances({ clone }: AgentScenario, status: StatusModel): number {
-  const members = Object.keys(status.state.layout.nodes).filter((node) => isMember(status, node));
+  const members = Object.keys(status.state.membership.nodes).filter((node) => isMember(status, node));
   return clone ? members.length : 1;
 }
 

@@ -9,12 +9,12 @@ const [OLD, NEW] = ["198.18.0.1", "198.18.9.1"];
 const REPAIR = { since: { epoch: 1, number: 1 }, nodes: [{ node: "lb1", stored: [OLD], addresses: [NEW] }] };
 
 function revision(number: number, address: string, revertsParent = false): Revision {
-  const layout = { nodes: { lb1: { id: 1, addresses: [address], votes: 1 } }, quorum: DEFAULT_QUORUM };
+  const membership = { nodes: { lb1: { id: 1, addresses: [address], votes: 1 } }, quorum: DEFAULT_QUORUM };
   const [version, parent] = [
     { epoch: 1, number },
     { epoch: 1, number: number - 1 },
   ];
-  return { ...NO_REVISION, version, parent, layout, revertsParent };
+  return { ...NO_REVISION, version, parent, membership, revertsParent };
 }
 
 function isPending(...history: Revision[]): boolean {

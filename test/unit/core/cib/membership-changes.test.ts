@@ -25,5 +25,5 @@ test("changes to nodes, votes, addresses and options are listed", () => {
 
 test("the DC's automatic adjustments are not listed", () => {
   const membership = membershipConfig("a b c", { lastManStanding: true });
-  assert.deepEqual(describeMembershipChanges(membership, { ...membership, standing: { voters: ["a"] } }), []);
+  assert.deepEqual(describeMembershipChanges(membership, { ...membership, adjustments: { voters: ["a"] } }), []);
 });

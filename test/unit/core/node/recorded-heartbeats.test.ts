@@ -22,7 +22,7 @@ const MEMBERSHIP_CONFIG: MembershipConfig = {
 };
 
 function settings(incarnation: number): NodeSettings {
-  return { cluster: "web", self: "lb2", version: "1", layout: MEMBERSHIP_CONFIG, incarnation, tokenMs: TOKEN_MS };
+  return { cluster: "web", self: "lb2", version: "1", membership: MEMBERSHIP_CONFIG, incarnation, tokenMs: TOKEN_MS };
 }
 
 /** A heartbeat from view 7, which had all three nodes, including the previous incarnation of lb2. */

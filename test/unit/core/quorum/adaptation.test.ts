@@ -1,7 +1,7 @@
 /** Automatic changes of the voters and the tie-breaker as nodes join and leave. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { MembershipConfig, QuorumStanding } from "../../../../src/core/cib/membership-config.js";
+import type { MembershipConfig, QuorumAdjustments } from "../../../../src/core/cib/membership-config.js";
 import { adaptMembership } from "../../../../src/core/quorum/adaptation.js";
 import { membershipConfig } from "./membership-configs.js";
 
@@ -19,7 +19,7 @@ const tieBreakerList = (tieBreaker?: string) =>
   );
 const withNewNode = membershipConfig("a b c", {}, { voters: ["a", "b"] });
 
-for (const [title, config, members, windowElapsed, standing, reason] of [
+for (const [title, config, members, windowElapsed, adjustments, reason] of [
   ["all nodes are present", lastManStanding(), "a b c d e", true, "same", ""],
   ["two nodes are absent for less than the window", lastManStanding(), "a b c", false, "same", ""],
   [
@@ -83,10 +83,17 @@ for (const [title, config, members, windowElapsed, standing, reason] of [
     "same",
     "",
   ],
-] as readonly (readonly [string, MembershipConfig, string, boolean, QuorumStanding | undefined | "same", string])[]) {
+] as readonly (readonly [
+  string,
+  MembershipConfig,
+  string,
+  boolean,
+  QuorumAdjustments | undefined | "same",
+  string,
+])[]) {
   test(`adaptation: ${title}`, () => {
     const adapted = adaptMembership(config, members.split(" "), windowElapsed);
-    if (standing === "same") assert.equal(adapted, undefined);
-    else assert.deepEqual([adapted?.config.standing, adapted?.cause.text], [standing, reason]);
+    if (adjustments === "same") assert.equal(adapted, undefined);
+    else assert.deepEqual([adapted?.config.adjustments, adapted?.cause.text], [adjustments, reason]);
   });
 }

@@ -50,7 +50,7 @@ const anyMembership: fc.Arbitrary<MembershipConfig> = fc
       ]),
     );
     const sum = generated.votes.reduce((total, votes) => total + votes, 0);
-    const standing = {
+    const adjustments = {
       ...(generated.voters && generated.lastManStanding ? { voters: generated.voters } : {}),
       ...(generated.decider === undefined ? {} : { tieBreaker: generated.decider }),
     };
@@ -64,7 +64,7 @@ const anyMembership: fc.Arbitrary<MembershipConfig> = fc
         lastManStanding: generated.lastManStanding,
         ...(generated.witness ? { witness: { address: "198.18.0.99", port: 5403, ...generated.witness } } : {}),
       },
-      standing,
+      adjustments,
     };
   })
   .filter((config) => validateMembership(config).length === 0);
@@ -280,7 +280,7 @@ test("two partitions are never quorate at once through splits, merges and interr
     fc.property(
       anyMembership.filter((config) => Object.keys(config.nodes).length >= 3 && !config.quorum.witness),
       fc.array(anyStep, { minLength: 5, maxLength: 40 }),
-      ({ standing: _standing, ...config }, steps) => {
+      ({ adjustments: _standing, ...config }, steps) => {
         const cluster = new ClusterModel(Object.keys(config.nodes), config);
         for (const testStep of steps) {
           if (testStep.kind === "split") cluster.split(testStep.sides);

@@ -2,15 +2,15 @@
 import {
   DEFAULT_QUORUM,
   type MembershipConfig,
+  type QuorumAdjustments,
   type QuorumOptions,
-  type QuorumStanding,
 } from "../../../../src/core/cib/membership-config.js";
 
 /** `a:3 b c:0`: three nodes with 3, 1 and no votes; ids count from 1. */
 export function membershipConfig(
   nodes: string,
   options: Partial<QuorumOptions> = {},
-  standing?: QuorumStanding,
+  adjustments?: QuorumAdjustments,
 ): MembershipConfig {
   const entries = nodes.split(" ").map((word, index) => {
     const [name = "", votes = "1"] = word.split(":");
@@ -19,6 +19,6 @@ export function membershipConfig(
   return {
     nodes: Object.fromEntries(entries),
     quorum: { ...DEFAULT_QUORUM, ...options },
-    ...(standing ? { standing } : {}),
+    ...(adjustments ? { adjustments } : {}),
   };
 }

@@ -33,7 +33,7 @@ describe("adding a node", () => {
   it("assigns the next id and one vote, which counts once the node joins", () => {
     const { config } = applyEdits(membershipConfig("a b"), addNode("z"));
     assert.deepEqual(config.nodes.z, { id: 3, addresses: ["198.18.0.99"], votes: 1 });
-    assert.deepEqual(config.standing, { voters: ["a", "b"] });
+    assert.deepEqual(config.adjustments, { voters: ["a", "b"] });
   });
 
   it("works while other new nodes have not joined yet", () => {
@@ -42,7 +42,7 @@ describe("adding a node", () => {
       addNode("y"),
       addNode("z", { addresses: ["198.18.0.98"], votes: 2 }),
     );
-    assert.deepEqual(config.standing, { voters: ["a", "b"] });
+    assert.deepEqual(config.adjustments, { voters: ["a", "b"] });
   });
 
   it("turns two_node off and reports that wait_for_all stays on", () => {
@@ -77,7 +77,7 @@ describe("removing a node", () => {
       removeNode("c"),
     );
     assert.deepEqual(config.quorum.autoTieBreaker, { kind: "nodes", nodes: ["a"] });
-    assert.equal(config.standing, undefined);
+    assert.equal(config.adjustments, undefined);
     assert.equal(notes, "c is no longer a tie-breaker");
     const singleTieBreaker = { autoTieBreaker: { kind: "nodes", nodes: ["c"] } } as const;
     assert.deepEqual(
@@ -90,8 +90,8 @@ describe("removing a node", () => {
 
   it("removes it from the voters", () => {
     const withReducedVoters = membershipConfig("a b c d", { lastManStanding: true }, { voters: ["a", "b"] });
-    assert.deepEqual(applyEdits(withReducedVoters, removeNode("b")).config.standing, { voters: ["a"] });
-    assert.equal(applyEdits(withReducedVoters, removeNode("c"), removeNode("d")).config.standing, undefined);
+    assert.deepEqual(applyEdits(withReducedVoters, removeNode("b")).config.adjustments, { voters: ["a"] });
+    assert.equal(applyEdits(withReducedVoters, removeNode("c"), removeNode("d")).config.adjustments, undefined);
   });
 
   it("turns two_node off", () => {
@@ -102,7 +102,7 @@ describe("removing a node", () => {
 describe("changing options", () => {
   it("restores all voters when last_man_standing is turned off", () => {
     const withReducedVoters = membershipConfig("a b c", { lastManStanding: true }, { voters: ["a", "b"] });
-    assert.equal(applyEdits(withReducedVoters, setOptions({ last_man_standing: "0" })).config.standing, undefined);
+    assert.equal(applyEdits(withReducedVoters, setOptions({ last_man_standing: "0" })).config.adjustments, undefined);
   });
 
   it("reports that wait_for_all stays on when two_node is turned off", () => {

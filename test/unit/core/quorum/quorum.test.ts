@@ -3,8 +3,8 @@ import { test } from "node:test";
 import {
   DEFAULT_QUORUM,
   type MembershipConfig,
+  type QuorumAdjustments,
   type QuorumOptions,
-  type QuorumStanding,
 } from "../../../../src/core/cib/membership-config.js";
 import { evaluateQuorum, type QuorumInput } from "../../../../src/core/quorum/quorum.js";
 import { membershipConfig } from "./membership-configs.js";
@@ -34,8 +34,8 @@ function testQuorumRule(
   }
 }
 
-const configWith = (names: string, quorum: Partial<QuorumOptions>, standing?: QuorumStanding) =>
-  membershipConfig(names, quorum, standing);
+const configWith = (names: string, quorum: Partial<QuorumOptions>, adjustments?: QuorumAdjustments) =>
+  membershipConfig(names, quorum, adjustments);
 
 testQuorumRule("majority", [
   [{ members: "a", of: membershipConfig("a") }, true, "1 of 1 votes"],

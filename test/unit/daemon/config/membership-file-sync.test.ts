@@ -29,17 +29,17 @@ async function syncFile(
   const parsed = parseQuorateYaml(readFileSync(join(directory, "real.yaml"), "utf8"), path);
   assert.ok(parsed.kind === "ok");
   assert.equal(statSync(path).mode & 0o777, 0o640);
-  return { layout: parsed.config.membership, lines };
+  return { membership: parsed.config.membership, lines };
 }
 
 test("a file that matched the cluster is kept up to date", async (context) => {
   const grown = [membershipConfig("lb1 lb2", { twoNode: true, waitForAll: true }), membershipConfig("lb1 lb2 lb3")];
-  const { layout: membership } = await syncFile(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
+  const { membership } = await syncFile(context, membershipConfig("lb1"), membershipConfig("lb1"), ...grown);
   assert.deepEqual(membership, membershipConfig("lb1 lb2 lb3"));
 });
 
 test("a file that differed from the cluster is left unchanged, with a warning", async (context) => {
-  const { layout: membership, lines } = await syncFile(
+  const { membership, lines } = await syncFile(
     context,
     membershipConfig("lb1 lb9"),
     membershipConfig("lb1"),

@@ -15,10 +15,10 @@ class World {
   readonly disks = new Map<string, Revision[]>();
   readonly invariants: Invariants;
 
-  readonly layout: MembershipConfig;
+  readonly membership: MembershipConfig;
 
   constructor(twoNode = false, configuration: Configuration = { ...EMPTY_CONFIGURATION, resources: [DB] }) {
-    this.layout = { nodes: {}, quorum: { ...DEFAULT_QUORUM, twoNode } };
+    this.membership = { nodes: {}, quorum: { ...DEFAULT_QUORUM, twoNode } };
     this.invariants = new Invariants({
       migrationTarget: () => undefined,
       nodes: ["a", "b", "c"],
@@ -52,7 +52,7 @@ class World {
       id: { epoch, node: coordinator, incarnation: 1 },
       members: [...members].map((member) => ({ node: member, incarnation: 1 })),
     };
-    this.invariants.stateChanged(node, { view, quorate, layout: this.layout });
+    this.invariants.stateChanged(node, { view, quorate, membership: this.membership });
   }
 
   write(node: string, epoch: number, number: number, ...marks: readonly string[]): Revision {

@@ -10,7 +10,7 @@ import { membershipConfig } from "../../core/quorum/membership-configs.js";
 import { clusterState, NOW } from "../cluster-states.js";
 
 function quorumState(
-  layout: MembershipConfig,
+  membership: MembershipConfig,
   members: readonly string[],
   counts: readonly [number, number, number],
   quorate: boolean,
@@ -20,7 +20,7 @@ function quorumState(
   const state = clusterState();
   return {
     ...state,
-    layout,
+    membership,
     quorate,
     quorumNote: `${votes} of ${expected} votes`,
     view: { id, members: members.map((node) => ({ node, incarnation: 1 })) },
@@ -29,8 +29,8 @@ function quorumState(
 }
 
 test("the quorum status has the format of corosync-quorumtool", () => {
-  const layout = membershipConfig("lb1 lb2:2 lb3", { waitForAll: true, autoTieBreaker: { kind: "lowest" } });
-  assert.deepEqual(quorumToolLines(quorumState(layout, ["lb1", "lb2"], [3, 4, 3], true), NOW), [
+  const membership = membershipConfig("lb1 lb2:2 lb3", { waitForAll: true, autoTieBreaker: { kind: "lowest" } });
+  assert.deepEqual(quorumToolLines(quorumState(membership, ["lb1", "lb2"], [3, 4, 3], true), NOW), [
     "Quorum information",
     "------------------",
     "Date:             Sat Nov 21 09:28:33 2026",
@@ -63,14 +63,14 @@ test("a partition without quorum shows 'Activity blocked', and the witness is li
   assert.ok(lines.includes("Quorum:           3 Activity blocked"));
   assert.equal(lines.at(-1), "         0          0 Qdevice");
   assert.equal(
-    quorumToolLines(quorumState(state.layout, ["lb1", "lb2"], [3, 5, 3], true), NOW).at(-1),
+    quorumToolLines(quorumState(state.membership, ["lb1", "lb2"], [3, 5, 3], true), NOW).at(-1),
     "         0          1 Qdevice",
   );
 });
 
 test("quorum show lists the options and each node's votes", () => {
-  const layout = membershipConfig("lb1 lb2 lb3", {}, { voters: ["lb1", "lb2"] });
-  assert.deepEqual(quorumLines(quorumState(layout, ["lb1", "lb2"], [2, 2, 2], true)), [
+  const membership = membershipConfig("lb1 lb2 lb3", {}, { voters: ["lb1", "lb2"] });
+  assert.deepEqual(quorumLines(quorumState(membership, ["lb1", "lb2"], [2, 2, 2], true)), [
     "quorum: yes, 2 of 2 votes, 2 needed",
     "options:",
     "  expected_votes            (sum of node votes)",

@@ -638,8 +638,8 @@ test("a failed link is listed only if its peer is reachable on another link", ()
 test("the link status has the format of corosync-cfgtool -s", () => {
   const two = (host: number) => ({ id: host, addresses: [`198.18.0.${host}`, `198.18.1.${host}`], votes: 1 });
   const nodes = { lb1: two(1), lb2: two(2), lb3: two(3) };
-  const { layout } = clusterState();
-  assert.deepEqual(ringStatusLines(clusterState({ state: { links: LINKS, layout: { ...layout, nodes } } })), [
+  const { membership } = clusterState();
+  assert.deepEqual(ringStatusLines(clusterState({ state: { links: LINKS, membership: { ...membership, nodes } } })), [
     "Local node ID 1, transport quorate",
     "LINK ID 0 udp",
     "\taddr\t= 198.18.0.1",

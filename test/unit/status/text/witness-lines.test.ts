@@ -38,7 +38,7 @@ const REFUSED: WitnessStatus = {
 };
 
 function stateWith(witness: WitnessStatus): ClusterState {
-  return clusterState({ state: { layout: membershipConfig("lb1 lb2", { witness: OPTIONS }), witness } });
+  return clusterState({ state: { membership: membershipConfig("lb1 lb2", { witness: OPTIONS }), witness } });
 }
 
 function renderSummary(witness: WitnessStatus, detail: boolean): string[] {

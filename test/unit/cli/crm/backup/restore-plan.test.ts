@@ -35,7 +35,7 @@ function plan(
 ) {
   const parsed = parseCrmText(text, "test", { nodeIds: nodeIdsByName(saved) });
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
-  const revision = { ...NO_REVISION, configuration: parsed.configuration, layout: saved };
+  const revision = { ...NO_REVISION, configuration: parsed.configuration, membership: saved };
   const backup = { created: 0, version: "", node: "", cluster: "web", keyId: "", nodeConfig: "", revision };
   const result = planRestore(backup, target, { nodes: parseNodeMap(nodes, saved), keepFencing, stopped: false });
   return {

@@ -23,7 +23,7 @@ test("a large transition is dispatched over several steps, without waiting for r
     cluster: "web",
     self: "lb1",
     version: "1",
-    layout: membershipConfig,
+    membership: membershipConfig,
     incarnation: 1,
     tokenMs: 1000,
   };

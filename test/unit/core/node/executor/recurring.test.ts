@@ -17,7 +17,7 @@ const SETTINGS = {
   cluster: "web",
   self: "lb1",
   version: "1",
-  layout: { nodes: { lb1: { id: 1, addresses: ["198.18.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM },
+  membership: { nodes: { lb1: { id: 1, addresses: ["198.18.0.1"], votes: 1 } }, quorum: DEFAULT_QUORUM },
   incarnation: 1,
   tokenMs: 1000,
 };

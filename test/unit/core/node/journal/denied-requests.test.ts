@@ -9,7 +9,7 @@ test("a denied request is recorded without its values, even when there is no DC"
     cluster: "web",
     self: "lb1",
     version: "1",
-    layout: membershipConfig,
+    membership: membershipConfig,
     incarnation: 1,
     tokenMs: 1000,
   };

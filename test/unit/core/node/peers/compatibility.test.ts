@@ -137,7 +137,7 @@ it("a configuration is not forwarded to a DC that would not recognize its new fe
 for (const force of [false, true]) {
   it(`a ${force ? "forced" : "tested"} membership change is refused if a member cannot store it`, () => {
     const { world, run } = startCluster(
-      withLowerFeatureLevel("c", { level: 2, name: "etcd", path: ["layout", "etcd"] }),
+      withLowerFeatureLevel("c", { level: 2, name: "etcd", path: ["membership", "etcd"] }),
     );
     const before = world.stateOf("b")?.revision.version;
     const options = { endpoints: ["http://etcd:2379"], prefix: "/quorate/", clusterId: "id" };

@@ -8,8 +8,8 @@ const WRONG_KEY: NodeInput = { kind: "heartbeat-hint", from: "lb2", hint: { sett
 
 function newNode(): NodeState {
   const entry = (id: number) => ({ id, addresses: [`198.18.0.${id}`], votes: 1 });
-  const layout = { nodes: { lb1: entry(1), lb2: entry(2) }, quorum: DEFAULT_QUORUM };
-  const settings = { cluster: "web", self: "lb1", version: "1", layout, incarnation: 1, tokenMs: 1000 };
+  const membership = { nodes: { lb1: entry(1), lb2: entry(2) }, quorum: DEFAULT_QUORUM };
+  const settings = { cluster: "web", self: "lb1", version: "1", membership, incarnation: 1, tokenMs: 1000 };
   return createNode(settings, { epoch: 0, revisions: [] }, { mono: 0, wall: 0 }).state;
 }
 

@@ -164,7 +164,7 @@ test("an exception while a request is handled undoes its changes and effects", (
     cluster: "c",
     self: "a",
     version: "",
-    layout: startCluster().state().layout,
+    membership: startCluster().state().membership,
     incarnation: 1,
     tokenMs: 1000,
   };
