@@ -6,10 +6,6 @@ if [ "${1:-}" = scheduler ]; then
   shift
   scripts/setup.sh --peer
   bench=scheduler/main.js
-elif [ "${1:-}" = tools ]; then
-  scripts/setup.sh
-  scripts/setup.sh --peer
-  bench=main.js
 elif [[ ${1:-} =~ ^(etcd|routed|sites)$ ]]; then
   scripts/setup.sh --test
   bench=main.js

@@ -18,34 +18,24 @@ import { detection } from "./detection.js";
 import { etcd } from "./etcd.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
-import { lease } from "./lease.js";
 import { type BenchOptions, parseOptions } from "./options.js";
-import { proxy } from "./proxy.js";
-import { race } from "./race.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
 import { routed } from "./routed.js";
-import { secondOutage } from "./second-outage.js";
 import { formatTable, summarize } from "./series.js";
 import { sites } from "./sites.js";
 import { soak } from "./soak.js";
-import { tools } from "./tools.js";
 
 const BENCHES: Readonly<Record<string, Bench>> = {
   detection,
-  proxy,
   handover,
   soak,
   sites,
   restart,
   resources,
-  race,
-  lease,
   routed,
-  tools,
   heartbeat,
   etcd,
-  "second-outage": secondOutage,
 };
 const DIRECTORY_VARIABLE = "QUORATE_BENCH_DIRECTORY";
 const GRACE_MS = 5000;

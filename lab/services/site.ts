@@ -9,30 +9,21 @@ export const SITE_PORT = 8000;
 export const SITE_ADDRESS = "198.18.0.100";
 
 export function siteConfiguration(lab: Lab, names: readonly string[]): string {
-  return configurationWith({ power: lab.fenceDevice(names), site: siteGroup({}, {}) }, true);
-}
-
-/** The same service without a fence device: the address is leased, and the web server requires only quorum. */
-export function leasedSite(): string {
-  return configurationWith({ site: siteGroup({ requires: "lease" }, { requires: "quorum" }) }, false);
-}
-
-function configurationWith(resources: object, fencing: boolean): string {
   return stringify({
-    properties: { "stonith-enabled": fencing },
+    properties: { "stonith-enabled": true },
     rsc_defaults: { "resource-stickiness": 100 },
-    resources,
+    resources: { power: lab.fenceDevice(names), site: siteGroup() },
   });
 }
 
-function siteGroup(addressMeta: object, serverMeta: object): object {
+function siteGroup(): object {
   const op = { monitor: { interval: "1s", timeout: "10s" } };
   const params = { ip: SITE_ADDRESS, cidr_netmask: 24, nic: "eth0" };
   const command = `${process.execPath} ${WEB_SERVER} site ${SITE_PORT}`;
   return {
     group: {
-      vip: { agent: "ocf:quorate:vip", params, meta: addressMeta, op },
-      web: { agent: "ocf:quorate:process", params: { command }, meta: serverMeta, op },
+      vip: { agent: "ocf:quorate:vip", params, op },
+      web: { agent: "ocf:quorate:process", params: { command }, op },
     },
   };
 }

@@ -22,7 +22,7 @@ export interface Contender extends Profile {
 
 const FENCED: Profile = { topology: "three", fenceDevice: "instant", isLeased: false, timing: "default" };
 export const UNFENCED: Profile = { ...FENCED, fenceDevice: "none" };
-export const LEASED: Profile = { ...UNFENCED, isLeased: true };
+const LEASED: Profile = { ...UNFENCED, isLeased: true };
 
 /** In the order of the reports. */
 export const CONTENDERS: readonly Contender[] = [
