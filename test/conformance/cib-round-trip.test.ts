@@ -1,6 +1,6 @@
 /** Converts every CIB of the scheduler corpus to each format and back. */
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { test } from "node:test";
 import fc from "fast-check";
@@ -12,20 +12,20 @@ import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { printClusterYaml, readClusterYaml } from "../../src/formats/cluster-yaml/parser.js";
 import { printCrmText, readCrmText } from "../../src/formats/crm/parser.js";
 import { configurationShape, readValidCib } from "../unit/formats/cib-xml/cib-comparison.js";
+import { SUITE, skipWithoutSuite as skip } from "./suite.js";
 
-const SUITE = path.join(process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite"), "xml");
-const skip = existsSync(SUITE) ? false : "no ../shared/scheduler-suite";
+const CIBS = path.join(SUITE, "xml");
 
 /** The readers refuse bundles. */
 function readableFiles(): string[] {
-  return readdirSync(SUITE).filter((file) => !readFileSync(path.join(SUITE, file), "utf8").includes("<bundle "));
+  return readdirSync(CIBS).filter((file) => !readFileSync(path.join(CIBS, file), "utf8").includes("<bundle "));
 }
 
 test("every CIB of the corpus survives a round trip through XML", { skip }, () => {
   const files = readableFiles();
   assert.ok(files.length > 500);
   for (const file of files) {
-    const text = readFileSync(path.join(SUITE, file), "utf8");
+    const text = readFileSync(path.join(CIBS, file), "utf8");
     const printed = printCib(readValidCib(text, file));
     assert.deepEqual(configurationShape(printed), configurationShape(text), file);
     assert.deepEqual(readValidCib(printed), readValidCib(text, file), file);
@@ -49,7 +49,7 @@ function sortObjects({ xmlNotes: _, ...configured }: Configuration): Configurati
 
 test("every configuration of the corpus survives a round trip through YAML and crm syntax", { skip }, () => {
   for (const file of readableFiles()) {
-    const { xmlNotes: _, ...configured } = readValidCib(readFileSync(path.join(SUITE, file), "utf8"), file);
+    const { xmlNotes: _, ...configured } = readValidCib(readFileSync(path.join(CIBS, file), "utf8"), file);
     const yaml = readClusterYaml(printClusterYaml(configured), file);
     assert.deepEqual([yaml.problems, yaml.configuration], [[], configured], file);
     const crm = readCrmText(printCrmText(configured, {}, { secrets: true }), file);
@@ -62,9 +62,9 @@ test("every configuration of the corpus survives a round trip through YAML and c
 });
 
 test("a damaged CIB is read or refused, and never throws", { skip }, () => {
-  const texts = readdirSync(SUITE)
+  const texts = readdirSync(CIBS)
     .filter((_, index) => index % 40 === 0)
-    .map((file) => readFileSync(path.join(SUITE, file), "utf8"));
+    .map((file) => readFileSync(path.join(CIBS, file), "utf8"));
   const damage = fc.record({
     text: fc.constantFrom(...texts),
     cuts: fc.array(

@@ -6,10 +6,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { compareCase } from "./scheduler/compare.js";
 import { OUTCOME_DIFFERENCES } from "./scheduler/differences.js";
-import { isSupported, SUITE, suiteCases } from "./suite.js";
+import { isSupported, SUITE, skipWithoutSuite, suiteCases } from "./suite.js";
 
 const cases = suiteCases();
-if (!cases) test("scheduler suite", { skip: `not found in ${SUITE}` }, () => {});
+if (!cases) test("scheduler suite", { skip: skipWithoutSuite }, () => assert.fail(`no cases.json in ${SUITE}`));
 
 for (const one of cases?.filter(isSupported) ?? []) {
   test(one.name, () => {

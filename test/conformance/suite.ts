@@ -7,6 +7,9 @@ import path from "node:path";
 
 export const SUITE = process.env.SCHEDULER_SUITE ?? path.resolve("..", "shared", "scheduler-suite");
 
+/** The reason to skip a test that needs the corpus, or false. */
+export const skipWithoutSuite = !existsSync(SUITE) && `optional: no scheduler corpus in ${SUITE}`;
+
 export interface SuiteCase {
   readonly name: string;
   /** Extra arguments of `crm_simulate`. */

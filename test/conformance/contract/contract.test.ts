@@ -20,7 +20,7 @@ for (const scenario of SCENARIOS) {
 const contract = readContract();
 
 test("the scenarios cover every command and option of the contract", {
-  skip: contract ? false : "the contract file is not available",
+  skip: contract ? false : "optional: no contract file (QUORATE_CONTRACT)",
 }, () => {
   const missing = computeCoverage(contract ?? [], results).filter(({ verdict }) => verdict === "missing");
   assert.deepEqual(missing, []);

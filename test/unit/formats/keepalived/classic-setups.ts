@@ -11,7 +11,7 @@ import type { NodeFile } from "../../../../src/formats/keepalived/translation.js
 
 const ARTICLES = process.env.CLASSIC_SETUPS ?? path.resolve("..", "shared", "classic-setups");
 
-export const skipWithoutArticles = existsSync(ARTICLES) ? false : `${ARTICLES} is not there`;
+export const skipWithoutArticles = existsSync(ARTICLES) ? false : `optional: no articles in ${ARTICLES}`;
 
 export interface ClassicSetup {
   readonly files: readonly NodeFile[];
