@@ -34,6 +34,8 @@ interface Client {
 }
 
 export class SimulatedCluster {
+  /** The requests that have reached the core, oldest first. */
+  readonly requests: Request[] = [];
   private readonly clients = new Map<Request, Client>();
   private readonly schedulerInputs: SchedulerInputArchive;
   private readonly scenario: Scenario<NodeState>;
@@ -117,6 +119,7 @@ export class SimulatedCluster {
   }
 
   private submit(request: Request, client: Client): void {
+    this.requests.push(request);
     // A forced start would violate the simulator's invariants, so report success without running it.
     if (request.kind === "force-operation" && request.operation !== "monitor") {
       client.reply({ kind: "operation", timedOut: false, rc: 0, reason: "" });

@@ -50,7 +50,7 @@ test("a missing or non-executable agent is reported as not run", async () => {
 
 test("a hanging agent times out and is killed with its children", async (context) => {
   const expire = holdTimeout(context, 300);
-  for (const name of ["never-ends", "ignores-term"]) {
+  for (const name of ["never-ends", "ignores-term", "child-ignores-term"]) {
     const pidFile = join(temporaryDirectory(context), "pid");
     const result = run(name, { args: [pidFile], timeoutMs: 300 });
     await lineWritten(pidFile);
