@@ -137,7 +137,7 @@ export class Loop {
   }
 
   keyring(): Keyring {
-    return this.node.keys.ring;
+    return this.node.config.keys.ring;
   }
 
   credentials(): Credentials {

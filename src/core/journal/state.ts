@@ -47,13 +47,13 @@ export interface JournalWriter {
   /** Monotonic time of the last send, in milliseconds. */
   readonly sentAt: number;
   /** The `decided` entry of the running transition. */
-  readonly transition?: EntryId;
+  readonly transition: EntryId | undefined;
   /** The number of that transition's probes and monitors with the expected result. */
   readonly uneventfulMonitors: number;
   /** The entry that triggered the next scheduler run. */
-  readonly trigger?: EntryId;
+  readonly trigger: EntryId | undefined;
   /** The command whose revision is being written. */
-  readonly command?: EntryId;
+  readonly command: EntryId | undefined;
 }
 
 export const INITIAL_SYNC: JournalSync = { offers: {}, done: false, sentNotes: 0 };
@@ -62,7 +62,10 @@ export const INITIAL_WRITER: JournalWriter = {
   nextNumber: 1,
   unsent: [],
   sentAt: Number.NEGATIVE_INFINITY,
+  transition: undefined,
   uneventfulMonitors: 0,
+  trigger: undefined,
+  command: undefined,
 };
 
 export function newJournal(entries: readonly JournalEntry[], notes: readonly JournalNote[]): JournalState {

@@ -17,7 +17,7 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
   if (to.length === 0) return;
   const { state } = context;
   const { number, downLinks } = advanceHeartbeat(context);
-  const faults = state.progress.faults[context.self];
+  const faults = state.peers.progress.faults[context.self];
   const heartbeat = buildHeartbeat(state.membership, {
     number,
     downLinks,

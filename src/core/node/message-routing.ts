@@ -317,7 +317,7 @@ function onAllAcknowledged(context: StepContext, continuation: Continuation, err
       if (context.dc.phase !== "ready") return;
       driveFencer(context, { kind: "changed" });
       handleEarlyResults(context);
-      for (const node of context.dc.earlyShutdownRequests) prepareShutdown(context, node);
+      for (const node of context.dc.shutdown.earlyShutdownRequests) prepareShutdown(context, node);
       handleQueuedRequests(context);
       fetchJournal(context);
       return;

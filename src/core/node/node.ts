@@ -59,13 +59,13 @@ export function beginStep(state: NodeState, now: Now): StepContext {
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
   const context = beginStep(initialNodeState(settings, disk, now), now);
   logStorageDamage(context);
-  extendReservation(context, context.state.reservedEpoch);
+  extendReservation(context, context.state.peers.reservedEpoch);
   const first = stepNode(context.state, { kind: "time" }, now);
   return { state: first.state, effects: [...context.effects, ...first.effects] };
 }
 
 function logStorageDamage(context: StepContext): void {
-  for (const text of context.state.storageDamage)
+  for (const text of context.state.replication.storageDamage)
     context.trace("error", "node.storage-damaged", { damage: text }, text);
 }
 
@@ -73,7 +73,7 @@ function logStorageDamage(context: StepContext): void {
 export function stepNode(before: NodeState, input: NodeInput, now: Now): Step<NodeState, NodeEffect> {
   const context = beginStep(before, now);
   detectStall(context);
-  if (context.state.witness.lease) expireWitnessVotes(context);
+  if (context.state.quorum.witness.lease) expireWitnessVotes(context);
   handleInput(context, input);
   if (!canSkipReconcile(context, before)) finishStep(context, before);
   trackAgentRuns(context, input);
@@ -136,7 +136,7 @@ function computeDeadline(state: NodeState, steppedAt: number): number {
     etcdDeadline(state),
     ticketsDeadline(state),
     witnessDeadline(state, steppedAt),
-    executionDeadline(state.execution),
+    executionDeadline(state.executor.execution),
     leaseDeadline(state, steppedAt),
     readinessDeadline(state),
     state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY,
@@ -145,11 +145,11 @@ function computeDeadline(state: NodeState, steppedAt: number): number {
 
 function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
   return Math.min(
-    replicationDeadline(dc.pendingBroadcasts),
+    replicationDeadline(dc.replication.pendingBroadcasts),
     historySyncDeadline(dc, steppedAt),
     graceDeadline(dc),
     leaseExpiryDeadline(state, dc),
-    controllerDeadline(dc, state.fencer, steppedAt),
+    controllerDeadline(dc, state.fencer.coordinator, steppedAt),
     dampeningDeadline(dc),
     reconfigurationDeadline(dc, state.membershipConfig, steppedAt),
     timingDeadline(dc, steppedAt),

@@ -46,12 +46,13 @@ const OWN_EXTENSION_TOKENS = 5;
 // --- On the restarting node ---
 
 export function beginRestart(context: StepContext): void {
-  if (!context.state.restart) setShutdownState(context, { restart: {} });
+  if (!context.state.shutdown.restart) setShutdownState(context, { restart: {} });
 }
 
 /** Announces a requested restart in each new view, and exits when that is allowed. Called after every step. */
 export function advanceRestart(context: StepContext): void {
-  const { restart, stopping, fenced, membership } = context.state;
+  const { restart } = context.state.shutdown;
+  const { stopping, fenced, membership } = context.state;
   const view = actingView(membership);
   if (!restart || !view || stopping || fenced) return;
   if (!sameViewId(restart.view, view.id)) announceRestart(context, view);
@@ -59,7 +60,8 @@ export function advanceRestart(context: StepContext): void {
 }
 
 export function handleRestartGranted(context: StepContext): void {
-  const { restart, status } = context.state;
+  const { restart } = context.state.shutdown;
+  const { status } = context.state;
   if (!restart) return;
   if (status.nodes[context.self]?.restartTimeoutMs === 0) beginShutdown(context);
   else setShutdownState(context, { restart: { ...restart, grantedAt: context.now.mono } });
@@ -81,7 +83,8 @@ function announceRestart(context: StepContext, view: View): void {
 function findObstacle(context: StepContext): Cause | undefined {
   if (restartTimeoutMs(context) === 0) return cause("disabled", [], "daemon-restart-timeout is 0");
   // An armed watchdog would reset a slow node. Without it, the peers could not recover from a failed restart.
-  const { watchdog, settings } = context.state;
+  const { watchdog } = context.state.fencer;
+  const { settings } = context.state;
   const usesWatchdog = watchdog.device === "armed" || (settings.watchdog !== undefined && watchdog.timeoutMs > 0);
   return usesWatchdog ? cause("watchdog", [], "this node relies on watchdog fencing") : undefined;
 }
@@ -91,7 +94,7 @@ function restartTimeoutMs(context: StepContext): Millis {
   const { state, self } = context;
   const { configuration } = newestRevision(state);
   const timeoutMs = clusterProperty(configuration, "daemon-restart-timeout");
-  const holdsLease = Object.keys(state.leases.held).length > 0;
+  const holdsLease = Object.keys(state.executor.leases.held).length > 0;
   return holdsLease && !isInMaintenance(context, self) ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
 }
 
@@ -103,7 +106,9 @@ function isInMaintenance({ state }: StepContext, node: NodeName): boolean {
 
 /** Agents are killed when the daemon exits. That is harmless only for recurring monitors. */
 function mayExit(context: StepContext, grantedAt: number): boolean {
-  const { execution, fenceRuns, forcedOperations, settings } = context.state;
+  const { execution, forcedOperations } = context.state.executor;
+  const { fenceRuns } = context.state.fencer;
+  const { settings } = context.state;
   const isBusy =
     Object.values(execution.calls).some(({ spec }) => spec.interval === 0) ||
     Object.values(fenceRuns).some(({ result }) => result === undefined) ||
@@ -128,13 +133,13 @@ function exitForRestart(context: StepContext): void {
 
 export function handleRestartRequest(context: StepContext, node: NodeName, timeoutMs: Millis): void {
   const request = { node, timeoutMs, receivedAt: context.now.mono };
-  setShutdownDcState(context, { restartRequests: [...context.dc.restartRequests, request] });
+  setShutdownDcState(context, { restartRequests: [...context.dc.shutdown.restartRequests, request] });
   warnAboutQuorum(context, node);
 }
 
 /** Grants the oldest request that disturbs nothing. Called after every step of a DC whose view is ready. */
 export function grantNextRestart(context: StepContext): void {
-  const { restartRequests } = context.dc;
+  const { restartRequests } = context.dc.shutdown;
   const request = restartRequests.find((each) => isQuiet(context, each) && !mustWaitForNodes(context, each));
   if (!request || !prepareTicketsForRestart(context, request.timeoutMs)) return;
   setShutdownDcState(context, { restartRequests: restartRequests.filter((each) => each !== request) });
@@ -148,8 +153,8 @@ export function grantNextRestart(context: StepContext): void {
 
 function isQuiet({ state, dc, now }: StepContext, { timeoutMs, receivedAt }: RestartRequest): boolean {
   const nodes = Object.values(state.status.nodes);
-  if (nodes.some(isLeavingOrAwaited) || dc.writing || dc.transition) return false;
-  const isIdle = dc.schedulerRun === undefined && dc.rescheduleReason === undefined;
+  if (nodes.some(isLeavingOrAwaited) || dc.config.writing || dc.controller.transition) return false;
+  const isIdle = dc.controller.schedulerRun === undefined && dc.controller.rescheduleReason === undefined;
   // A node that has left may be restarting too, and will be needed to take the resources.
   const mayLackTargets = timeoutMs === 0 && nodes.some((node) => node.state === "left");
   return (isIdle && !mayLackTargets) || now.mono - receivedAt >= IDLE_TIMEOUT_MS;

@@ -197,7 +197,7 @@ function handleSchedulerResult(context: StepContext, correlationId: number, resu
     const isIdle = handleTransitionPlan(context, correlationId, result.decision);
     if (isIdle) grantNextShutdown(context);
   } else if (result.kind === "move-checked") handleMoveChecked(context, correlationId, result.refusal);
-  else if (context.dc.pendingMoves[correlationId])
+  else if (context.dc.requests.pendingMoves[correlationId])
     handleMoveChecked(context, correlationId, { code: "failed", message: describeSchedulerError(result.error) });
   else handleSchedulerFailure(context, correlationId, result.error);
 }

@@ -4,7 +4,6 @@ import type { NodeName } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 
 export interface ShutdownSlice {
-  readonly stopping: boolean;
   /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */
   readonly outdated: string | undefined;
   readonly restart: RestartProgress | undefined;
@@ -30,6 +29,6 @@ export interface ShutdownDcSlice {
   readonly restartRequests: readonly RestartRequest[];
 }
 
-export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { stopping: false, outdated: undefined, restart: undefined };
+export const INITIAL_SHUTDOWN_STATE: ShutdownSlice = { outdated: undefined, restart: undefined };
 
 export const INITIAL_SHUTDOWN_DC_STATE: ShutdownDcSlice = { earlyShutdownRequests: [], restartRequests: [] };

@@ -24,11 +24,11 @@ import { leaveSilently } from "./peers/membership.js";
 import { membersShuttingDown, strandedByShutdowns } from "./quorum/departures.js";
 import { changeStatus } from "./replication/broadcast.js";
 import { driveMembership, leaveView } from "./view-changes.js";
-import { setShutdownDcState, setShutdownState } from "./writer.js";
+import { setSharedState, setShutdownDcState, setShutdownState } from "./writer.js";
 
 export function beginShutdown(context: StepContext): void {
   if (context.state.stopping) return;
-  setShutdownState(context, { stopping: true });
+  setSharedState(context, { stopping: true });
   recordLocalEvent(context, { kind: "stopping" });
   context.trace("info", "node.shutdown-started", {}, "shutting down: waiting for resources to stop or move");
   const view = actingView(context.state.membership);
@@ -51,7 +51,7 @@ export function exitIfOutdated(context: StepContext, reason: string | undefined)
 /** Sets the node's `shutdown` attribute, so that the scheduler moves its resources away. DC only. */
 export function prepareShutdown(context: StepContext, node: NodeName): void {
   if (context.dc.phase !== "ready") {
-    setShutdownDcState(context, { earlyShutdownRequests: [...context.dc.earlyShutdownRequests, node] });
+    setShutdownDcState(context, { earlyShutdownRequests: [...context.dc.shutdown.earlyShutdownRequests, node] });
     return;
   }
   const set = { shutdown: String(Math.floor(context.now.wall / 1000)) };
@@ -80,7 +80,7 @@ export function completeShutdown(context: StepContext): void {
   writeJournal(context);
   context.trace("info", "node.left", {}, "left the cluster");
   disarmWatchdog(context);
-  const { outdated } = context.state;
+  const { outdated } = context.state.shutdown;
   context.emit(
     outdated
       ? { kind: "exit", code: "outdated", reason: outdated, final: true }
@@ -139,7 +139,7 @@ function isDrained(context: StepContext, node: NodeName): boolean {
 /** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */
 function grantShutdown(context: StepContext, node: NodeName): void {
   const currentStatus = context.state.status.nodes[node];
-  const granted = Object.values(context.dc.pendingBroadcasts).some(
+  const granted = Object.values(context.dc.replication.pendingBroadcasts).some(
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
   );
   if (granted || !currentStatus || currentStatus.state === "left") return;

@@ -36,9 +36,9 @@ export function clusterState(state: NodeState): ClusterState {
     quorumNote: quorum?.note ?? "not evaluated yet",
     revision: withoutCredentials(newestRevision(state)),
     ...rotationStatus(state),
-    status: withoutExpiredLeases(state.status, state.progress.faults),
+    status: withoutExpiredLeases(state.status, state.peers.progress.faults),
     activity: dc ? describeActivity(state) : "",
-    links: state.links.statuses,
+    links: state.peers.links.statuses,
     stalls: stallReports(state),
     ...(faults.length > 0 ? { faults } : {}),
     ...(mismatches.length > 0 ? { mismatches } : {}),
@@ -51,8 +51,8 @@ export function clusterState(state: NodeState): ClusterState {
 function describeActivity({ dc }: NodeState): string {
   if (!dc) return "";
   if (dc.phase !== "ready") return "synchronising members";
-  if (dc.transition) return describeTransition(dc.transition);
-  return dc.rescheduleReason ?? dc.schedulerRun?.reason ?? "";
+  if (dc.controller.transition) return describeTransition(dc.controller.transition);
+  return dc.controller.rescheduleReason ?? dc.controller.schedulerRun?.reason ?? "";
 }
 
 /** Whether `clusterState` may differ between the two states. Compares references, so it is cheap. */
@@ -61,22 +61,22 @@ export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
     a.status !== b.status ||
     a.revisions !== b.revisions ||
     a.membershipConfig !== b.membershipConfig ||
-    a.links.statuses !== b.links.statuses ||
-    a.stalls !== b.stalls ||
-    a.progress.faults !== b.progress.faults ||
-    a.progress.silent !== b.progress.silent ||
-    a.peerInfo !== b.peerInfo ||
-    a.leases.gate !== b.leases.gate ||
-    a.hints !== b.hints ||
-    a.hasWrongKeyFile !== b.hasWrongKeyFile ||
+    a.peers.links.statuses !== b.peers.links.statuses ||
+    a.peers.stalls !== b.peers.stalls ||
+    a.peers.progress.faults !== b.peers.progress.faults ||
+    a.peers.progress.silent !== b.peers.progress.silent ||
+    a.peers.peerInfo !== b.peers.peerInfo ||
+    a.executor.leases.gate !== b.executor.leases.gate ||
+    a.peers.hints !== b.peers.hints ||
+    a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile ||
     !sameWitnessStatus(a, b) ||
     !sameEtcdStatus(a, b) ||
     a.membership.view !== b.membership.view ||
     a.membership.acting !== b.membership.acting ||
     a.membership.allSeen !== b.membership.allSeen ||
-    a.dc?.transition !== b.dc?.transition ||
+    a.dc?.controller.transition !== b.dc?.controller.transition ||
     a.dc?.phase !== b.dc?.phase ||
-    a.dc?.rescheduleReason !== b.dc?.rescheduleReason ||
-    a.dc?.schedulerRun !== b.dc?.schedulerRun
+    a.dc?.controller.rescheduleReason !== b.dc?.controller.rescheduleReason ||
+    a.dc?.controller.schedulerRun !== b.dc?.controller.schedulerRun
   );
 }

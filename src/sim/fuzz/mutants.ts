@@ -136,6 +136,18 @@ function siteMutant(name: string, defect: string, hooks: Hooks): Mutant {
   return { ...mutant(name, "S10", defect, hooks), options: { sites: true } };
 }
 
+type DcState = NonNullable<NodeState["dc"]>;
+
+/** Changes one subsystem's slice of the DC's state. Does nothing on other nodes. */
+function withDcSlice<Name extends Exclude<keyof DcState, "phase" | "installedAt">>(
+  state: NodeState,
+  name: Name,
+  changes: Partial<DcState[Name]>,
+): NodeState {
+  const { dc } = state;
+  return dc ? { ...state, dc: { ...dc, [name]: { ...dc[name], ...changes } } } : state;
+}
+
 // --- S1
 
 function lostCountsAsFenced(step: Step): Step {
@@ -160,14 +172,15 @@ function skipsFenceAgent({ state, effects }: Step, now: Now): Step {
 }
 
 function feedsAlways({ state, effects }: Step): Step {
-  if (state.watchdog.device !== "armed") return { state, effects };
+  if (state.fencer.watchdog.device !== "armed") return { state, effects };
   return { state, effects: [...effects, { kind: "watchdog", action: "feed" }] };
 }
 
 function skipsWatchdogWait(state: NodeState, { mono }: Now): NodeState {
-  const { dc, watchdog } = state;
-  if (dc?.quorateSince === undefined) return state;
-  return { ...state, dc: { ...dc, quorateSince: mono - watchdog.timeoutMs } };
+  const { dc } = state;
+  const { watchdog } = state.fencer;
+  if (dc?.quorum.quorateSince === undefined) return state;
+  return withDcSlice(state, "quorum", { quorateSince: mono - watchdog.timeoutMs });
 }
 
 function gateClosesLate({ state, effects }: Step, { mono }: Now): Step {
@@ -182,8 +195,8 @@ function gateClosesLate({ state, effects }: Step, { mono }: Now): Step {
 function ignoresClaims(state: NodeState): NodeState {
   const { dc } = state;
   if (!dc) return state;
-  const claimEndsAt = Object.fromEntries(Object.keys(dc.claimEndsAt).map((node) => [node, dc.installedAt]));
-  return { ...state, dc: { ...dc, claimEndsAt } };
+  const claimEndsAt = Object.fromEntries(Object.keys(dc.fencer.claimEndsAt).map((node) => [node, dc.installedAt]));
+  return withDcSlice(state, "fencer", { claimEndsAt });
 }
 
 function trustsGate(input: NodeInput): NodeInput {
@@ -224,12 +237,15 @@ function acknowledgesBeforeSync({ state, effects }: Step, now: Now): Step {
 function oneAcknowledgementIsEnough(step: Step): Step {
   const { dc } = step.state;
   if (!dc) return step;
-  const broadcasts = Object.entries(dc.pendingBroadcasts).map(([number, broadcast]) => {
+  const broadcasts = Object.entries(dc.replication.pendingBroadcasts).map(([number, broadcast]) => {
     const reduced =
       broadcast.then.kind === "commit-revision" ? { ...broadcast, members: broadcast.members.slice(0, 1) } : broadcast;
     return [number, reduced] as const;
   });
-  return { ...step, state: { ...step.state, dc: { ...dc, pendingBroadcasts: Object.fromEntries(broadcasts) } } };
+  return {
+    ...step,
+    state: withDcSlice(step.state, "replication", { pendingBroadcasts: Object.fromEntries(broadcasts) }),
+  };
 }
 
 function unknownBecomes(response: Response): (step: Step) => Step {
@@ -270,10 +286,13 @@ function hidesPresence(input: NodeInput, { settings }: NodeState): NodeInput {
 }
 
 function skipsEtcdWaits(state: NodeState): NodeState {
-  const { etcdDevice } = state;
+  const { etcdDevice } = state.quorum;
   if (!etcdDevice.state.observation) return state;
   const observation = { ...etcdDevice.state.observation, formerHolders: [], holderSeenAt: 0 };
-  return { ...state, etcdDevice: { ...etcdDevice, state: { ...etcdDevice.state, observation } } };
+  return {
+    ...state,
+    quorum: { ...state.quorum, etcdDevice: { ...etcdDevice, state: { ...etcdDevice.state, observation } } },
+  };
 }
 
 // --- S4
@@ -301,15 +320,16 @@ const NO_REASON = "for no reason";
 
 function alwaysReschedules(step: Step): Step {
   const { dc } = step.state;
-  if (dc?.phase !== "ready" || dc.transition || dc.rescheduleReason !== undefined) return step;
-  return { ...step, state: { ...step.state, dc: { ...dc, rescheduleReason: NO_REASON } } };
+  if (dc?.phase !== "ready" || dc.controller.transition || dc.controller.rescheduleReason !== undefined) return step;
+  return { ...step, state: withDcSlice(step.state, "controller", { rescheduleReason: NO_REASON }) };
 }
 
 /** Limits the needless scheduler runs to one per second; one per step would take minutes to simulate. */
 function throttleRescheduling(state: NodeState, now: Now): NodeState {
   const { dc, steppedAt } = state;
-  if (dc?.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000)) return state;
-  return { ...state, dc: { ...dc, rescheduleReason: undefined } };
+  if (dc?.controller.rescheduleReason !== NO_REASON || Math.floor(now.mono / 1000) !== Math.floor(steppedAt / 1000))
+    return state;
+  return withDcSlice(state, "controller", { rescheduleReason: undefined });
 }
 
 // --- S10

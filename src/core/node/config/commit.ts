@@ -70,7 +70,7 @@ export interface RevisionDraft {
 export function findWriteObstacle(context: StepContext): string | undefined {
   const { membershipConfig } = context.state;
   // In this mode nothing fences the peer, so the obstacle lasts until an administrator acts.
-  const needsHint = isAvailabilityMode(context.dc.revision.configuration, membershipConfig);
+  const needsHint = isAvailabilityMode(context.dc.replication.revision.configuration, membershipConfig);
   const hint = (command: string) => (needsHint ? ` (if the other node is off, run: ${command})` : "");
   if (!isQuorate(context.state)) return `this partition has no quorum${hint("crm cluster quorum cancel-wait")}`;
   if (!membershipConfig.quorum.twoNode) return undefined;
@@ -86,11 +86,14 @@ export function validateRevision(
   configuration: Configuration,
   membership: MembershipConfig,
 ): Refusal | undefined {
-  const knownConflicts = findAddressConflicts(context.dc.revision.configuration, context.state.membershipConfig);
+  const knownConflicts = findAddressConflicts(
+    context.dc.replication.revision.configuration,
+    context.state.membershipConfig,
+  );
   const conflict = findAddressConflicts(configuration, membership).find((each) => !knownConflicts.includes(each));
   if (conflict) return { code: "invalid", message: conflict };
   const issues = validateChange(
-    context.dc.revision.configuration,
+    context.dc.replication.revision.configuration,
     configuration,
     { nodes: sortedKeys(membership.nodes) },
     { nodes: sortedKeys(context.state.nodeIds) },
@@ -113,14 +116,14 @@ export function proposeRevision(
     previousMembership,
     requestId,
     secrets: _secrets,
-    credentials = context.dc.revision.credentials,
-    timing = context.dc.revision.timing,
-    files = context.dc.revision.files,
+    credentials = context.dc.replication.revision.credentials,
+    timing = context.dc.replication.revision.timing,
+    files = context.dc.replication.revision.files,
     ...content
   } = draft;
   const secrets = selectSecrets(context, draft);
-  const { version: parent } = context.dc.revision;
-  const revisionNumber = Math.max(parent.number, context.dc.lastProposed) + 1;
+  const { version: parent } = context.dc.replication.revision;
+  const revisionNumber = Math.max(parent.number, context.dc.config.lastProposed) + 1;
   const feature = newestFeatureUsed({ ...draft, timing, files }, context.state.settings.features);
   const revision: Revision = {
     version: { epoch: context.dc.view.id.epoch, number: revisionNumber },
@@ -142,7 +145,7 @@ export function proposeRevision(
 
 /** Returns only the secrets that the draft's configuration still references. */
 function selectSecrets(context: StepContext, { configuration, secrets }: RevisionDraft): Revision["secrets"] {
-  const currentRevision = context.dc.revision;
+  const currentRevision = context.dc.replication.revision;
   if (!secrets && configuration === currentRevision.configuration) return currentRevision.secrets;
   return referencedSecrets(configuration, secrets ?? currentRevision.secrets).secrets;
 }
@@ -172,7 +175,7 @@ export function commitRevision(
 
 /** Commits the revision that was waiting for the witness, if the witness has stored it. Returns true if so. */
 export function commitIfWitnessStored(context: StepContext): boolean {
-  const { awaitingWitnessAck } = context.dc;
+  const { awaitingWitnessAck } = context.dc.config;
   if (!awaitingWitnessAck || !isQuorate(context.state) || !isWitnessUpToDate(context)) return false;
   setConfigDcState(context, { awaitingWitnessAck: undefined });
   commitRevision(context, awaitingWitnessAck.to, awaitingWitnessAck.revision, awaitingWitnessAck.message, "");
@@ -187,7 +190,7 @@ export function rollBackRevision(
   error: string,
 ): void {
   const revisionNumber = failed.version.number + 1;
-  const { requestId: _, ...current } = context.dc.revision;
+  const { requestId: _, ...current } = context.dc.replication.revision;
   const revision: Revision = {
     ...current,
     revertsParent: true,
@@ -237,7 +240,7 @@ export function onRollbackWritten(
 function isRevertFinal(context: StepContext, { version, parent = version }: Revision): boolean {
   const mayKeepChange = (node: NodeName) =>
     !hasOnDisk(context, node, version) &&
-    (hasOnDisk(context, node, parent) || context.dc.membersWithUncertainWrites.includes(node));
+    (hasOnDisk(context, node, parent) || context.dc.config.membersWithUncertainWrites.includes(node));
   return !memberNames(context.dc.view).some(mayKeepChange) && (hasAllNodes(context) || isDurable(context));
 }
 
@@ -256,7 +259,7 @@ export function confirmCurrentRevision(
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
-  const { version, configuration, membership: membershipConfig, previousMembership } = context.dc.revision;
+  const { version, configuration, membership: membershipConfig, previousMembership } = context.dc.replication.revision;
   if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
     changeStatus(context, [], { kind: "reply", to: client, message });
     return undefined;
@@ -281,7 +284,7 @@ function hasAllNodes(context: StepContext): boolean {
 
 /** Whether every future quorum will know of the current revision. */
 function isDurable(context: StepContext): boolean {
-  const { version, previousMembership } = context.dc.revision;
+  const { version, previousMembership } = context.dc.replication.revision;
   const members = memberNames(context.dc.view);
   const holders = members.filter((node) => isEmptyVersion(version) || hasOnDisk(context, node, version));
   if (holders.length === members.length) return isWitnessUpToDate(context);
@@ -302,7 +305,7 @@ function isDurable(context: StepContext): boolean {
  * leased addresses can then start.
  */
 export function activateRevision(context: StepContext, revision: Revision): void {
-  const { configuration, secrets, previousMembership } = context.dc.revision;
+  const { configuration, secrets, previousMembership } = context.dc.replication.revision;
   const enablesLeases =
     previousMembership?.quorum.twoNode && revision.membership?.quorum.witness && !revision.previousMembership;
   setConfigDcState(context, { writing: false });
@@ -323,6 +326,6 @@ export function activateRevision(context: StepContext, revision: Revision): void
 
 /** Records that a member's write timed out or was interrupted, so the revision may or may not be on its disk. */
 export function markWriteInDoubt(context: StepContext, node: NodeName): void {
-  if (!context.dc.membersWithUncertainWrites.includes(node))
-    setConfigDcState(context, { membersWithUncertainWrites: [...context.dc.membersWithUncertainWrites, node] });
+  if (!context.dc.config.membersWithUncertainWrites.includes(node))
+    setConfigDcState(context, { membersWithUncertainWrites: [...context.dc.config.membersWithUncertainWrites, node] });
 }

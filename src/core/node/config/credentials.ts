@@ -50,7 +50,7 @@ export function changeCredentials(
 }
 
 function applyCredentialChange(context: StepContext, author: string, change: CredentialChange): Credentials | Refusal {
-  const stored = credentialsOf(context.dc.revision);
+  const stored = credentialsOf(context.dc.replication.revision);
   const credentials = { ...stored, tokens: unexpiredTokens(stored.tokens, context.now.wall) };
   switch (change.kind) {
     case "create-token":
@@ -149,7 +149,9 @@ export function listJoinTokens({ state, now }: StepContext): readonly JoinTokenI
  * retry backoff with membership changes.
  */
 export function maintainCredentials(context: StepContext): void {
-  const { phase, writing, proposalRetryAt, revision } = context.dc;
+  const { phase } = context.dc;
+  const { writing, proposalRetryAt } = context.dc.config;
+  const { revision } = context.dc.replication;
   if (!revision.credentials || revision.previousMembership || phase !== "ready" || writing) return;
   if (proposalRetryAt > context.now.mono || findWriteObstacle(context)) return;
   const update = completeJoins(context, revision.credentials) ?? advanceRotation(context, revision.credentials);
@@ -182,6 +184,6 @@ function completeJoins(context: StepContext, credentials: Credentials): Credenti
 }
 
 function buildDraft(context: StepContext, author: string, comment: string, credentials: Credentials): RevisionDraft {
-  const { configuration, membership, previousMembership } = context.dc.revision;
+  const { configuration, membership, previousMembership } = context.dc.replication.revision;
   return { author, configuration, membership, previousMembership, comment, credentials };
 }

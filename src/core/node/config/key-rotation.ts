@@ -47,7 +47,7 @@ export interface CredentialUpdate {
 /** Sends the host the keyring of the newest revision, if it has changed. Runs on every node. */
 export function updateKeyring(context: StepContext): void {
   const stored = newestRevision(context.state).credentials?.keys;
-  const { keys } = context.state;
+  const { keys } = context.state.config;
   if (!stored && !keys.ring.alternate) return;
   const ring = resolveKeyring(stored, keys.ring.current);
   if (deepEqual(ring, keys.ring)) return;
@@ -60,7 +60,9 @@ export function offlineParticipants(state: NodeState): readonly string[] {
   const { nodes, quorum } = currentMembershipConfig(state);
   const members = memberNames(actingView(state.membership));
   const offline = sortedKeys(nodes).filter((node) => !members.includes(node));
-  return quorum.witness && !isEtcdWitness(quorum.witness) && state.witness.lastError ? [...offline, WITNESS] : offline;
+  return quorum.witness && !isEtcdWitness(quorum.witness) && state.quorum.witness.lastError
+    ? [...offline, WITNESS]
+    : offline;
 }
 
 export function rotationStatus(state: NodeState): Pick<ClusterState, "keyRotation"> {
@@ -76,7 +78,8 @@ export function advanceRotation(context: StepContext, credentials: Credentials):
   updateKeyring(context);
   const { keys } = credentials;
   // If an administrator has replaced the key files, the stored phase is obsolete.
-  if (!keys || !knownKeys(keys).includes(context.state.keys.ring.current)) return stageNewKey(context, credentials);
+  if (!keys || !knownKeys(keys).includes(context.state.config.keys.ring.current))
+    return stageNewKey(context, credentials);
   const { current, next, previous, retired } = keys;
   if (next) {
     if (!updateWitness(context, credentials, "stage", next)) return undefined;
@@ -108,12 +111,14 @@ function buildRotationUpdate(
 function isOnAllDisks(context: StepContext, { excluded }: Credentials): boolean {
   const members = memberNames(context.dc.view);
   return sortedKeys(currentMembershipConfig(context.state).nodes).every((node) =>
-    members.includes(node) ? hasOnDisk(context, node, context.dc.revision.version) : excluded.includes(node),
+    members.includes(node)
+      ? hasOnDisk(context, node, context.dc.replication.revision.version)
+      : excluded.includes(node),
   );
 }
 
 function stageNewKey(context: StepContext, credentials: Credentials): CredentialUpdate | undefined {
-  const { ring, generated } = context.state.keys;
+  const { ring, generated } = context.state.config.keys;
   if (!generated) {
     setConfigState(context, { keys: { ring, generated: {} } });
     context.emit({ kind: "generate-key" });
@@ -128,7 +133,7 @@ function stageNewKey(context: StepContext, credentials: Credentials): Credential
 }
 
 export function onKeyGenerated(context: StepContext, key: ClusterKey): void {
-  setConfigState(context, { keys: { ...context.state.keys, generated: { key } } });
+  setConfigState(context, { keys: { ...context.state.config.keys, generated: { key } } });
 }
 
 /** True once the witness has stored the update, or if the rotation does not involve a witness. */
@@ -141,17 +146,19 @@ function updateWitness(
   const { witness } = currentMembershipConfig(context.state).quorum;
   if (!witness || isEtcdWitness(witness) || excluded.includes(WITNESS)) return true;
   const update = { witness, action, key };
-  const lastUpdate = context.state.keys.witness;
+  const lastUpdate = context.state.config.keys.witness;
   const isRetryDue = lastUpdate?.retryAt !== undefined && lastUpdate.retryAt <= context.now.mono;
   if (lastUpdate && deepEqual(lastUpdate.update, update) && !isRetryDue) return lastUpdate.stored;
   const correlationId = context.allocateCorrelationId();
-  setConfigState(context, { keys: { ...context.state.keys, witness: { update, correlationId, stored: false } } });
+  setConfigState(context, {
+    keys: { ...context.state.config.keys, witness: { update, correlationId, stored: false } },
+  });
   context.emit({ kind: "update-witness-key", correlationId, update });
   return false;
 }
 
 export function onWitnessKeyUpdated(context: StepContext, correlationId: number, stored: boolean): void {
-  const { keys } = context.state;
+  const { keys } = context.state.config;
   if (keys.witness?.correlationId !== correlationId) return;
   const outcome = stored ? { stored } : { retryAt: context.now.mono + WITNESS_RETRY_MS };
   setConfigState(context, { keys: { ...keys, witness: { ...keys.witness, ...outcome } } });

@@ -111,7 +111,7 @@ export function recordPreflightResult(
   from: NodeName,
   { id, problem }: Extract<PeerMessage, { kind: "preflight-result" }>,
 ): void {
-  const { preflight } = context.dc;
+  const { preflight } = context.dc.config;
   if (preflight?.id !== id) return;
   const waitingFor = preflight.waitingFor.filter((node) => node !== from);
   setConfigDcState(context, { preflight: { ...preflight, waitingFor, problem: preflight.problem || problem } });
@@ -119,8 +119,8 @@ export function recordPreflightResult(
 
 /** Ends the test once all members have passed it, one has failed it, or it has timed out. `problem` is "" if passed. */
 export function takeFinishedPreflight(context: StepContext): { change: MembershipChange; problem: string } | undefined {
-  if (!context.dc.preflight) return undefined;
-  const { change, waitingFor, until, problem } = context.dc.preflight;
+  if (!context.dc.config.preflight) return undefined;
+  const { change, waitingFor, until, problem } = context.dc.config.preflight;
   const isComplete = problem !== "" || waitingFor.length === 0;
   if (!isComplete && context.now.mono < until) return undefined;
   setConfigDcState(context, { writing: false, preflight: undefined });
@@ -140,7 +140,7 @@ export function runPreflight(
 }
 
 export function reportPreflight(context: StepContext, correlationId: number, problem = ""): void {
-  const running = context.state.runningPreflight;
+  const running = context.state.config.runningPreflight;
   if (running?.correlationId !== correlationId) return;
   const { view, id } = running;
   setConfigState(context, { runningPreflight: undefined });

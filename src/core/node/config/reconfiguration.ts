@@ -88,7 +88,7 @@ import {
 } from "./commit.js";
 import { findAddressObstacle, nodesMissingAddressChange, startPreflight, takeFinishedPreflight } from "./preflight.js";
 import type { MembershipChange } from "./state.js";
-import { setConfigDcState, setConfigState } from "./writer.js";
+import { setConfigDcState, setConfigState, setSharedState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */
 const RETRY_BACKOFF_MS = 10_000;
@@ -107,7 +107,7 @@ export function changeMembership(
 ): Refusal | undefined {
   const oldConfig = currentMembershipConfig(context.state);
   const unfinished =
-    context.dc.revision.previousMembership && "an earlier change of nodes or votes is still in progress";
+    context.dc.replication.revision.previousMembership && "an earlier change of nodes or votes is still in progress";
   if (unfinished) return { code: "try-again", message: `${unfinished}: try again` };
   const edited = applyMembershipEdits(oldConfig, request.edits);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
@@ -115,7 +115,7 @@ export function changeMembership(
   const removed = removedNodes(request.edits);
   const removalObstacle = findRemovalObstacle(context, removed, request.force);
   if (removalObstacle) return { code: "unsafe", message: removalObstacle };
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   const members = memberNames(context.dc.view);
   const target = adaptMembership(edited.config, members, false)?.config ?? edited.config;
   const client: RequestOrigin = { node: queued.from, id: queued.id };
@@ -141,7 +141,8 @@ export function changeMembership(
     comment: request.comment,
     configuration,
     target,
-    credentials: removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.revision)) : credentials,
+    credentials:
+      removed.length > 0 ? withRotationRequested(credentialsOf(context.dc.replication.revision)) : credentials,
     message: [...edited.notes, ...describeDroppedReferences(configuration, removed), ...repairNotes].join("; "),
     to: client,
     skipJoint: !isQuorate(context.state),
@@ -175,7 +176,7 @@ function removedNodes(edits: readonly MembershipEdit[]): readonly NodeName[] {
 }
 
 function findRemovalObstacle(context: StepContext, removed: readonly NodeName[], force: boolean): string | undefined {
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
     if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node)) {
@@ -339,7 +340,7 @@ export function onJointRevisionWritten(
  * Proposes the final revision, with the author and comment of the joint one unless another revision came in between.
  */
 function proposeFinalRevision(context: StepContext, client: RequestOrigin | undefined, message: string): void {
-  const { author, comment, configuration, membership, previousMembership } = context.dc.revision;
+  const { author, comment, configuration, membership, previousMembership } = context.dc.replication.revision;
   const attribution = comment.startsWith(JOINT_COMMENT_PREFIX)
     ? { author, comment: comment.slice(JOINT_COMMENT_PREFIX.length) }
     : {
@@ -369,7 +370,7 @@ function cancelRemoval(
   nodes: readonly NodeName[],
   target: MembershipConfig,
 ): void {
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   const comment = traceCause(
     context,
     cause("removal-cancelled", [nodes], `removal of ${nodes.join(" ")} cancelled: restarted during the removal`),
@@ -386,7 +387,7 @@ export function onFinalRevisionWritten(
   message: string,
   error: string,
 ): void {
-  if (!error && !context.dc.revision.previousMembership && isQuorate(context.state)) {
+  if (!error && !context.dc.replication.revision.previousMembership && isQuorate(context.state)) {
     // The witness has seen no joint revision for this change, so it must acknowledge this one like any other.
     commitRevision(context, client, revision, message, "");
     return;
@@ -397,7 +398,7 @@ export function onFinalRevisionWritten(
     return;
   }
   delayNextProposal(context);
-  if (!context.dc.revision.previousMembership) {
+  if (!context.dc.replication.revision.previousMembership) {
     rollBackRevision(context, client, revision, error);
     return;
   }
@@ -417,7 +418,9 @@ function delayNextProposal(context: StepContext): void {
  * once the view is ready.
  */
 export function maintainMembershipConfig(context: StepContext): void {
-  const { writing, proposalRetryAt, revision, view } = context.dc;
+  const { writing, proposalRetryAt } = context.dc.config;
+  const { revision } = context.dc.replication;
+  const { view } = context.dc;
   if (writing || proposalRetryAt > context.now.mono) return;
   if (revision.previousMembership) {
     const isOnAllDisks = memberNames(view).every((node) => hasOnDisk(context, node, revision.version));
@@ -425,7 +428,7 @@ export function maintainMembershipConfig(context: StepContext): void {
     // A quorum of the new configuration alone may have no member that knows of an absent node's lease.
     if (context.state.status.leases?.expired === false) return;
     const restarted = nodesToRemove(revision).flatMap(([node]) => (isKnownDown(context, node) ? [] : [node]));
-    const { to: client, message } = context.dc.pendingReconfiguration ?? { to: undefined, message: "" };
+    const { to: client, message } = context.dc.config.pendingReconfiguration ?? { to: undefined, message: "" };
     setConfigDcState(context, { pendingReconfiguration: undefined });
     if (restarted.length > 0) {
       cancelRemoval(context, client, restarted, revision.previousMembership);
@@ -462,7 +465,7 @@ function commitAddressRepairs(context: StepContext): boolean {
   if (validateMembership(target).length > 0) return false;
   const nodes = repairs.map(({ node }) => node);
   const comment = traceCause(context, cause("address-repair", [nodes], `repaired addresses of ${nodes.join(" ")}`));
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   const change = { author: "quorated", comment, configuration, target, message: "", skipJoint: false };
   return startPreflight(context, change, false);
 }
@@ -478,7 +481,9 @@ function lastManStandingWindowEnd({ installedAt }: DcState, config: MembershipCo
 /** Monotonic time at which a backoff, preflight or last_man_standing_window ends; Infinity if none is pending. */
 export function reconfigurationDeadline(dc: DcState, config: MembershipConfig, steppedAt: number): number {
   const windowEnd = config.quorum.lastManStanding ? lastManStandingWindowEnd(dc, config) : 0;
-  const times = [dc.proposalRetryAt, windowEnd, dc.preflight?.until ?? 0].filter((time) => time > steppedAt);
+  const times = [dc.config.proposalRetryAt, windowEnd, dc.config.preflight?.until ?? 0].filter(
+    (time) => time > steppedAt,
+  );
   return Math.min(Number.POSITIVE_INFINITY, ...times);
 }
 
@@ -487,7 +492,8 @@ export function reconfigurationDeadline(dc: DcState, config: MembershipConfig, s
  * does this, because the non-member accepts messages only from nodes that it knows, and may not know the DC.
  */
 export function sendRevisionToNonMember(context: StepContext, node: NodeName, heartbeat: Heartbeat): void {
-  const { membershipConfigSince, settings, revisionSentAt, membership } = context.state;
+  const { membershipConfigSince, revisionSentAt } = context.state.config;
+  const { settings, membership } = context.state;
   if (
     !membershipConfigSince ||
     compareVersions(heartbeat.revision, membershipConfigSince) >= 0 ||
@@ -543,19 +549,16 @@ function isRemoved(context: StepContext, config: MembershipConfig): boolean {
 /** Applies the membership configuration of the newest revision as soon as it is known. Returns true if it differs. */
 export function applyMembershipConfig(context: StepContext): boolean {
   const revision = newestRevision(context.state);
-  if (revision === context.state.examinedRevision) return false;
-  if (context.state.examinedRevision?.previousMembership) restartMemberClaims(context);
+  if (revision === context.state.config.examinedRevision) return false;
+  if (context.state.config.examinedRevision?.previousMembership) restartMemberClaims(context);
   setConfigState(context, { examinedRevision: revision });
   const oldConfig = context.state.membershipConfig;
   const config = effectiveMembershipConfig(context.state);
   if (isRemoved(context, config)) return false;
   updateNodeList(context, oldConfig, config);
   if (deepEqual(oldConfig, config)) return false;
-  setConfigState(context, {
-    membershipConfig: config,
-    nodeIds: nodeIdsByName(config),
-    membershipConfigSince: revision.version,
-  });
+  setSharedState(context, { membershipConfig: config, nodeIds: nodeIdsByName(config) });
+  setConfigState(context, { membershipConfigSince: revision.version });
   context.emit({ kind: "membership-config", membership: config });
   reconfigureLinks(context);
   return true;

@@ -2,30 +2,22 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import type { ClusterKey, Credentials, Keyring } from "../../cib/credentials.js";
-import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
+import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
-import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
-import { steadyTiming, type Timing } from "../../model/timing.js";
+import type { Timing } from "../../model/timing.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { NodeSettings, WitnessKeyUpdate } from "../../protocol/host-io.js";
 
 export interface ConfigSlice {
-  /** From the newest revision that lists this node, or from the settings if no revision has one. */
-  readonly membershipConfig: MembershipConfig;
   /** The last revision whose membership configuration was examined. */
   readonly examinedRevision: Revision | undefined;
   /** The revision that changed the membership configuration last, as far as this node knows. */
   readonly membershipConfigSince: RevisionVersion | undefined;
-  readonly nodeIds: Readonly<Record<NodeName, number>>;
   /** Monotonic time at which each non-member was last sent the newest revision. */
   readonly revisionSentAt: Readonly<Record<NodeName, number>>;
-  /** The timing in effect on this node. `settings.tokenMs` follows its token. */
-  readonly timing: Timing;
-  /** The token in quorate.yaml, which applies until a revision has a timing. */
-  readonly fileTokenMs: Millis;
   /** The newest revision that a heartbeat announced before this node had it. */
   readonly peerTiming: { readonly version: RevisionVersion; readonly timing: Timing | undefined } | undefined;
   readonly keys: KeyState;
@@ -78,15 +70,11 @@ interface PendingPreflight {
   readonly problem: string;
 }
 
-export function initialConfigState({ membership, clusterKey, tokenMs }: NodeSettings): ConfigSlice {
+export function initialConfigState({ clusterKey }: NodeSettings): ConfigSlice {
   return {
-    membershipConfig: membership,
     examinedRevision: undefined,
     membershipConfigSince: undefined,
-    nodeIds: nodeIdsByName(membership),
     revisionSentAt: {},
-    timing: steadyTiming(tokenMs),
-    fileTokenMs: tokenMs,
     peerTiming: undefined,
     runningPreflight: undefined,
     keys: { ring: { current: clusterKey ?? "0".repeat(64) } },

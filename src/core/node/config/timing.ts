@@ -27,7 +27,7 @@ import { findFeatureObstacle } from "../peers/compatibility.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { findWriteObstacle, proposeRevision } from "./commit.js";
-import { setConfigDcState, setConfigState } from "./writer.js";
+import { setConfigDcState, setConfigState, setSharedState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */
 const RETRY_BACKOFF_MS: Millis = 10_000;
@@ -43,7 +43,9 @@ export function recordPeerTiming(context: StepContext, { revision: version, peer
 
 function newestKnown(state: NodeState) {
   const own = newestRevision(state);
-  return state.peerTiming && compareVersions(state.peerTiming.version, own.version) > 0 ? state.peerTiming : own;
+  return state.config.peerTiming && compareVersions(state.config.peerTiming.version, own.version) > 0
+    ? state.config.peerTiming
+    : own;
 }
 
 /** Puts the timing of the newest known revision into effect. Returns true if it has changed. */
@@ -51,7 +53,7 @@ export function applyTiming(context: StepContext): boolean {
   const { state } = context;
   const timing = newestKnown(state).timing ?? steadyTiming(state.fileTokenMs);
   if (deepEqual(timing, state.timing)) return false;
-  setConfigState(context, { timing });
+  setSharedState(context, { timing });
   context.setToken(timing.tokenMs);
   context.emit({ kind: "keepalive-interval", intervalMs: timing.minMs });
   context.trace("info", "config.timing", { ...timing }, `the token is now ${formatTiming(timing)}`);
@@ -67,7 +69,7 @@ export function targetToken({ fileTokenMs }: NodeState, configuration: Configura
 
 /** Returns an error if the witness would refuse its votes after the token is raised to `targetMs`. */
 export function witnessTimingError(
-  { membershipConfig, witness, timing }: NodeState,
+  { membershipConfig, timing, quorum: { witness } }: NodeState,
   targetMs: Millis,
 ): string | undefined {
   const { longestLeaseMs = DEFAULT_LONGEST_LEASE_MS } = witness;
@@ -83,28 +85,29 @@ export function witnessTimingError(
 /** Writes the next step of a change when it is due. Runs on the DC after each step once the view is ready. */
 export function maintainTiming(context: StepContext): void {
   const { state, dc, now } = context;
-  const { revision } = dc;
-  if (dc.writing || revision.previousMembership) return;
+  const { revision } = dc.replication;
+  if (dc.config.writing || revision.previousMembership) return;
   const current = revision.timing ?? steadyTiming(state.fileTokenMs);
   const next = nextTiming(current, targetToken(state, revision.configuration));
   if (!next || !mayWriteStep(context, next)) {
-    if (dc.timingStep) setConfigDcState(context, { timingStep: undefined });
+    if (dc.config.timingStep) setConfigDcState(context, { timingStep: undefined });
     return;
   }
   // An absent node may hold an uncommitted revision with another step. One of this epoch supersedes it.
   const isOwnEpoch = revision.version.epoch === dc.view.id.epoch;
   const timing = isOwnEpoch ? next : current;
-  if (!deepEqual(dc.timingStep?.timing, timing)) {
+  if (!deepEqual(dc.config.timingStep?.timing, timing)) {
     const delayMs = Math.max(stepDelayMs(state, current, timing), revision.revertsParent ? RETRY_BACKOFF_MS : 0);
     setConfigDcState(context, { timingStep: { timing, dueAt: now.mono + delayMs } });
   }
   // An extended lease can outlast the delay.
   const awaitsLeases = timing.maxMs < current.maxMs && state.status.leases?.expired === false;
-  if (now.mono >= (context.dc.timingStep?.dueAt ?? now.mono) && !awaitsLeases) proposeStep(context, timing);
+  if (now.mono >= (context.dc.config.timingStep?.dueAt ?? now.mono) && !awaitsLeases) proposeStep(context, timing);
 }
 
 function mayWriteStep(context: StepContext, timing: Timing): boolean {
-  const { view, revision } = context.dc;
+  const { view } = context.dc;
+  const { revision } = context.dc.replication;
   return (
     !findWriteObstacle(context) &&
     !findFeatureObstacle(context, { timing }) &&
@@ -126,7 +129,7 @@ function stepDelayMs({ status }: NodeState, current: Timing, next: Timing): Mill
 }
 
 function proposeStep(context: StepContext, timing: Timing): void {
-  const { configuration, membership } = context.dc.revision;
+  const { configuration, membership } = context.dc.replication.revision;
   const { minMs, tokenMs, maxMs } = timing;
   const comment = traceCause(context, cause("timing", [minMs, tokenMs, maxMs], `use token ${formatTiming(timing)}`));
   setConfigDcState(context, { timingStep: undefined });
@@ -135,6 +138,6 @@ function proposeStep(context: StepContext, timing: Timing): void {
 }
 
 /** Monotonic time at which the next step is due; Infinity if none is. */
-export function timingDeadline({ timingStep }: DcState, steppedAt: number): number {
+export function timingDeadline({ config: { timingStep } }: DcState, steppedAt: number): number {
   return timingStep && timingStep.dueAt > steppedAt ? timingStep.dueAt : Number.POSITIVE_INFINITY;
 }

@@ -1,6 +1,6 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
-import { dcWriter, nodeWriter } from "../context/writer.js";
-import type { ConfigDcSlice, ConfigSlice } from "./state.js";
+import { dcWriter, nodeWriter, sharedWriter } from "../context/writer.js";
 
-export const setConfigState = nodeWriter<ConfigSlice>();
-export const setConfigDcState = dcWriter<ConfigDcSlice>();
+export const setConfigState = nodeWriter("config");
+export const setConfigDcState = dcWriter("config");
+export const setSharedState = sharedWriter<"membershipConfig" | "nodeIds" | "timing">();

@@ -14,19 +14,20 @@ import { setControllerState } from "./writer.js";
  */
 export function abortTransition(context: StepContext, reason: Cause): void {
   const reasonText = traceCause(context, reason);
-  const transition = context.dc.transition && markAborted(context.dc.transition, reasonText);
-  if (context.dc.transition && context.dc.transition.aborted === undefined) startAbortTimer(context);
-  if (context.dc.rescheduleReason === undefined) journalTrigger(context);
+  const transition = context.dc.controller.transition && markAborted(context.dc.controller.transition, reasonText);
+  if (context.dc.controller.transition && context.dc.controller.transition.aborted === undefined)
+    startAbortTimer(context);
+  if (context.dc.controller.rescheduleReason === undefined) journalTrigger(context);
   setControllerState(context, {
-    rescheduleReason: context.dc.rescheduleReason ?? reasonText,
+    rescheduleReason: context.dc.controller.rescheduleReason ?? reasonText,
     ...(transition ? { transition } : {}),
   });
 }
 
 /** Marks an action of the current transition as succeeded or failed. */
 export function completeAction(context: StepContext, id: number, succeeded: boolean): void {
-  if (context.dc.transition)
-    setControllerState(context, { transition: actionEnded(context.dc.transition, id, succeeded) });
+  if (context.dc.controller.transition)
+    setControllerState(context, { transition: actionEnded(context.dc.controller.transition, id, succeeded) });
 }
 
 /**

@@ -21,7 +21,7 @@ import { setControllerState } from "./writer.js";
 /** Records a result from `node`. An unexpected result aborts the transition. */
 export function handleOperationResult(context: StepContext, node: NodeName, record: OperationRecord): void {
   if (context.dc.phase !== "ready") {
-    setControllerState(context, { earlyResults: [...context.dc.earlyResults, { node, record }] });
+    setControllerState(context, { earlyResults: [...context.dc.controller.earlyResults, { node, record }] });
     return;
   }
   if (!isRecordedInStatus(record)) {
@@ -30,7 +30,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   }
   const status = context.state.status.nodes[node];
   const key = operationKey(record.resource, record.operation, record.interval);
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   const failureTimeoutMs = isFailedOperation(record) ? getFailureTimeout(context, record.resource) : 0;
   const failures = failureChanges(configuration, node, status, record, failureTimeoutMs, context.now.wall);
   // A failed probe has no fail count, so it expires by its own timestamp, which must use the DC's clock.
@@ -46,7 +46,7 @@ export function handleOperationResult(context: StepContext, node: NodeName, reco
   context.trace(level, "operation.result", resultFields(node, record), text);
   const outcome = record.outcome === "complete" ? `rc=${record.rc}` : record.outcome;
   const resultCause = cause(record.operation, [`${record.resource}@${node}`, outcome], text);
-  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.calls;
+  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.controller.calls;
   journalResult(context, node, record, actionId !== undefined, unexpected);
   if (actionId === undefined) {
     // The operation is not part of this transition. A stop may have run before an incoming migration arrived.
@@ -78,7 +78,7 @@ function handleNotifyResult(context: StepContext, node: NodeName, record: Operat
     resultFields(node, record),
     `notify ${record.resource} on ${node}: ${describeResult(record)}`,
   );
-  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.calls;
+  const { [callKey(node, record.callId, record)]: actionId, ...calls } = context.dc.controller.calls;
   if (failed) journalResult(context, node, record, actionId !== undefined, true);
   if (actionId === undefined) {
     completeInFlightAction(
@@ -94,7 +94,7 @@ function handleNotifyResult(context: StepContext, node: NodeName, record: Operat
 
 /** Processes the results that arrived during the join phase. */
 export function handleEarlyResults(context: StepContext): void {
-  const { earlyResults } = context.dc;
+  const { earlyResults } = context.dc.controller;
   setControllerState(context, { earlyResults: [] });
   for (const { node, record } of earlyResults) handleOperationResult(context, node, record);
 }

@@ -35,7 +35,7 @@ export function attributeChangeError(
 ): string | undefined {
   const { node, set, remove, delayMs = 0 } = change;
   if (!isValidDuration(delayMs)) return `the delay must be between 0 and ${MAX_DURATION_DAYS} days`;
-  const delayed = Object.entries(context.dc.dampenedAttributes).flatMap(([name, { values }]) =>
+  const delayed = Object.entries(context.dc.controller.dampenedAttributes).flatMap(([name, { values }]) =>
     values[node] === undefined ? [] : [[name, values[node]]],
   );
   return attributeError(
@@ -48,7 +48,7 @@ export function attributeChangeError(
 /** Delays a change. Setting an attribute to its current value cancels the node's delayed change of it. */
 export function dampenChange(context: StepContext, change: AttributeChange, delayMs: number): void {
   const currentAttributes = context.state.status.nodes[change.node]?.attributes ?? {};
-  const dampened = { ...context.dc.dampenedAttributes };
+  const dampened = { ...context.dc.controller.dampenedAttributes };
   for (const [name, value] of changedValues(change)) {
     const delayed = dampened[name] ?? { until: context.now.mono + delayMs, values: {} };
     if (value === currentAttributes[name]) dropDampenedValue(dampened, change.node, name);
@@ -59,13 +59,13 @@ export function dampenChange(context: StepContext, change: AttributeChange, dela
 
 /** Drops the delayed values that an immediate change supersedes. */
 export function cancelDampening(context: StepContext, change: AttributeChange): void {
-  const dampened = { ...context.dc.dampenedAttributes };
+  const dampened = { ...context.dc.controller.dampenedAttributes };
   for (const [name] of changedValues(change)) dropDampenedValue(dampened, change.node, name);
   setControllerState(context, { dampenedAttributes: dampened });
 }
 
 /** The monotonic time at which the next dampened change is due, or Infinity. */
-export function dampeningDeadline({ phase, dampenedAttributes }: DcState): number {
+export function dampeningDeadline({ phase, controller: { dampenedAttributes } }: DcState): number {
   return phase === "ready"
     ? Math.min(...Object.values(dampenedAttributes).map(({ until }) => until))
     : Number.POSITIVE_INFINITY;
@@ -73,7 +73,7 @@ export function dampeningDeadline({ phase, dampenedAttributes }: DcState): numbe
 
 /** Applies the delayed changes whose timer has expired. */
 export function applyDampenedChanges(context: StepContext): void {
-  const entries = Object.entries(context.dc.dampenedAttributes);
+  const entries = Object.entries(context.dc.controller.dampenedAttributes);
   const due = entries.filter(([, { until }]) => until <= context.now.mono);
   if (due.length === 0) return;
   setControllerState(context, {

@@ -45,14 +45,14 @@ export function recordFailureForBackoff(context: StepContext, node: NodeName, re
   const monitoredOperation = record.expectedRc === OcfRc.promoted ? "promote" : "start";
   const key = backoffKey(record.interval > 0 ? monitoredOperation : record.operation, record.resource, node);
   const { mono } = context.now;
-  const recent = Object.entries(context.dc.backoff.operations).filter(
+  const recent = Object.entries(context.dc.controller.backoff.operations).filter(
     ([, { retryAt }]) => mono < retryAt + FAILURE_COUNT_RESET_MS,
   );
   const operations = Object.fromEntries(recent);
   const failures = (operations[key]?.failures ?? 0) + 1;
   const delayMs = failures > IMMEDIATE_RETRIES ? retryDelayMs(failures - IMMEDIATE_RETRIES) : 0;
   operations[key] = { failures, retryAt: mono + delayMs };
-  setControllerState(context, { backoff: { ...context.dc.backoff, operations } });
+  setControllerState(context, { backoff: { ...context.dc.controller.backoff, operations } });
   if (delayMs > 0)
     context.trace(
       "warn",
@@ -64,7 +64,7 @@ export function recordFailureForBackoff(context: StepContext, node: NodeName, re
 
 export function isDelayed({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind !== "resource") return false;
-  const entry = dc.backoff.operations[backoffKey(action.operation, action.resource, action.node)];
+  const entry = dc.controller.backoff.operations[backoffKey(action.operation, action.resource, action.node)];
   return entry !== undefined && entry.retryAt > now.mono;
 }
 
@@ -76,15 +76,18 @@ export function abortIfOnlyDelayed(context: StepContext, { graph, progress, abor
   if (aborted !== undefined || progress.anyRunning) return false;
   const progressed = graph.actions.some(({ kind, id }) => kind !== "pseudo" && progress.stateOf(id) === "done");
   const graphSignature = graph.actions.map(describeAction).join();
-  if (context.dc.lastInFlightResult === undefined && (!progressed || graphSignature === context.dc.backoff.lastAborted))
+  if (
+    context.dc.controller.lastInFlightResult === undefined &&
+    (!progressed || graphSignature === context.dc.controller.backoff.lastAborted)
+  )
     return false;
-  setControllerState(context, { backoff: { ...context.dc.backoff, lastAborted: graphSignature } });
+  setControllerState(context, { backoff: { ...context.dc.controller.backoff, lastAborted: graphSignature } });
   abortTransition(context, cause("only-retries-left", [], "only delayed operations remain"));
   return true;
 }
 
 /** Monotonic time at which the next delay ends. */
-export function backoffDeadline({ backoff }: DcState, steppedAt: number): number {
+export function backoffDeadline({ controller: { backoff } }: DcState, steppedAt: number): number {
   return Math.min(...Object.values(backoff.operations).flatMap(({ retryAt }) => (retryAt > steppedAt ? retryAt : [])));
 }
 
@@ -95,7 +98,7 @@ export function clearOperationBackoff(context: StepContext): void {
 
 /** Forgets the failures of one resource on one node. */
 export function clearBackoffOf(context: StepContext, resource: string, node: NodeName): void {
-  const { backoff } = context.dc;
+  const { backoff } = context.dc.controller;
   const others = Object.entries(backoff.operations).filter(([key]) => !key.endsWith(backoffKey("", resource, node)));
   setControllerState(context, { backoff: { ...backoff, operations: Object.fromEntries(others) } });
 }

@@ -133,10 +133,10 @@ function dispatchClear(context: StepContext, action: ClearAction): void {
 }
 
 function allocateCallId(context: StepContext, action: ResourceAction): number {
-  const callId = context.dc.nextCallId ?? firstCallId(context);
+  const callId = context.dc.controller.nextCallId ?? firstCallId(context);
   setControllerState(context, {
     nextCallId: callId + 1,
-    calls: { ...context.dc.calls, [callKey(action.node, callId, action)]: action.id },
+    calls: { ...context.dc.controller.calls, [callKey(action.node, callId, action)]: action.id },
   });
   return callId;
 }
@@ -177,7 +177,7 @@ export function sendOperations(
   calls: readonly { readonly action: number; readonly callId: number }[],
 ): void {
   for (const { action: id, callId } of calls) {
-    const action = context.dc.transition?.graph.actions.find((candidate) => candidate.id === id);
+    const action = context.dc.controller.transition?.graph.actions.find((candidate) => candidate.id === id);
     invariant(action?.kind === "resource", "a dispatched action must belong to the current transition", { id });
     const { resource, agent, operation, interval, timeoutMs, params, expectedRc, digest } = action;
     const spec = { resource, agent, operation, interval, timeoutMs, params };

@@ -28,15 +28,16 @@ export function startAbortTimer(context: StepContext): void {
 }
 
 /** The monotonic time at which an aborted transition stops waiting for its actions, or Infinity. */
-export function abortTimerDeadline({ transition, abortDeadline }: DcState, steppedAt: number): number {
+export function abortTimerDeadline({ controller: { transition, abortDeadline } }: DcState, steppedAt: number): number {
   return transition?.aborted !== undefined && abortDeadline > steppedAt ? abortDeadline : Number.POSITIVE_INFINITY;
 }
 
 /** True if an aborted transition must still wait for this running action. */
 export function mustWaitFor({ dc, now }: StepContext, action: Action): boolean {
   if (action.kind === "fence") return false;
-  if (now.mono < dc.abortDeadline || action.kind !== "resource" || action.operation.startsWith("migrate_")) return true;
-  return Object.values(dc.pendingBroadcasts).some(({ then }) => then.kind === "execute");
+  if (now.mono < dc.controller.abortDeadline || action.kind !== "resource" || action.operation.startsWith("migrate_"))
+    return true;
+  return Object.values(dc.replication.pendingBroadcasts).some(({ then }) => then.kind === "execute");
 }
 
 /** Moves the running operations of a finished transition to `inFlightActions`. */
@@ -44,13 +45,13 @@ export function trackInFlightActions(context: StepContext, transition: Transitio
   const running = new Map(
     runningActions(transition).flatMap((each) => (each.kind === "resource" ? [[each.id, each]] : [])),
   );
-  const inFlight = Object.entries(context.dc.calls).flatMap(([key, id]) => {
+  const inFlight = Object.entries(context.dc.controller.calls).flatMap(([key, id]) => {
     const action = running.get(id);
     return action ? [[key, action] as const] : [];
   });
   setControllerState(context, {
     calls: {},
-    inFlightActions: { ...context.dc.inFlightActions, ...Object.fromEntries(inFlight) },
+    inFlightActions: { ...context.dc.controller.inFlightActions, ...Object.fromEntries(inFlight) },
   });
 }
 
@@ -59,26 +60,28 @@ export function trackInFlightActions(context: StepContext, transition: Transitio
  * dispatches the action, which supersedes the resource's in-flight operations on that node.
  */
 export function adoptInFlightAction(context: StepContext, action: ResourceAction): boolean {
-  const found = Object.entries(context.dc.inFlightActions).find(([, inFlight]) => isSameAction(inFlight, action));
+  const found = Object.entries(context.dc.controller.inFlightActions).find(([, inFlight]) =>
+    isSameAction(inFlight, action),
+  );
   if (!found) {
     dropInFlightActions(context, action);
     return false;
   }
   const [key] = found;
   setControllerState(context, {
-    calls: { ...context.dc.calls, [key]: action.id },
-    inFlightActions: withoutCall(context.dc.inFlightActions, key),
+    calls: { ...context.dc.controller.calls, [key]: action.id },
+    inFlightActions: withoutCall(context.dc.controller.inFlightActions, key),
   });
   return true;
 }
 
 export function isInFlight({ dc }: StepContext, action: ResourceAction): boolean {
-  return Object.values(dc.inFlightActions).some((inFlight) => isSameAction(inFlight, action));
+  return Object.values(dc.controller.inFlightActions).some((inFlight) => isSameAction(inFlight, action));
 }
 
 /** Stops tracking the resource's in-flight operations on the node: a cancelled operation may never report a result. */
 export function dropInFlightActions(context: StepContext, { node, resource }: ResourceAction): void {
-  const entries = Object.entries(context.dc.inFlightActions);
+  const entries = Object.entries(context.dc.controller.inFlightActions);
   const others = entries.filter(([, inFlight]) => inFlight.node !== node || inFlight.resource !== resource);
   if (others.length < entries.length) setControllerState(context, { inFlightActions: Object.fromEntries(others) });
 }
@@ -98,7 +101,7 @@ function isSameAction(a: ResourceAction, b: ResourceAction): boolean {
  * continue, in which case the scheduler runs again when it ends.
  */
 export function completeInFlightAction(context: StepContext, key: string, result: Cause): boolean {
-  const { inFlightActions, transition } = context.dc;
+  const { inFlightActions, transition } = context.dc.controller;
   if (!Object.hasOwn(inFlightActions, key)) return false;
   setControllerState(context, {
     inFlightActions: withoutCall(inFlightActions, key),

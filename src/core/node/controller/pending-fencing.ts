@@ -29,7 +29,7 @@ export function abortIfOnlyFencing(context: StepContext, transition: Transition)
   if (running.length === 0 || running.some(({ kind }) => kind !== "fence")) return false;
   const { graph, progress } = transition;
   const progressed = graph.actions.some(({ kind, id }) => kind === "resource" && progress.stateOf(id) === "done");
-  if (!progressed && context.dc.lastInFlightResult === undefined) return false;
+  if (!progressed && context.dc.controller.lastInFlightResult === undefined) return false;
   abortTransition(context, cause("only-fencing-left", [], "the remaining actions wait for fencing"));
   return true;
 }

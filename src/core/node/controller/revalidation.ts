@@ -21,7 +21,7 @@ import { setControllerState } from "./writer.js";
 
 /** Requests a revalidation after an attribute change, or an ordinary scheduler run if no transition is active. */
 export function requestRevalidation(context: StepContext, reason: Cause): void {
-  const { transition, rescheduleReason, revalidation: pending } = context.dc;
+  const { transition, rescheduleReason, revalidation: pending } = context.dc.controller;
   if (!transition || rescheduleReason !== undefined) abortTransition(context, reason);
   else if (pending)
     setControllerState(context, { revalidation: { ...pending, stale: pending.correlationId !== undefined } });
@@ -33,7 +33,7 @@ export function requestRevalidation(context: StepContext, reason: Cause): void {
 
 /** Starts the scheduler job of a requested revalidation. The status must already contain the change. */
 export function startRevalidation(context: StepContext): void {
-  const { revalidation, lastSchedulerInput } = context.dc;
+  const { revalidation, lastSchedulerInput } = context.dc.controller;
   if (!revalidation || revalidation.correlationId !== undefined || !lastSchedulerInput) return;
   const correlationId = context.allocateCorrelationId();
   setControllerState(context, { revalidation: { ...revalidation, correlationId } });
@@ -57,7 +57,7 @@ export function handleRevalidationResult(
   correlationId: number,
   plan: TransitionPlan | undefined,
 ): boolean {
-  const { revalidation, transition } = context.dc;
+  const { revalidation, transition } = context.dc.controller;
   if (revalidation?.correlationId !== correlationId) return false;
   const unchanged = transition !== undefined && JSON.stringify(plan?.graph) === JSON.stringify(transition.graph);
   setControllerState(context, {
@@ -69,14 +69,14 @@ export function handleRevalidationResult(
 }
 
 function abortForRevalidation(context: StepContext, { reason, trigger }: Revalidation): void {
-  const isFirstAbort = context.dc.rescheduleReason === undefined;
+  const isFirstAbort = context.dc.controller.rescheduleReason === undefined;
   abortTransition(context, reason);
   if (isFirstAbort && trigger) setTransitionTrigger(context, trigger);
 }
 
 /** Replaces an unfinished revalidation with an ordinary scheduler run when the transition ends. */
 export function cancelRevalidation(context: StepContext): void {
-  const { revalidation } = context.dc;
+  const { revalidation } = context.dc.controller;
   if (!revalidation) return;
   setControllerState(context, { revalidation: undefined });
   abortForRevalidation(context, revalidation);

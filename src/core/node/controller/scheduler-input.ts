@@ -15,7 +15,7 @@ const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalle
 
 export function currentSchedulerInput(context: StepContext): ClusterSnapshot {
   return {
-    configuration: withSecretValues(context.dc.revision),
+    configuration: withSecretValues(context.dc.replication.revision),
     status: withDefaultClaim(context, withImpliedStandby(context)),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
@@ -51,7 +51,7 @@ function runsNothing({ operations }: NodeStatus): boolean {
 /** A lone node takes no address before its first probe has ended. */
 function withDefaultClaim({ state, self, dc }: StepContext, status: ClusterStatus): ClusterStatus {
   const own = status.nodes[self];
-  if (!own || !isAvailabilityMode(dc.revision.configuration, state.membershipConfig)) return status;
+  if (!own || !isAvailabilityMode(dc.replication.revision.configuration, state.membershipConfig)) return status;
   const attributes = { ...own.attributes, [DEFAULT_CLAIM_ATTRIBUTE]: "probing" };
   return { ...status, nodes: { ...status.nodes, [self]: { ...own, attributes } } };
 }

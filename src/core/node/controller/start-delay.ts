@@ -21,9 +21,11 @@ export function awaitStartDelay(context: StepContext, action: Action): boolean {
   const delayMs = startDelayMs(action.params);
   if (delayMs === 0 || isInFlight(context, action)) return false;
   const key = describeAction(action);
-  const until = context.dc.startDelays[key];
+  const until = context.dc.controller.startDelays[key];
   if (until !== undefined) return until > context.now.mono;
-  setControllerState(context, { startDelays: { ...context.dc.startDelays, [key]: context.now.mono + delayMs } });
+  setControllerState(context, {
+    startDelays: { ...context.dc.controller.startDelays, [key]: context.now.mono + delayMs },
+  });
   const delay = formatDuration(delayMs);
   const fields = { action: `${action.operation}:${action.instance}@${action.node}`, delay };
   context.trace("info", "operation.delayed", fields, `waiting ${delay} before ${key} (start-delay)`);
@@ -41,7 +43,7 @@ export function pruneStartDelays(context: StepContext, planned: readonly Action[
 }
 
 function filterDelays(context: StepContext, actions: readonly Action[], keepListed: boolean): void {
-  const delays = Object.entries(context.dc.startDelays);
+  const delays = Object.entries(context.dc.controller.startDelays);
   if (delays.length === 0) return;
   const listed = new Set(actions.map(describeAction));
   setControllerState(context, {
@@ -50,6 +52,6 @@ function filterDelays(context: StepContext, actions: readonly Action[], keepList
 }
 
 /** Monotonic time at which the next wait ends. */
-export function startDelayDeadline({ startDelays }: DcState, steppedAt: number): number {
+export function startDelayDeadline({ controller: { startDelays } }: DcState, steppedAt: number): number {
   return Math.min(...Object.values(startDelays).filter((until) => until > steppedAt));
 }

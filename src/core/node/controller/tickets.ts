@@ -37,6 +37,9 @@ export function setTicket(
 
 function grantFields({ dc, now }: StepContext, before: TicketStatus, after: TicketStatus): Partial<TicketStatus> {
   if (after.granted && !before.granted)
-    return { grantId: `${viewKey(dc.view.id)}/${dc.nextSequence}`, lastGranted: Math.floor(now.wall / 1000) };
+    return {
+      grantId: `${viewKey(dc.view.id)}/${dc.replication.nextSequence}`,
+      lastGranted: Math.floor(now.wall / 1000),
+    };
   return before.grantId === undefined ? {} : { grantId: before.grantId };
 }

@@ -58,14 +58,17 @@ const CLOCK_JUMP_MS = 5000;
 export function advanceTransition(context: StepContext): void {
   while (context.state.dc?.phase === "ready" && !isDispatchLimitReached(context)) {
     startRevalidation(context);
-    const transition = context.dc.transition;
+    const transition = context.dc.controller.transition;
     if (transition && !canFinish(context, transition)) {
       if (dispatchReadyActions(context, transition)) continue;
       if (!abortIfOnlyDelayed(context, transition) && !abortIfOnlyFencing(context, transition)) return;
     } else if (transition) {
       finishTransition(context, transition);
-    } else if (context.dc.rescheduleReason !== undefined && context.dc.schedulerRun === undefined) {
-      startSchedulerRun(context, context.dc.rescheduleReason);
+    } else if (
+      context.dc.controller.rescheduleReason !== undefined &&
+      context.dc.controller.schedulerRun === undefined
+    ) {
+      startSchedulerRun(context, context.dc.controller.rescheduleReason);
     } else {
       return;
     }
@@ -101,7 +104,8 @@ function finishTransition(context: StepContext, transition: Transition): void {
       : undefined;
   setControllerState(context, {
     transition: undefined,
-    rescheduleReason: context.dc.rescheduleReason ?? context.dc.lastInFlightResult ?? completionReason,
+    rescheduleReason:
+      context.dc.controller.rescheduleReason ?? context.dc.controller.lastInFlightResult ?? completionReason,
     lastInFlightResult: undefined,
   });
 }
@@ -132,7 +136,7 @@ function startSchedulerRun(context: StepContext, reason: string): void {
  */
 export function handleTransitionPlan(context: StepContext, correlationId: number, plan: TransitionPlan): boolean {
   if (handleRevalidationResult(context, correlationId, plan)) return false;
-  const { schedulerRun, rescheduleReason, lastSchedulerInput } = context.dc;
+  const { schedulerRun, rescheduleReason, lastSchedulerInput } = context.dc.controller;
   if (schedulerRun?.correlationId !== correlationId) return false;
   setControllerState(context, { schedulerRun: undefined, schedulerFailures: 0 });
   reportSchedulerError(context, plan.error);
@@ -149,7 +153,7 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
  * the lease would not outlast dc-deadtime. The other resources are probed too, because the address may depend on them.
  */
 function executeProbes(context: StepContext, plan: TransitionPlan, reason: string): void {
-  const { leased } = context.state.leases;
+  const { leased } = context.state.executor.leases;
   const actions = plan.graph.actions
     .filter((action) => action.kind === "resource")
     .filter((action) => isProbe(action) && (action.after.length === 0 || leased.includes(action.resource)))
@@ -161,10 +165,10 @@ function executeProbes(context: StepContext, plan: TransitionPlan, reason: strin
 export function handleSchedulerFailure(context: StepContext, correlationId: number, error: string): void {
   if (
     handleRevalidationResult(context, correlationId, undefined) ||
-    context.dc.schedulerRun?.correlationId !== correlationId
+    context.dc.controller.schedulerRun?.correlationId !== correlationId
   )
     return;
-  const schedulerFailures = context.dc.schedulerFailures + 1;
+  const schedulerFailures = context.dc.controller.schedulerFailures + 1;
   setControllerState(context, {
     schedulerRun: undefined,
     schedulerFailures,
@@ -200,7 +204,7 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
 }
 
 function executePlan(context: StepContext, plan: TransitionPlan, reason: string): Transition {
-  const transition = beginTransition(context.dc.nextTransitionId, plan.graph);
+  const transition = beginTransition(context.dc.controller.nextTransitionId, plan.graph);
   setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
   logTransitionStart(context, transition, plan, reason);
   journalTransitionStart(context, transition, plan, reason);
@@ -209,15 +213,16 @@ function executePlan(context: StepContext, plan: TransitionPlan, reason: string)
 
 /** Time until the scheduler runs again without an event; Infinity for never. */
 function recheckDelayMs({ dc, now }: StepContext, { recheckAt = Number.POSITIVE_INFINITY }: TransitionPlan): Millis {
-  const intervalMs = clusterProperty(dc.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
+  const intervalMs =
+    clusterProperty(dc.replication.revision.configuration, "cluster-recheck-interval") || Number.POSITIVE_INFINITY;
   // A time that had already passed when the scheduler ran would make the DC spin.
-  const isFuture = recheckAt > (dc.lastSchedulerInput?.now ?? now.wall);
+  const isFuture = recheckAt > (dc.controller.lastSchedulerInput?.now ?? now.wall);
   return Math.min(intervalMs, isFuture ? Math.max(0, recheckAt - now.wall) : retryDelayMs(1));
 }
 
 function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): void {
   for (const warning of warnings)
-    if (!context.dc.warnings.includes(warning)) context.trace("warn", "transition.warning", {}, warning);
+    if (!context.dc.controller.warnings.includes(warning)) context.trace("warn", "transition.warning", {}, warning);
   setControllerState(context, { warnings });
 }
 
@@ -298,7 +303,7 @@ export function controllerDeadline(dc: DcState, fencer: FencerState, steppedAt: 
   if (dc.phase !== "ready") return Number.POSITIVE_INFINITY;
   const abortDeadline = abortTimerDeadline(dc, steppedAt);
   return Math.min(
-    dc.recheckAt,
+    dc.controller.recheckAt,
     fencerDeadline(fencer),
     nextRetryTime(fencer, steppedAt),
     abortDeadline,
@@ -318,15 +323,15 @@ function clockOffsetMs({ now }: StepContext): number {
 /** Handles the DC's timers: fencing timeouts and retries, clock changes and the recheck timer. */
 export function handleControllerTimers(context: StepContext): void {
   const { mono } = context.now;
-  if (fencerDeadline(context.state.fencer) <= mono) driveFencer(context, { kind: "time" });
-  if (Math.abs(clockOffsetMs(context) - context.dc.clockOffset) > CLOCK_JUMP_MS) {
+  if (fencerDeadline(context.state.fencer.coordinator) <= mono) driveFencer(context, { kind: "time" });
+  if (Math.abs(clockOffsetMs(context) - context.dc.controller.clockOffset) > CLOCK_JUMP_MS) {
     setControllerState(context, { clockOffset: clockOffsetMs(context) });
     abortTransition(context, cause("clock-changed", [], "the DC's system clock changed"));
   }
-  if (context.dc.recheckAt <= mono) {
+  if (context.dc.controller.recheckAt <= mono) {
     setControllerState(context, { recheckAt: Number.POSITIVE_INFINITY });
     abortTransition(context, cause("recheck-timer", [], "recheck timer expired"));
   }
-  if (nextRetryTime(context.state.fencer, context.state.steppedAt) <= mono)
+  if (nextRetryTime(context.state.fencer.coordinator, context.state.steppedAt) <= mono)
     abortTransition(context, cause("fencing-retry", [], "retrying failed fencing"));
 }

@@ -21,7 +21,7 @@ import { invariant } from "../../model/invariant.js";
 import { newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { type EtcdState, INITIAL_ETCD_STATE } from "./state.js";
+import { INITIAL_ETCD_STATE } from "./state.js";
 import { setEtcdState } from "./writer.js";
 
 /** The cluster recovers from a rollback by itself, but the administrator must get a chance to see it. */
@@ -50,7 +50,7 @@ export function sendEtcdRequest(context: StepContext, request: EtcdRequest, time
   const { options, sent, newest } = context.state.etcd;
   invariant(options, "etcd must be configured", { node: context.self });
   const correlationId = context.allocateCorrelationId();
-  if (request.kind === "txn") update(context, { sent: { ...sent, [correlationId]: newest } });
+  if (request.kind === "txn") setEtcdState(context, { sent: { ...sent, [correlationId]: newest } });
   context.emit({ kind: "etcd-request", correlationId, etcd: options, request, timeoutMs });
   return correlationId;
 }
@@ -59,16 +59,16 @@ export function sendEtcdRequest(context: StepContext, request: EtcdRequest, time
 export function observeEtcdResult(context: StepContext, correlationId: number, result: EtcdResult): void {
   if (!Object.hasOwn(context.state.etcd.sent, correlationId)) return;
   const { [correlationId]: known, ...sent } = context.state.etcd.sent;
-  update(context, { sent });
+  setEtcdState(context, { sent });
   if (result.kind === "ok") observeHeader(context, known, result.header);
   const { options, registration, registering } = context.state.etcd;
   if (!options) return;
   if (correlationId !== registering) {
-    if (result.kind === "failed") update(context, { registration: hastenCheck(registration, context.now.mono) });
+    if (result.kind === "failed") setEtcdState(context, { registration: hastenCheck(registration, context.now.mono) });
     return;
   }
   const after = recordRegistration(registration, result, options, context.now.mono);
-  update(context, { registration: after, registering: undefined });
+  setEtcdState(context, { registration: after, registering: undefined });
   if (isRegistered(registration, options) && after.owner === "absent")
     recordRollback(
       context,
@@ -79,14 +79,14 @@ export function observeEtcdResult(context: StepContext, correlationId: number, r
 function observeHeader(context: StepContext, known: EtcdHeader | undefined, header: EtcdHeader): void {
   const { newest } = context.state.etcd;
   const reason = detectRollback(known, header);
-  if (reason !== undefined || !newest || header.revision > newest.revision) update(context, { newest: header });
+  if (reason !== undefined || !newest || header.revision > newest.revision) setEtcdState(context, { newest: header });
   if (reason !== undefined) recordRollback(context, reason);
 }
 
 function recordRollback(context: StepContext, reason: string): void {
   const { registration } = context.state.etcd;
   context.trace("error", "etcd.rolled-back", {}, reason);
-  update(context, {
+  setEtcdState(context, {
     // The other transactions in flight would report the same rollback again.
     sent: {},
     rollback: { reason, until: context.now.mono + ROLLBACK_DISPLAY_MS },
@@ -101,7 +101,7 @@ function updateProblem(context: StepContext): void {
   const current = registration.failure?.reason ?? (isDuplicate ? findEtcdObstacle(context.state) : undefined);
   const problem = (current ?? rollback?.reason)?.slice(0, MAX_PROBLEM_LENGTH);
   if (problem === before) return;
-  update(context, { problem });
+  setEtcdState(context, { problem });
   const cause = registration.failure?.cause ?? "duplicate-name";
   if (current !== undefined) context.trace("warn", "etcd.problem", { cause }, `etcd: ${current}`);
   else if (problem === undefined) context.trace("info", "etcd.recovered", {}, "the problem with etcd has ended");
@@ -115,30 +115,26 @@ export function maintainEtcd(context: StepContext): void {
   if (!deepEqual(options, state.etcd.options)) applyOptions(context, options);
   if (!options) return;
   const { registration, registering, rollback } = state.etcd;
-  if (rollback && now.mono >= rollback.until) update(context, { rollback: undefined });
+  if (rollback && now.mono >= rollback.until) setEtcdState(context, { rollback: undefined });
   updateProblem(context);
   if (registering !== undefined || now.mono < registration.dueAt) return;
   const request = registrationRequest(registration, state.settings.cluster, options);
-  update(context, { registering: sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS) });
+  setEtcdState(context, { registering: sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS) });
 }
 
 function applyOptions(context: StepContext, options: EtcdOptions | undefined): void {
   const { options: before, registration } = context.state.etcd;
   if (options && before?.prefix === options.prefix && before.clusterId === options.clusterId) {
     const { dueAt } = INITIAL_REGISTRATION;
-    update(context, { options, registration: { ...registration, dueAt }, registering: undefined });
+    setEtcdState(context, { options, registration: { ...registration, dueAt }, registering: undefined });
     return;
   }
   const request = before && deregistrationRequest(registration, before);
   if (request) sendEtcdRequest(context, request, REGISTRATION_TIMEOUT_MS);
-  update(context, { ...INITIAL_ETCD_STATE.etcd, options });
+  setEtcdState(context, { ...INITIAL_ETCD_STATE, options });
 }
 
 /** Monotonic time at which `maintainEtcd` has work to do; Infinity without etcd. */
 export function etcdDeadline({ etcd: { options, registration, registering } }: NodeState): number {
   return options && registering === undefined ? registration.dueAt : Number.POSITIVE_INFINITY;
-}
-
-function update(context: StepContext, changes: Partial<EtcdState>): void {
-  setEtcdState(context, { etcd: { ...context.state.etcd, ...changes } });
 }

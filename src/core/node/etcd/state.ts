@@ -5,10 +5,6 @@ import type { EtcdHeader } from "../../etcd/messages.js";
 import { INITIAL_REGISTRATION, type Registration } from "../../etcd/registration.js";
 
 export interface EtcdSlice {
-  readonly etcd: EtcdState;
-}
-
-export interface EtcdState {
   /** The options in effect. Undefined if the cluster does not use etcd. */
   readonly options: EtcdOptions | undefined;
   readonly registration: Registration;
@@ -25,13 +21,11 @@ export interface EtcdState {
 }
 
 export const INITIAL_ETCD_STATE: EtcdSlice = {
-  etcd: {
-    options: undefined,
-    registration: INITIAL_REGISTRATION,
-    registering: undefined,
-    newest: undefined,
-    sent: {},
-    rollback: undefined,
-    problem: undefined,
-  },
+  options: undefined,
+  registration: INITIAL_REGISTRATION,
+  registering: undefined,
+  newest: undefined,
+  sent: {},
+  rollback: undefined,
+  problem: undefined,
 };

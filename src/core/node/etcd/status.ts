@@ -6,7 +6,7 @@ import type { EtcdStatus } from "../../protocol/client-api.js";
 import type { NodeState } from "../context/state.js";
 
 /** Undefined for a cluster without etcd. */
-export function etcdStatus({ etcd, settings, membership, peerInfo }: NodeState): EtcdStatus | undefined {
+export function etcdStatus({ etcd, settings, membership, peers: { peerInfo } }: NodeState): EtcdStatus | undefined {
   if (!etcd.options) return undefined;
   const view = actingView(membership);
   const problems = (view ? memberNames(view) : [settings.self]).flatMap((node) => {

@@ -47,7 +47,7 @@ const NO_LEASES = { leased: [], shared: [] };
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
-export function usesLeases({ leases }: Pick<NodeState, "leases">): boolean {
+export function usesLeases({ executor: { leases } }: Pick<NodeState, "executor">): boolean {
   return leases.leased.length > 0;
 }
 
@@ -55,11 +55,11 @@ export function usesLeases({ leases }: Pick<NodeState, "leases">): boolean {
 export function updateLeases(context: StepContext): void {
   refreshLeasedResources(context);
   updateClaim(context);
-  for (const resource of context.state.leases.leased) updateLease(context, resource);
+  for (const resource of context.state.executor.leases.leased) updateLease(context, resource);
 }
 
 /** Monotonic time at which the next lease ends unless it is renewed; Infinity if none is running. */
-export function leaseDeadline({ leases }: NodeState, now: number): number {
+export function leaseDeadline({ executor: { leases } }: NodeState, now: number): number {
   const ends = Object.values(leases.held).map(({ endsAt }) => endsAt);
   return Math.min(...ends.filter((endsAt) => endsAt > now));
 }
@@ -67,13 +67,15 @@ export function leaseDeadline({ leases }: NodeState, now: number): number {
 /** The leased addresses that this node holds without an extension. */
 export function unextendedAddresses({ state, now }: StepContext): readonly ResourceId[] {
   const normalEnd = now.mono + leaseMs(state.timing.maxMs);
-  return Object.entries(state.leases.held).flatMap(([resource, { endsAt }]) => (endsAt > normalEnd ? [] : resource));
+  return Object.entries(state.executor.leases.held).flatMap(([resource, { endsAt }]) =>
+    endsAt > normalEnd ? [] : resource,
+  );
 }
 
 /** Puts a leased address behind the gate before the DC's operation adds it. The dispatch begins the lease. */
 export function prepareActivation(context: StepContext, spec: OperationSpec): void {
   refreshLeasedResources(context);
-  if (!addsAddress(spec) || !context.state.leases.leased.includes(spec.resource)) return;
+  if (!addsAddress(spec) || !context.state.executor.leases.leased.includes(spec.resource)) return;
   beginLease(context, spec.resource, Math.max(viewClaimEnd(context), quorumClaimEnd(context)));
 }
 
@@ -81,28 +83,28 @@ function addsAddress({ operation }: OperationSpec): boolean {
   return operation === "start" || operation === "migrate_from";
 }
 
-function isBeingAdded({ execution }: NodeState, resource: ResourceId): boolean {
+function isBeingAdded({ executor: { execution } }: NodeState, resource: ResourceId): boolean {
   return Object.values(execution.calls).some(({ spec }) => spec.resource === resource && addsAddress(spec));
 }
 
 function refreshLeasedResources(context: StepContext): void {
   const revision = newestRevision(context.state);
   const { twoNode } = context.state.membershipConfig.quorum;
-  if (context.state.leases.revision === revision) return;
+  if (context.state.executor.leases.revision === revision) return;
   setLeaseState(context, { revision, ...(twoNode ? NO_LEASES : findLeasedResources(context, revision)) });
-  for (const resource of Object.keys(context.state.leases.gated)) {
-    if (!context.state.leases.leased.includes(resource)) makePermanent(context, resource);
+  for (const resource of Object.keys(context.state.executor.leases.gated)) {
+    if (!context.state.executor.leases.leased.includes(resource)) makePermanent(context, resource);
   }
 }
 
 function makePermanent(context: StepContext, resource: ResourceId): void {
-  const isHeld = context.state.leases.held[resource] !== undefined;
+  const isHeld = context.state.executor.leases.held[resource] !== undefined;
   clearLease(context, resource);
   removeGate(context, resource, isHeld ? { seconds: Number.POSITIVE_INFINITY } : {});
 }
 
 function removeGate(context: StepContext, resource: ResourceId, lifetime: { readonly seconds?: number } = {}): void {
-  const { [resource]: _removed, ...gated } = context.state.leases.gated;
+  const { [resource]: _removed, ...gated } = context.state.executor.leases.gated;
   setLeaseState(context, { gated });
   context.emit({ kind: "lease", resource, ...lifetime });
 }
@@ -119,14 +121,14 @@ function findLeasedResources(context: StepContext, { configuration }: Revision):
     leases: "none",
     now: context.now.wall,
   });
-  if (!view) return { leased: context.state.leases.leased, shared: context.state.leases.shared };
+  if (!view) return { leased: context.state.executor.leases.leased, shared: context.state.executor.leases.shared };
   const leased = view.settings.primitives.filter(({ requires }) => requires === "lease");
   const shared = leased.filter(({ agent, clone }) => clone !== undefined && isRoutedAddress(agent));
   return { leased: leased.map(({ id }) => id), shared: shared.map(({ id }) => id) };
 }
 
 function isShared({ state }: StepContext, resource: ResourceId): boolean {
-  return state.leases.shared.includes(resource);
+  return state.executor.leases.shared.includes(resource);
 }
 
 /** A closed gate would drop the traffic that routers send to a shared address for the rest of its lifetime. */
@@ -137,9 +139,9 @@ function applyLease(context: StepContext, resource: ResourceId, gateUntil: numbe
 
 function updateLease(context: StepContext, resource: ResourceId): void {
   const { state, now } = context;
-  const { held, expired, gated } = state.leases;
+  const { held, expired, gated } = state.executor.leases;
   const lease = held[resource];
-  if (!state.execution.active[resource] && !isBeingAdded(state, resource)) {
+  if (!state.executor.execution.active[resource] && !isBeingAdded(state, resource)) {
     if (lease || expired.includes(resource)) clearLease(context, resource);
     if ((gated[resource] ?? Number.POSITIVE_INFINITY) <= now.mono) removeGate(context, resource);
   } else if (!lease) acquireLease(context, resource);
@@ -157,9 +159,9 @@ function isUsable({ state, now }: StepContext, claimEnd: number): boolean {
 function acquireLease(context: StepContext, resource: ResourceId): void {
   const claimEnd = viewClaimEnd(context);
   if (!isUsable(context, claimEnd) || (!isShared(context, resource) && mayBeActiveElsewhere(context, resource))) return;
-  if (!context.state.leases.expired.includes(resource)) {
+  if (!context.state.executor.leases.expired.includes(resource)) {
     // The previous daemon's lease may run until the host has applied this one.
-    setLeaseState(context, { silentAt: Math.max(context.state.leases.silentAt, settledAt(context)) });
+    setLeaseState(context, { silentAt: Math.max(context.state.executor.leases.silentAt, settledAt(context)) });
     renewLease(context, resource, emptyLease(context), claimEnd);
   } else if (context.state.status.leases?.expired !== false) {
     beginLease(context, resource, claimEnd);
@@ -193,8 +195,8 @@ function maintainLease(context: StepContext, resource: ResourceId, running: Held
   const { state, now } = context;
   const quorum = currentQuorum(state);
   const lease = quorum?.quorate && !sameViewId(quorum.view, running.view) ? { ...running, view: quorum.view } : running;
-  if (lease !== running) setLeaseState(context, { held: { ...state.leases.held, [resource]: lease } });
-  const lengthMs = state.leases.claims.at(-1)?.lengthMs ?? 0;
+  if (lease !== running) setLeaseState(context, { held: { ...state.executor.leases.held, [resource]: lease } });
+  const lengthMs = state.executor.leases.claims.at(-1)?.lengthMs ?? 0;
   if (lease.endsAt > now.mono + lengthMs) {
     // An extension is given up only in a quorate view, because the restart may have cost this node its quorum.
     const claimEnd = viewClaimEnd(context);
@@ -259,7 +261,7 @@ function chooseLifetime({ state, now }: StepContext, lease: HeldLease, claimEnd:
 }
 
 function storeLease(context: StepContext, resource: ResourceId, lease: HeldLease, gateUntil: number): void {
-  const { held, gated, silentAt } = context.state.leases;
+  const { held, gated, silentAt } = context.state.executor.leases;
   const otherEnds = Object.entries(held).map(([each, { endsAt }]) => (each === resource ? NEVER : endsAt));
   setLeaseState(context, {
     held: { ...held, [resource]: lease },
@@ -275,7 +277,7 @@ function settledAt({ state, now }: StepContext): number {
 
 /** The gate stays closed for the rest of the lifetime, in case the removal of the address is delayed. */
 function expireLease(context: StepContext, resource: ResourceId): void {
-  const { expired, held, gated } = context.state.leases;
+  const { expired, held, gated } = context.state.executor.leases;
   const { mono } = context.now;
   const removedAt = lifetimeClaimMs(held[resource]?.lifetimeEndsAt ?? mono + INITIAL_LIFETIME_MS);
   clearLease(context, resource);
@@ -290,7 +292,7 @@ function expireLease(context: StepContext, resource: ResourceId): void {
 }
 
 function clearLease(context: StepContext, resource: ResourceId): void {
-  const { held, expired, silentAt } = context.state.leases;
+  const { held, expired, silentAt } = context.state.executor.leases;
   const { [resource]: _cleared, ...others } = held;
   setLeaseState(context, {
     held: others,
@@ -301,7 +303,7 @@ function clearLease(context: StepContext, resource: ResourceId): void {
 
 /** Marks the address as expired and returns true if it has no running lease. It must not be restored without one. */
 function expireIfUnleased(context: StepContext, resource: ResourceId): boolean {
-  const { leased, expired, held } = context.state.leases;
+  const { leased, expired, held } = context.state.executor.leases;
   if (!leased.includes(resource)) return false;
   const lease = held[resource];
   if (lease && lease.endsAt > context.now.mono) {
@@ -317,13 +319,13 @@ export function dropExpiredAddresses(
   context: StepContext,
   operations: NodeStatus["operations"],
 ): NodeStatus["operations"] {
-  const expired = context.state.leases.expired;
+  const expired = context.state.executor.leases.expired;
   if (expired.length === 0) return operations;
   for (const resource of expired) {
     stopMonitors(context, resource);
     clearLease(context, resource);
   }
-  const { active, ...execution } = context.state.execution;
+  const { active, ...execution } = context.state.executor.execution;
   const kept = Object.entries(active).filter(([resource]) => !expired.includes(resource));
   setExecutorState(context, { execution: { ...execution, active: Object.fromEntries(kept) } });
   return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !expired.includes(resource)));

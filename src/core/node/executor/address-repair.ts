@@ -31,11 +31,11 @@ const REPAIR_WINDOW_MS = 60_000;
 
 /** Starts a repair if that is allowed. Otherwise journals the reason and runs the monitor. */
 export function repairAddress(context: StepContext, resource: ResourceId, description: string): void {
-  const spec = context.state.execution.active[resource];
+  const spec = context.state.executor.execution.active[resource];
   if (!spec || hasOperationInFlight(context, resource) || isStopPending(context, resource)) return;
   if (isMigratingAway(context, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
-  if (!isMonitored(context, resource) && !context.state.leases.leased.includes(resource)) return;
+  if (!isMonitored(context, resource) && !context.state.executor.leases.leased.includes(resource)) return;
   const blocker = findRepairBlocker(context, resource);
   if (blocker === undefined) {
     recordRepair(context, resource);
@@ -63,7 +63,7 @@ export function repairAddress(context: StepContext, resource: ResourceId, descri
 
 /** Returns false if the finished operation was not a repair. */
 export function handleRepairResult(context: StepContext, correlationId: number, result: OperationResult): boolean {
-  const { execution } = context.state;
+  const { execution } = context.state.executor;
   const { [correlationId]: call, ...calls } = execution.calls;
   if (!call?.repair) return false;
   setExecutorState(context, { execution: { ...execution, calls } });
@@ -93,7 +93,7 @@ export function handleRepairResult(context: StepContext, correlationId: number, 
 /** A running stop must not be undone, and a running start or repair restores the address anyway. */
 function hasOperationInFlight(context: StepContext, resource: ResourceId): boolean {
   const isOneOff = ({ spec }: Call) => spec.resource === resource && spec.interval === 0;
-  return Object.values(context.state.execution.calls).some(isOneOff);
+  return Object.values(context.state.executor.execution.calls).some(isOneOff);
 }
 
 /** The DC is about to dispatch a stop. A repair that finished after it would leave the resource active unnoticed. */
@@ -114,7 +114,7 @@ function isMonitored(context: StepContext, resource: ResourceId): boolean {
 }
 
 function getMonitors(context: StepContext, resource: ResourceId): readonly Call[] {
-  const calls = Object.values(context.state.execution.recurring).map(({ call }) => call);
+  const calls = Object.values(context.state.executor.execution.recurring).map(({ call }) => call);
   return calls.filter(({ spec }) => spec.resource === resource);
 }
 
@@ -155,11 +155,11 @@ function isManaged(context: StepContext, resource: ResourceId): boolean {
 
 function recentRepairTimes(context: StepContext, resource: ResourceId): readonly number[] {
   const since = context.now.mono - REPAIR_WINDOW_MS;
-  return (context.state.execution.repairs[resource] ?? []).filter((at) => at > since);
+  return (context.state.executor.execution.repairs[resource] ?? []).filter((at) => at > since);
 }
 
 function recordRepair(context: StepContext, resource: ResourceId): void {
-  const { execution } = context.state;
+  const { execution } = context.state.executor;
   const repairs = { ...execution.repairs, [resource]: [...recentRepairTimes(context, resource), context.now.mono] };
   setExecutorState(context, { execution: { ...execution, repairs } });
 }

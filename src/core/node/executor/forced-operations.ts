@@ -40,7 +40,9 @@ export function runForcedOperation(
   if (!READ_ONLY_OPERATIONS.includes(request.operation))
     journalLocalCommand(context, author, summariseCommand(request));
   const correlationId = context.allocateCorrelationId();
-  setExecutorState(context, { forcedOperations: { ...context.state.forcedOperations, [correlationId]: requestId } });
+  setExecutorState(context, {
+    forcedOperations: { ...context.state.executor.forcedOperations, [correlationId]: requestId },
+  });
   const { params } = plainOptions(primitive, configuration);
   context.emit({
     kind: "run-operation",
@@ -63,7 +65,7 @@ function buildOperationSpec(
   const { operation, level } = request;
   const timeoutMs =
     request.timeoutMs ?? configuredTimeoutMs(newestRevision(context.state).configuration, primitive.id, operation);
-  const active = context.state.execution.active[primitive.id];
+  const active = context.state.executor.execution.active[primitive.id];
   const meta = { CRM_meta_timeout: String(timeoutMs), CRM_meta_on_node: context.self };
   return {
     resource: primitive.id,
@@ -89,7 +91,7 @@ export function handleForcedResult(
   correlationId: number,
   { kind, rc, exitReason }: OperationResult,
 ): boolean {
-  const { [correlationId]: requestId, ...others } = context.state.forcedOperations;
+  const { [correlationId]: requestId, ...others } = context.state.executor.forcedOperations;
   if (requestId === undefined) return false;
   setExecutorState(context, { forcedOperations: others });
   context.reply(requestId, { kind: "operation", timedOut: kind === "timed-out", rc, reason: exitReason });

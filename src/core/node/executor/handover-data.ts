@@ -10,18 +10,19 @@ import type { StepContext } from "../context/step-context.js";
 import { setExecutorState } from "./writer.js";
 
 export function publishHandoverData(context: StepContext, resource: ResourceId, text: string): void {
-  setExecutorState(context, { handoverData: { ...context.state.handoverData, [resource]: text } });
+  setExecutorState(context, { handoverData: { ...context.state.executor.handoverData, [resource]: text } });
   sendToPeers(context, resource, text);
 }
 
 /** Sends this node's data again after a view change, for the members that have just joined. */
 export function republishHandoverData(context: StepContext): void {
-  for (const [resource, text] of Object.entries(context.state.handoverData)) sendToPeers(context, resource, text);
+  for (const [resource, text] of Object.entries(context.state.executor.handoverData))
+    sendToPeers(context, resource, text);
 }
 
 /** Stores data from another node. That node ran the resource last, so this node stops publishing its own data. */
 export function receiveHandoverData(context: StepContext, resource: ResourceId, text: string): void {
-  const { [resource]: _superseded, ...remaining } = context.state.handoverData;
+  const { [resource]: _superseded, ...remaining } = context.state.executor.handoverData;
   setExecutorState(context, { handoverData: remaining });
   context.emit({ kind: "handover-data", resource, text });
 }

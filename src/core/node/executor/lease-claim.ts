@@ -19,16 +19,16 @@ import { setExecutorState } from "./writer.js";
 const MAX_PROBLEM_LENGTH = 200;
 
 export function setLeaseState(context: StepContext, changes: Partial<LeaseState>): void {
-  setExecutorState(context, { leases: { ...context.state.leases, ...changes } });
+  setExecutorState(context, { leases: { ...context.state.executor.leases, ...changes } });
 }
 
-export function isGateConfirmed({ leases }: NodeState): boolean {
+export function isGateConfirmed({ executor: { leases } }: NodeState): boolean {
   return leases.gate !== undefined && leases.gate.problem === undefined;
 }
 
 /** Sets up or removes the gate, and updates the claim. Called after every step. */
 export function updateClaim(context: StepContext): void {
-  const { leased, gate, claims, mayHaveInherited } = context.state.leases;
+  const { leased, gate, claims, mayHaveInherited } = context.state.executor.leases;
   const enabled = leased.length > 0;
   if (enabled !== (gate !== undefined)) {
     setLeaseState(context, { gate: enabled ? { problem: "" } : undefined });
@@ -58,8 +58,8 @@ function chooseClaimMs(state: NodeState): Millis {
 
 /** An address keeps the lease that the previous daemon gave it, until this one renews it or finds it inactive. */
 function mayBeInherited({ state, self, now }: StepContext, resource: ResourceId): boolean {
-  if (now.mono > state.startedAt + EXTENDED_LEASE_MS || state.leases.held[resource]) return false;
-  if (state.execution.active[resource]) return true;
+  if (now.mono > state.startedAt + EXTENDED_LEASE_MS || state.executor.leases.held[resource]) return false;
+  if (state.executor.execution.active[resource]) return true;
   const records = Object.values(state.status.nodes[self]?.operations ?? {});
   return !records.some((record) => record.resource === resource && provesInactive(record));
 }
@@ -71,7 +71,7 @@ export function provesInactive({ outcome, operation, rc }: OperationRecord): boo
 /** Handles the host's report on the gate. Without it, the addresses answer until their lifetimes end. */
 export function handleGateReport(context: StepContext, report: string | undefined): void {
   const problem = report?.slice(0, MAX_PROBLEM_LENGTH);
-  const { gate, held, silentAt } = context.state.leases;
+  const { gate, held, silentAt } = context.state.executor.leases;
   if (!gate || gate.problem === problem) return;
   if (problem === undefined) {
     setLeaseState(context, { gate: {} });
@@ -86,7 +86,12 @@ export function handleGateReport(context: StepContext, report: string | undefine
 }
 
 /** The members whose gate does not work, for the status. */
-export function gateFaultReports({ settings, leases, peerInfo, membership }: NodeState): readonly FaultReport[] {
+export function gateFaultReports({
+  settings,
+  membership,
+  executor: { leases },
+  peers: { peerInfo },
+}: NodeState): readonly FaultReport[] {
   return memberNames(membership.view).flatMap((node) => {
     const problem = node === settings.self ? leases.gate?.problem : peerInfo[node]?.gateProblem;
     return problem ? { node, message: describeGateProblem(node, problem) } : [];

@@ -78,7 +78,7 @@ function confirmDelayedMonitor(context: StepContext, call: Call): void {
  * stop must remove the old one, and a deleted resource has no configured parameters at all.
  */
 function withActiveParams({ state }: StepContext, spec: OperationSpec): OperationSpec {
-  const active = state.execution.active[spec.resource];
+  const active = state.executor.execution.active[spec.resource];
   if (!active || !USES_ACTIVE_PARAMS.includes(spec.operation)) return spec;
   const isMeta = ([name]: readonly [string, string]) => name.startsWith("CRM_meta_");
   const instanceParams = Object.entries(active.params).filter((param) => !isMeta(param));
@@ -93,7 +93,7 @@ export function highestCallId({ calls, recurring }: ExecutionState): number {
 /** Cancels the resource's recurring monitors and discards their outstanding results. The DC restarts those it needs. */
 export function stopMonitors(context: StepContext, resource: ResourceId): void {
   dropRecurring(context, (recurring) => recurring.call.spec.resource === resource);
-  const calls = Object.entries(context.state.execution.calls).filter(
+  const calls = Object.entries(context.state.executor.execution.calls).filter(
     ([, { spec }]) => spec.interval === 0 || spec.resource !== resource,
   );
   setCalls(context, Object.fromEntries(calls));
@@ -107,7 +107,7 @@ export function cancelOperation(context: StepContext, resource: ResourceId, oper
 /** Stops all resources at once, without involving a DC. If a resource is starting, its stop runs after the start. */
 export function stopAllResources(context: StepContext): void {
   dropRecurring(context, () => true);
-  const { active, calls } = context.state.execution;
+  const { active, calls } = context.state.executor.execution;
   const inFlight = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
   const specs = Object.values({ ...Object.fromEntries(inFlight), ...active });
   for (const spec of specs) {
@@ -122,7 +122,7 @@ export function stopAllResources(context: StepContext): void {
 }
 
 export function hasNoRunningOperations(context: StepContext): boolean {
-  return Object.keys(context.state.execution.calls).length === 0;
+  return Object.keys(context.state.executor.execution.calls).length === 0;
 }
 
 function stopRecurring(context: StepContext, key: string): void {
@@ -131,7 +131,7 @@ function stopRecurring(context: StepContext, key: string): void {
 
 export function startCall(context: StepContext, call: Call): void {
   const correlationId = context.allocateCorrelationId();
-  setCalls(context, { ...context.state.execution.calls, [correlationId]: call });
+  setCalls(context, { ...context.state.executor.execution.calls, [correlationId]: call });
   context.emit({ kind: "run-operation", correlationId: correlationId, operation: withTrace(context, call.spec) });
 }
 
@@ -144,14 +144,14 @@ function withTrace(context: StepContext, spec: OperationSpec): OperationRun {
 }
 
 export function handleOperationFinished(context: StepContext, correlationId: number, result: OperationResult): void {
-  const { [correlationId]: call, ...calls } = context.state.execution.calls;
+  const { [correlationId]: call, ...calls } = context.state.executor.execution.calls;
   if (!call) return;
   setCalls(context, calls);
   const restoring = call.isRepeat && isBeingRestored(context, call.spec.resource);
   if (!restoring) trackActiveResource(context, call.spec, result);
   if (context.state.fenced) return;
   const key = specKey(call.spec);
-  const recurring = context.state.execution.recurring[key];
+  const recurring = context.state.executor.execution.recurring[key];
   const isCurrentMonitor = recurring?.call.callId === call.callId;
   if (call.isRepeat && !isCurrentMonitor) return; // The monitor was cancelled while it ran.
   const previousRecord = context.state.status.nodes[context.self]?.operations[key];
@@ -173,13 +173,13 @@ export function handleOperationFinished(context: StepContext, correlationId: num
  * result is ignored; the next run shows whether the repair worked.
  */
 function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean {
-  if (state.leases.expired.includes(resource)) return true;
-  return Object.values(state.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
+  if (state.executor.leases.expired.includes(resource)) return true;
+  return Object.values(state.executor.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
 }
 
 /** Tracks which resources may be active here, and with which parameters they were started or found. */
 function trackActiveResource(context: StepContext, spec: OperationSpec, { kind, rc }: OperationResult): void {
-  const { execution } = context.state;
+  const { execution } = context.state.executor;
   const { [spec.resource]: existing, ...others } = execution.active;
   const isActive = ACTIVE_CODES.includes(rc) && kind === "exited" && PROVES_ACTIVE.includes(spec.operation);
   const isStopped = kind === "exited" && (spec.operation === "stop" ? rc === OcfRc.ok : rc === OcfRc.notRunning);
@@ -262,7 +262,10 @@ export function ownOperations(context: StepContext): NodeStatus["operations"] {
 }
 
 function isUndispatched(context: StepContext, { outcome, callId }: OperationRecord): boolean {
-  return outcome === "pending" && !Object.values(context.state.execution.calls).some((call) => call.callId === callId);
+  return (
+    outcome === "pending" &&
+    !Object.values(context.state.executor.execution.calls).some((call) => call.callId === callId)
+  );
 }
 
 function findSupersededRecord(
@@ -270,10 +273,10 @@ function findSupersededRecord(
   key: string,
   pending: OperationRecord,
 ): OperationRecord | undefined {
-  const { calls } = context.state.execution;
+  const { calls } = context.state.executor.execution;
   const inFlight = Object.values(calls).filter((call) => specKey(call.spec) === key);
   const callId = Math.max(...inFlight.map((call) => call.callId));
-  return inFlight.length > 0 ? { ...pending, callId } : context.state.supersededResults[key];
+  return inFlight.length > 0 ? { ...pending, callId } : context.state.replication.supersededResults[key];
 }
 
 /** Schedules the next run a whole number of intervals after the first, so that a slow run does not shift later ones. */
@@ -287,7 +290,7 @@ function scheduleNextRun(context: StepContext, key: string, recurring: Recurring
 }
 
 export function runDueMonitors(context: StepContext): void {
-  for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
+  for (const [key, recurring] of Object.entries(context.state.executor.execution.recurring)) {
     if (recurring.running || recurring.due > context.now.mono) continue;
     setRecurring(context, key, { ...recurring, running: true });
     startCall(context, recurring.call);
@@ -296,7 +299,7 @@ export function runDueMonitors(context: StepContext): void {
 
 /** Runs the resource's recurring monitors within `delayMs`, for example because its process has exited. */
 export function triggerMonitor(context: StepContext, resource: ResourceId, delayMs = 0): void {
-  for (const [key, recurring] of Object.entries(context.state.execution.recurring)) {
+  for (const [key, recurring] of Object.entries(context.state.executor.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;
     const due = Math.min(recurring.due, context.now.mono + delayMs);
     const next = recurring.running ? { ...recurring, rerun: true } : { ...recurring, due };
@@ -316,17 +319,21 @@ export function executionDeadline({ recurring }: ExecutionState): number {
 }
 
 function dropRecurring(context: StepContext, predicate: (recurring: RecurringOperation) => boolean): void {
-  const kept = Object.entries(context.state.execution.recurring).filter(([, recurring]) => !predicate(recurring));
-  setExecutorState(context, { execution: { ...context.state.execution, recurring: Object.fromEntries(kept) } });
+  const kept = Object.entries(context.state.executor.execution.recurring).filter(
+    ([, recurring]) => !predicate(recurring),
+  );
+  setExecutorState(context, {
+    execution: { ...context.state.executor.execution, recurring: Object.fromEntries(kept) },
+  });
 }
 
 function setRecurring(context: StepContext, key: string, recurring: RecurringOperation): void {
-  const monitors = { ...context.state.execution.recurring, [key]: recurring };
-  setExecutorState(context, { execution: { ...context.state.execution, recurring: monitors } });
+  const monitors = { ...context.state.executor.execution.recurring, [key]: recurring };
+  setExecutorState(context, { execution: { ...context.state.executor.execution, recurring: monitors } });
 }
 
 function setCalls(context: StepContext, calls: Readonly<Record<number, Call>>): void {
-  setExecutorState(context, { execution: { ...context.state.execution, calls } });
+  setExecutorState(context, { execution: { ...context.state.executor.execution, calls } });
 }
 
 function specKey(spec: OperationSpec): string {

@@ -1,5 +1,4 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 import { nodeWriter } from "../context/writer.js";
-import type { ExecutorSlice } from "./state.js";
 
-export const setExecutorState = nodeWriter<ExecutorSlice>();
+export const setExecutorState = nodeWriter("executor");

@@ -28,7 +28,7 @@ type FenceCommand = Extract<PeerMessage, { kind: "execute-fence" }>;
 export function runFenceAgent(context: StepContext, message: FenceCommand): void {
   const dc = findDc(context);
   if (!dc) return;
-  const retained = Object.entries(context.state.fenceRuns).filter(
+  const retained = Object.entries(context.state.fencer.fenceRuns).filter(
     ([, run]) =>
       !run.result ||
       isUsableByLaterDc(context, run) ||
@@ -82,7 +82,7 @@ function isUsableByLaterDc({ state, now }: StepContext, { powerCommand, result, 
 
 /** The ids of the attempts whose power command has succeeded on this node, for the join report. */
 export function confirmedFencings({ state }: StepContext): readonly string[] {
-  return Object.values(state.fenceRuns).flatMap(({ powerCommand, result }) =>
+  return Object.values(state.fencer.fenceRuns).flatMap(({ powerCommand, result }) =>
     powerCommand && result && isSuccess(result) ? [powerCommand.attempt] : [],
   );
 }
@@ -92,10 +92,10 @@ function isSuccess({ kind, rc }: FenceAgentResult): boolean {
 }
 
 export function handleFenceAgentResult(context: StepContext, correlationId: number, result: FenceAgentResult): void {
-  const run = context.state.fenceRuns[correlationId];
+  const run = context.state.fencer.fenceRuns[correlationId];
   if (!run) return;
   const finishedRun = { ...run, result, finishedAt: context.now.mono };
-  setFencerState(context, { fenceRuns: { ...context.state.fenceRuns, [correlationId]: finishedRun } });
+  setFencerState(context, { fenceRuns: { ...context.state.fencer.fenceRuns, [correlationId]: finishedRun } });
   deliverFenceResult(context, finishedRun);
 }
 

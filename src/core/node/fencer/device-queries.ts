@@ -29,7 +29,7 @@ export function queryDevice(context: StepContext, id: number, { device: name, qu
     return;
   }
   const correlationId = context.allocateCorrelationId();
-  setFencerState(context, { deviceQueries: { ...context.state.deviceQueries, [correlationId]: { id, query } } });
+  setFencerState(context, { deviceQueries: { ...context.state.fencer.deviceQueries, [correlationId]: { id, query } } });
   const target = node === undefined ? undefined : { node, port: devicePort(device, node) };
   context.emit({
     kind: "run-fence-agent",
@@ -44,7 +44,7 @@ export function handleDeviceQueryResult(
   correlationId: number,
   result: FenceAgentResult,
 ): boolean {
-  const { [correlationId]: pending, ...others } = context.state.deviceQueries;
+  const { [correlationId]: pending, ...others } = context.state.fencer.deviceQueries;
   if (!pending) return false;
   setFencerState(context, { deviceQueries: others });
   context.reply(pending.id, buildResponse(pending.query, result));

@@ -67,7 +67,8 @@ function isLastUnfencedMember(context: StepContext): boolean {
 
 /** Feeds one input to the fencer state machine and executes its effects. */
 export function driveFencer(context: StepContext, input: FencerInput): void {
-  const { revision, view } = context.dc;
+  const { revision } = context.dc.replication;
+  const { view } = context.dc;
   const others = memberNames(view).filter((node) => node !== context.self);
   const environment: FencerEnvironment = {
     configuration: withSecretValues(revision),
@@ -75,10 +76,10 @@ export function driveFencer(context: StepContext, input: FencerInput): void {
     members: [context.self, ...others],
     tokenMs: context.state.timing.maxMs,
     twoNode: context.state.membershipConfig.quorum.twoNode,
-    quorateSince: context.dc.quorateSince,
+    quorateSince: context.dc.quorum.quorateSince,
   };
-  const { state, effects } = stepFencer(context.state.fencer, input, environment, context.now);
-  setFencerState(context, { fencer: state });
+  const { state, effects } = stepFencer(context.state.fencer.coordinator, input, environment, context.now);
+  setFencerState(context, { coordinator: state });
   for (const effect of effects) applyFencerEffect(context, effect);
 }
 
@@ -125,7 +126,7 @@ export function sendFenceAgentRun(
   correlationId: number,
   run: FenceAgentSpec,
 ): void {
-  const attempt = Object.values(context.state.fencer.attempts).find(
+  const attempt = Object.values(context.state.fencer.coordinator.attempts).find(
     ({ phase }) => phase.kind === "running" && phase.correlationId === correlationId,
   );
   if (!attempt) return;
@@ -150,7 +151,8 @@ function handleFencingEnded(context: StepContext, outcome: Extract<FencerEffect,
     context.state.status.nodes[target] && context.state.status.nodes[target].incarnation !== incarnation;
   if (outcome.succeeded) markFenced(context, target, incarnation);
   const action =
-    context.dc.transition && runningActions(context.dc.transition).find((a: Action) => isFencingOf(a, target));
+    context.dc.controller.transition &&
+    runningActions(context.dc.controller.transition).find((a: Action) => isFencingOf(a, target));
   if (action) context.completeAction(action.id, outcome.succeeded && !restartedSince);
   if (action && restartedSince)
     context.abortTransition(cause("rejoined-after-fencing", [target], `${target} restarted while it was being fenced`));
@@ -167,7 +169,8 @@ function handleUnfencingEnded(
   { request: { target }, succeeded }: Extract<FencerEffect, { kind: "ended" }>,
 ): void {
   const action =
-    context.dc.transition && runningActions(context.dc.transition).find((a) => isUnfencing(a) && a.node === target);
+    context.dc.controller.transition &&
+    runningActions(context.dc.controller.transition).find((a) => isUnfencing(a) && a.node === target);
   if (succeeded && action && isUnfencing(action)) {
     const set = unfencedAttributes(action, context.now.wall);
     changeStatus(context, [{ kind: "attributes", node: target, set, remove: [] }], { kind: "nothing" });
@@ -204,10 +207,10 @@ export function markFenced(context: StepContext, node: NodeName, incarnation: nu
 
 /** Called when another node becomes the DC. */
 export function retireFencer(context: StepContext): void {
-  setFencerState(context, { fencer: resetFencer(context.state.fencer) });
+  setFencerState(context, { coordinator: resetFencer(context.state.fencer.coordinator) });
 }
 
 /** Allows the next attempt to fence `target` to start at once. */
 export function clearFencingBackoff(context: StepContext, target: NodeName): void {
-  setFencerState(context, { fencer: resetBackoff(context.state.fencer, target) });
+  setFencerState(context, { coordinator: resetBackoff(context.state.fencer.coordinator, target) });
 }

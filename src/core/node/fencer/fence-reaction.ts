@@ -29,14 +29,15 @@ import type { StepContext } from "../context/step-context.js";
 import { hasNoRunningOperations, stopAllResources } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { setFencerState } from "./writer.js";
+import { setFencerState, setSharedState } from "./writer.js";
 
 /** Interval between notifications, in token timeouts. */
 const NOTIFY_INTERVAL_TOKENS = 2;
 
 /** Called for a heartbeat from `node`. Notifies the sender if its incarnation is recorded as fenced. */
 export function notifyIfFenced(context: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
-  const { status, settings, fencedButAlive, membership } = context.state;
+  const { status, settings, membership } = context.state;
+  const { fencedButAlive } = context.state.fencer;
   const nodeStatus = status.nodes[node];
   if (nodeStatus?.state !== "fenced" || nodeStatus.incarnation !== incarnation || !isQuorate(context.state)) return;
   if (memberNames(actingView(membership)).includes(node)) return;
@@ -82,7 +83,7 @@ export function isNewFenceNotification(context: StepContext, incarnation: number
 
 /** Applies fence-reaction after `from` has reported that this node was fenced. */
 export function reactToOwnFencing(context: StepContext, from: NodeName): void {
-  setFencerState(context, { fenced: true });
+  setSharedState(context, { fenced: true });
   context.trace(
     "error",
     "fencing.self-fenced",
@@ -109,7 +110,7 @@ function isPanicConfigured(configuration: Configuration): boolean {
  * Returns an error if `configuration` enables panic and the DC has no reboot command. Other nodes cannot be checked.
  */
 export function panicConfigError(context: StepContext, configuration: Configuration): string | undefined {
-  const isNew = isPanicConfigured(configuration) && !isPanicConfigured(context.dc.revision.configuration);
+  const isNew = isPanicConfigured(configuration) && !isPanicConfigured(context.dc.replication.revision.configuration);
   if (!isNew || context.state.settings.canReboot) return undefined;
   return (
     `fence-reaction=panic needs a reboot command, but ${context.self} has none: ` +
@@ -138,7 +139,8 @@ export function exitIfStopped(context: StepContext): void {
   if (!context.state.fenced || !hasNoRunningOperations(context)) return;
   const others = sortedKeys(context.state.nodeIds).filter((node) => node !== context.self);
   // Announce a clean departure only if no resource can be active. Otherwise the peers must rely on their timeouts.
-  const mayBeActive = Object.keys(context.state.execution.active).length > 0 || mayRunUnknownResources(context);
+  const mayBeActive =
+    Object.keys(context.state.executor.execution.active).length > 0 || mayRunUnknownResources(context);
   if (!mayBeActive) context.send(others, { kind: "leave" });
   context.emit({
     kind: "exit",

@@ -37,7 +37,7 @@ export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[
 export function mergeLastSeenReports(context: StepContext, reports: readonly LastSeen[]): void {
   if (reports.length === 0) return;
   const { mono } = context.now;
-  const claimEndsAt = { ...context.dc.claimEndsAt };
+  const claimEndsAt = { ...context.dc.fencer.claimEndsAt };
   for (const { node, claimLeftMs } of reports) {
     const endsAt = Math.max(mono + claimLeftMs, claimExpiredAt(mono, claimLeftMs));
     claimEndsAt[node] = Math.max(claimEndsAt[node] ?? Number.NEGATIVE_INFINITY, endsAt);
@@ -60,7 +60,7 @@ export function updateLeaseStatus(context: StepContext): void {
 function computeLeaseStatus({ state, dc, now }: StepContext): LeaseStatus | undefined {
   const expiresAt = leaseExpiryTime(state, dc);
   if (expiresAt === Number.NEGATIVE_INFINITY) return undefined;
-  const hasExpired = expiresAt <= now.mono && dc.quorateSince !== undefined;
+  const hasExpired = expiresAt <= now.mono && dc.quorum.quorateSince !== undefined;
   const until = Math.round(now.wall + expiresAt - now.mono);
   const published = state.status.leases?.until;
   return {
@@ -71,7 +71,8 @@ function computeLeaseStatus({ state, dc, now }: StepContext): LeaseStatus | unde
 
 /** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
 export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
-  const isAwaited = state.status.leases?.expired === false && dc.quorateSince !== undefined && dc.phase === "ready";
+  const isAwaited =
+    state.status.leases?.expired === false && dc.quorum.quorateSince !== undefined && dc.phase === "ready";
   return isAwaited ? leaseExpiryTime(state, dc) : Number.POSITIVE_INFINITY;
 }
 
@@ -82,7 +83,7 @@ export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
 function leaseExpiryTime(state: NodeState, dc: DcState): number {
   if (!usesLeases(state)) return Number.NEGATIVE_INFINITY;
   const expiryTimes = absentNodes(state, dc).map(
-    (node) => dc.claimEndsAt[node] ?? leaseExpiredAt(dc.installedAt, state.timing.maxMs),
+    (node) => dc.fencer.claimEndsAt[node] ?? leaseExpiredAt(dc.installedAt, state.timing.maxMs),
   );
   return expiryTimes.length === 0 ? Number.NEGATIVE_INFINITY : Math.max(...expiryTimes, witnessClaimsEndAt(state));
 }

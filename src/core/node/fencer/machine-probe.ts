@@ -23,7 +23,8 @@ export function isMachineDown({ unansweredProbes = 0 }: PeerExit): boolean {
 
 /** Sends a probe if one is due. None is needed while a new daemon sends heartbeats. */
 export function probeMachine(context: StepContext, peer: NodeName): void {
-  const { peerExits, settings, membership, membershipConfig } = context.state;
+  const { peerExits } = context.state.fencer;
+  const { settings, membership, membershipConfig } = context.state;
   const exit = peerExits[peer];
   const { mono } = context.now;
   const intervalMs = Math.max(MIN_PROBE_INTERVAL_MS, PROBE_INTERVAL_TOKENS * settings.tokenMs);
@@ -35,7 +36,7 @@ export function probeMachine(context: StepContext, peer: NodeName): void {
 }
 
 export function handleMachineResponse(context: StepContext, peer: NodeName): void {
-  const { peerExits } = context.state;
+  const { peerExits } = context.state.fencer;
   const exit = peerExits[peer];
   if (exit) setFencerState(context, { peerExits: { ...peerExits, [peer]: { ...exit, unansweredProbes: 0 } } });
 }

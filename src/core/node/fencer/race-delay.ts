@@ -39,12 +39,12 @@ export function fenceDelays(
 function canFenceEachOther(context: StepContext, target: NodeName): boolean {
   const { membershipConfig } = context.state;
   if (Object.keys(membershipConfig.nodes).length !== 2 || memberNames(context.dc.view).includes(target)) return false;
-  const noQuorumPolicy = clusterProperty(context.dc.revision.configuration, "no-quorum-policy");
+  const noQuorumPolicy = clusterProperty(context.dc.replication.revision.configuration, "no-quorum-policy");
   return membershipConfig.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
 function raceDelays(context: StepContext, target: NodeName, schedulerInput: ClusterSnapshot): readonly FencingDelay[] {
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   const view = tryView(schedulerInput);
   return raceDelay({
     self: buildRaceNode(context, view, context.self),
@@ -86,7 +86,7 @@ function hasConfiguredDelays(configuration: Configuration, nodes: readonly NodeN
 }
 
 /** True if none of this node's links has a carrier, which suggests that this node is the isolated one. */
-function hasNoCarrier({ membershipConfig, settings, linksWithoutCarrier }: NodeState): boolean {
+function hasNoCarrier({ membershipConfig, settings, peers: { linksWithoutCarrier } }: NodeState): boolean {
   const linkCount = membershipConfig.nodes[settings.self]?.addresses.length ?? 0;
   return linkCount > 0 && linksWithoutCarrier.length >= linkCount;
 }

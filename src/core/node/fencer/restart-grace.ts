@@ -58,7 +58,7 @@ type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 /** Records that a peer has closed its last connection. */
 export function handleConnectionClosed(context: StepContext, { node, incarnation }: Member): void {
   if (!Object.hasOwn(context.state.nodeIds, node) || node === context.self) return;
-  const knownExit = context.state.peerExits[node];
+  const knownExit = context.state.fencer.peerExits[node];
   if (knownExit && knownExit.incarnation >= incarnation) return;
   const at = context.now.mono;
   context.trace(
@@ -72,7 +72,7 @@ export function handleConnectionClosed(context: StepContext, { node, incarnation
 
 /** Handles a heartbeat from a peer that was thought to have exited: either it has restarted, or it never exited. */
 export function checkHeartbeatAfterExit(context: StepContext, from: NodeName, incarnation: number): void {
-  const exit = context.state.peerExits[from];
+  const exit = context.state.fencer.peerExits[from];
   if (!exit) return;
   if (incarnation > exit.incarnation) {
     if (exit.newIncarnation !== incarnation) recordPeerExit(context, from, { ...exit, newIncarnation: incarnation });
@@ -94,7 +94,7 @@ export function recordAnnouncedExits(context: StepContext, view: View): void {
   const { mono } = context.now;
   for (const [node, { state, incarnation, restartTimeoutMs }] of Object.entries(context.state.status.nodes)) {
     const isMissing = state === "member" && !memberNames(view).includes(node);
-    const isKnown = (context.state.peerExits[node]?.incarnation ?? -1) >= incarnation;
+    const isKnown = (context.state.fencer.peerExits[node]?.incarnation ?? -1) >= incarnation;
     if (restartTimeoutMs && isMissing && !isKnown)
       recordPeerExit(context, node, { incarnation, at: mono, since: mono });
   }
@@ -104,7 +104,7 @@ export function recordAnnouncedExits(context: StepContext, view: View): void {
  * Returns the known exits for the join report. The new DC may have started too recently to have seen them.
  * `now` is monotonic time.
  */
-export function peerExitReports({ peerExits }: NodeState, now: number): readonly PeerExitReport[] {
+export function peerExitReports({ fencer: { peerExits } }: NodeState, now: number): readonly PeerExitReport[] {
   return sortedKeys(peerExits).flatMap((node) => {
     const exit = peerExits[node];
     return exit ? { node, incarnation: exit.incarnation, agoMs: Math.round(now - exit.since) } : [];
@@ -113,7 +113,7 @@ export function peerExitReports({ peerExits }: NodeState, now: number): readonly
 
 export function mergePeerExitReports(context: StepContext, reports: readonly PeerExitReport[]): void {
   for (const { node, incarnation, agoMs } of reports) {
-    const knownExit = context.state.peerExits[node];
+    const knownExit = context.state.fencer.peerExits[node];
     const notAPeer = node === context.self || !Object.hasOwn(context.state.nodeIds, node);
     if (notAPeer || (knownExit && knownExit.incarnation >= incarnation)) continue;
     const since = context.now.mono - Math.max(0, agoMs);
@@ -122,11 +122,11 @@ export function mergePeerExitReports(context: StepContext, reports: readonly Pee
 }
 
 function recordPeerExit(context: StepContext, node: NodeName, exit: PeerExit): void {
-  setFencerState(context, { peerExits: { ...context.state.peerExits, [node]: exit } });
+  setFencerState(context, { peerExits: { ...context.state.fencer.peerExits, [node]: exit } });
 }
 
 function filterPeerExits(context: StepContext, isKept: (node: NodeName, exit: PeerExit) => boolean): void {
-  const entries = Object.entries(context.state.peerExits);
+  const entries = Object.entries(context.state.fencer.peerExits);
   const kept = entries.filter(([node, exit]) => isKept(node, exit));
   if (kept.length < entries.length) setFencerState(context, { peerExits: Object.fromEntries(kept) });
 }
@@ -151,11 +151,11 @@ export function startGracePeriods(context: StepContext, nodes: NodeStatuses): No
 /** Updates `awaited` in the status when a grace period starts or ends. */
 export function updateGracePeriods(context: StepContext): void {
   const { status } = context.state;
-  if (context.dc.graceEndsAt === Number.POSITIVE_INFINITY && !hasPeerExits(context.state)) return;
+  if (context.dc.fencer.graceEndsAt === Number.POSITIVE_INFINITY && !hasPeerExits(context.state)) return;
   const gracePeriods = findGracePeriods(context, status.nodes);
   for (const { node, announced } of gracePeriods) if (announced) probeMachine(context, node);
   const graceEnds = earliestEnd(gracePeriods);
-  if (graceEnds !== context.dc.graceEndsAt) setFencerDcState(context, { graceEndsAt: graceEnds });
+  if (graceEnds !== context.dc.fencer.graceEndsAt) setFencerDcState(context, { graceEndsAt: graceEnds });
   const changes = sortedKeys(status.nodes).flatMap((node) => awaitedChanges(context, node, gracePeriods));
   if (changes.length === 0) return;
   changeStatus(context, changes, { kind: "nothing" });
@@ -164,7 +164,7 @@ export function updateGracePeriods(context: StepContext): void {
 
 /** The monotonic time at which the next restart grace period ends, or Infinity. */
 export function graceDeadline(dc: DcState): number {
-  return dc.phase === "ready" ? dc.graceEndsAt : Number.POSITIVE_INFINITY;
+  return dc.phase === "ready" ? dc.fencer.graceEndsAt : Number.POSITIVE_INFINITY;
 }
 
 /** True if the view would be quorate with the nodes whose announced restart it is waiting for. */
@@ -193,7 +193,7 @@ function findGracePeriods(context: StepContext, nodes: NodeStatuses): readonly G
   const lostWithoutExit = lost.filter((node) => !hasExited(context, node, nodes[node]));
   const lastSilentLossEpoch = Math.max(...lostWithoutExit.map(epochOf));
   return lost.flatMap((node) => {
-    const exit = context.state.peerExits[node];
+    const exit = context.state.fencer.peerExits[node];
     if (!exit) return [];
     const timeoutMs = nodes[node]?.restartTimeoutMs ?? 0;
     const announced = timeoutMs > 0;
@@ -206,7 +206,7 @@ function findGracePeriods(context: StepContext, nodes: NodeStatuses): readonly G
 
 /** True if the incarnation in `status`, or a later one, has exited, and any daemon started since is still alive. */
 function hasExited({ state, now }: StepContext, node: NodeName, status: NodeStatus | undefined): boolean {
-  const exit = state.peerExits[node];
+  const exit = state.fencer.peerExits[node];
   if (!exit || exit.incarnation < (status?.incarnation ?? 0)) return false;
   return exit.newIncarnation === undefined || silenceMs(state.membership, node, now.mono) < state.settings.tokenMs;
 }
@@ -256,7 +256,7 @@ function abortForGraceChange(context: StepContext, node: NodeName, gracePeriods:
     logGracePeriod(context, node, gracePeriods, false);
     context.abortTransition(cause("awaiting-restart", [node], `waiting for quorated on ${node} to restart`));
   } else if (context.state.status.nodes[node]?.state === "lost") {
-    const exit = context.state.peerExits[node];
+    const exit = context.state.fencer.peerExits[node];
     if (exit && isMachineDown(exit)) {
       const text = `${node} stopped responding while quorated was restarting`;
       context.abortTransition(cause("restart-machine-down", [node], text));
@@ -289,7 +289,7 @@ function logGracePeriod(
   );
 }
 
-export function hasPeerExits({ peerExits }: Pick<NodeState, "peerExits">): boolean {
+export function hasPeerExits({ fencer: { peerExits } }: Pick<NodeState, "fencer">): boolean {
   for (const _node in peerExits) return true;
   return false;
 }

@@ -11,7 +11,7 @@ import type { NodeSettings } from "../../protocol/host-io.js";
 
 export interface FencerSlice {
   /** Used only while this node is the DC. Not part of the DC's state, because an attempt outlives a view change. */
-  readonly fencer: FencerState;
+  readonly coordinator: FencerState;
   /** Fence agents that are running here or have run recently, by this node's correlation ID. */
   readonly fenceRuns: Readonly<Record<number, FenceRun>>;
   /** Fence agents that are running for a local client, by correlation ID. */
@@ -19,8 +19,6 @@ export interface FencerSlice {
   readonly watchdog: WatchdogState;
   /** Fenced nodes that still send heartbeats, and the monotonic time of each one's next notice (fence-reaction.ts). */
   readonly fencedButAlive: Readonly<Record<NodeName, { readonly incarnation: number; readonly notifyAt: number }>>;
-  /** True once this node has learnt that it was fenced. It then stops its resources and exits. */
-  readonly fenced: boolean;
   /** Peer daemons that are known to have exited. */
   readonly peerExits: PeerExits;
 }
@@ -34,12 +32,11 @@ export interface FencerDcSlice {
 
 export function initialFencerState({ self, incarnation }: NodeSettings): FencerSlice {
   return {
-    fencer: newFencer(seedFromText(`${self} ${incarnation}`)),
+    coordinator: newFencer(seedFromText(`${self} ${incarnation}`)),
     fenceRuns: {},
     deviceQueries: {},
     watchdog: NO_WATCHDOG,
     fencedButAlive: {},
-    fenced: false,
     peerExits: {},
   };
 }

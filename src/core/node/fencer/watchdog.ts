@@ -36,7 +36,10 @@ const RESTART_FRACTION = 0.5;
 // --- Membership lease ---
 
 /** True if heartbeats must carry acknowledgements: watchdog fencing is on, or this node or a peer is still armed. */
-export function watchdogNeedsAcks({ watchdog, heartbeatAcks }: Pick<NodeState, "watchdog" | "heartbeatAcks">): boolean {
+export function watchdogNeedsAcks({
+  fencer: { watchdog },
+  quorum: { heartbeatAcks },
+}: Pick<NodeState, "fencer" | "quorum">): boolean {
   const { timeoutMs, device } = watchdog;
   return (
     timeoutMs > 0 || device === "armed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed }) => watchdogArmed)
@@ -71,7 +74,8 @@ export function updateWatchdog(context: StepContext): void {
   refreshTimeout(context);
   releaseMembers(context);
   disarmIfReleased(context);
-  const { watchdog, settings, stopping, fenced } = context.state;
+  const { watchdog } = context.state.fencer;
+  const { settings, stopping, fenced } = context.state;
   if (!settings.watchdog || fenced) return;
   if (watchdog.device === "armed") feedIfAllowed(context, settings.watchdog.timeoutMs);
   else if (
@@ -87,7 +91,7 @@ export function updateWatchdog(context: StepContext): void {
 
 function refreshTimeout(context: StepContext): void {
   const revision = newestRevision(context.state);
-  if (context.state.watchdog.revision !== revision) {
+  if (context.state.fencer.watchdog.revision !== revision) {
     const { tokenMs, watchdog } = context.state.settings;
     const timeoutMs = watchdogTimeout(revision.configuration, watchdog?.timeoutMs ?? 0, tokenMs);
     setWatchdogState(context, { revision, timeoutMs, lastError: "" });
@@ -95,7 +99,8 @@ function refreshTimeout(context: StepContext): void {
 }
 
 function openDevice(context: StepContext, deviceMs: Millis): void {
-  const { watchdog, settings, membershipConfig } = context.state;
+  const { watchdog } = context.state.fencer;
+  const { settings, membershipConfig } = context.state;
   const { twoNode } = membershipConfig.quorum;
   const problem = checkWatchdogTiming({ deviceMs, tokenMs: settings.tokenMs, timeoutMs: watchdog.timeoutMs, twoNode });
   if (problem === undefined) {
@@ -129,7 +134,7 @@ export function handleWatchdogOpened(context: StepContext, error: string | undef
 }
 
 function feedIfAllowed(context: StepContext, timeoutMs: Millis): void {
-  const { watchdog } = context.state;
+  const { watchdog } = context.state.fencer;
   const { mono } = context.now;
   if (!mayFeed(context)) {
     if (mono - watchdog.leaseHeldAt >= RESTART_FRACTION * timeoutMs) handleLeaseLost(context);
@@ -151,7 +156,7 @@ function handleLeaseLost(context: StepContext): void {
       code: "membership-lease-lost",
       reason: "lost quorate membership with no resources running: disarming the watchdog and restarting quorated",
     });
-  } else if (context.state.watchdog.lastError === "") {
+  } else if (context.state.fencer.watchdog.lastError === "") {
     const lastError = "lost quorate membership: no longer feeding the watchdog, which will reset this node";
     setWatchdogState(context, { lastError });
     context.trace("error", "fencing.watchdog-starved", {}, lastError);
@@ -160,7 +165,8 @@ function handleLeaseLost(context: StepContext): void {
 
 /** Tells the DC that the watchdog is armed, once per token timeout until the status shows it. */
 function reportArmed(context: StepContext, watchdogMs: Millis): void {
-  const { watchdog, settings, status, membership } = context.state;
+  const { watchdog } = context.state.fencer;
+  const { settings, status, membership } = context.state;
   const view = actingView(membership);
   const isRecorded = status.nodes[context.self]?.watchdogMs === watchdogMs;
   if (!view || isRecorded || watchdog.timeoutMs === 0 || context.now.mono - watchdog.reportedAt < settings.tokenMs)
@@ -171,7 +177,8 @@ function reportArmed(context: StepContext, watchdogMs: Millis): void {
 
 /** Disarms the device after the second step of a release, which shows that every member has seen the first. */
 function disarmIfReleased(context: StepContext): void {
-  const { watchdog, status } = context.state;
+  const { watchdog } = context.state.fencer;
+  const { status } = context.state;
   if (watchdog.device !== "armed") return;
   const recordedMs = status.nodes[context.self]?.watchdogMs;
   if (watchdog.releasing && recordedMs === undefined && watchdog.timeoutMs === 0) {
@@ -182,7 +189,7 @@ function disarmIfReleased(context: StepContext): void {
     setWatchdogState(context, { releasing: recordedMs === RELEASED });
 }
 
-export function isWatchdogArmed({ watchdog }: Pick<NodeState, "watchdog">): boolean {
+export function isWatchdogArmed({ fencer: { watchdog } }: Pick<NodeState, "fencer">): boolean {
   return watchdog.device === "armed";
 }
 
@@ -201,7 +208,9 @@ export function disarmWatchdog(context: StepContext): void {
 /** True if no earlier daemon left a resource running here, and every resource since was stopped or found inactive. */
 function runsNoResources(context: StepContext): boolean {
   if (!context.state.settings.watchdog?.emptyAtStart) return false;
-  const anyActive = Object.values(context.state.execution.active).some(({ agent }) => agent.class !== "stonith");
+  const anyActive = Object.values(context.state.executor.execution.active).some(
+    ({ agent }) => agent.class !== "stonith",
+  );
   if (!hasNoRunningOperations(context) || anyActive) return false;
   const lastRecords = new Map<ResourceId, OperationRecord>();
   for (const record of Object.values(context.state.status.nodes[context.self]?.operations ?? {})) {
@@ -219,7 +228,7 @@ function runsNoResources(context: StepContext): boolean {
 /** Records in the status that a member's watchdog is armed, and its device timeout. */
 export function handleWatchdogArmed(context: StepContext, node: NodeName, watchdogMs: Millis): void {
   if (context.dc.phase !== "ready" || context.state.status.nodes[node]?.watchdogMs === watchdogMs) return;
-  if (!usesWatchdogFencing(context.dc.revision.configuration)) return;
+  if (!usesWatchdogFencing(context.dc.replication.revision.configuration)) return;
   changeStatus(context, [{ kind: "watchdog", node, watchdogMs }], { kind: "nothing" });
 }
 
@@ -227,12 +236,13 @@ export function handleWatchdogArmed(context: StepContext, node: NodeName, watchd
 const RELEASED = 0;
 
 function releaseMembers(context: StepContext): void {
-  const { dc, watchdog, status } = context.state;
+  const { dc, status } = context.state;
+  const { watchdog } = context.state.fencer;
   if (dc?.phase !== "ready" || watchdog.timeoutMs > 0 || !isQuorate(context.state)) return;
   const members = memberNames(dc.view);
   const armed = members.filter((node) => (status.nodes[node]?.watchdogMs ?? RELEASED) !== RELEASED);
-  if (armed.length === 0 || usesWatchdogFencing(dc.revision.configuration)) return;
-  if (!members.every((node) => hasOnDisk(context, node, dc.revision.version))) return;
+  if (armed.length === 0 || usesWatchdogFencing(dc.replication.revision.configuration)) return;
+  if (!members.every((node) => hasOnDisk(context, node, dc.replication.revision.version))) return;
   for (const node of armed)
     changeStatus(context, [{ kind: "watchdog", node, watchdogMs: RELEASED }], { kind: "watchdog-released", node });
 }
@@ -243,7 +253,7 @@ function releaseMembers(context: StepContext): void {
  */
 export function completeWatchdogRelease(context: StepContext, node: NodeName): void {
   const nodeStatus = context.state.status.nodes[node];
-  if (nodeStatus?.watchdogMs !== RELEASED || usesWatchdogFencing(context.dc.revision.configuration)) return;
+  if (nodeStatus?.watchdogMs !== RELEASED || usesWatchdogFencing(context.dc.replication.revision.configuration)) return;
   const { watchdogMs: _released, ...status } = nodeStatus;
   changeStatus(context, [{ kind: "node", node, status }], { kind: "nothing" });
 }
@@ -268,11 +278,11 @@ export function watchdogConfigError(
   const isChanged =
     (twoNode && !membershipConfig.quorum.twoNode) ||
     targetMs > timing.maxMs ||
-    timeoutMs !== watchdogTimeout(context.dc.revision.configuration, deviceMs, tokenMs);
+    timeoutMs !== watchdogTimeout(context.dc.replication.revision.configuration, deviceMs, tokenMs);
   if (deviceMs === 0 || timeoutMs === 0 || !isChanged) return undefined;
   return checkWatchdogTiming({ deviceMs, tokenMs, timeoutMs, twoNode })?.text;
 }
 
 function setWatchdogState(context: StepContext, changes: Partial<WatchdogState>): void {
-  setFencerState(context, { watchdog: { ...context.state.watchdog, ...changes } });
+  setFencerState(context, { watchdog: { ...context.state.fencer.watchdog, ...changes } });
 }

@@ -1,6 +1,6 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
-import { dcWriter, nodeWriter } from "../context/writer.js";
-import type { FencerDcSlice, FencerSlice } from "./state.js";
+import { dcWriter, nodeWriter, sharedWriter } from "../context/writer.js";
 
-export const setFencerState = nodeWriter<FencerSlice>();
-export const setFencerDcState = dcWriter<FencerDcSlice>();
+export const setFencerState = nodeWriter("fencer");
+export const setFencerDcState = dcWriter("fencer");
+export const setSharedState = sharedWriter<"fenced">();

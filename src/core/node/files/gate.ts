@@ -19,7 +19,9 @@ import { changeStatus } from "../replication/broadcast.js";
 import { setFilesDcState } from "./writer.js";
 
 export function updateGate(context: StepContext): void {
-  const { revision, gatedFor, view } = context.dc;
+  const { revision } = context.dc.replication;
+  const { gatedFor } = context.dc.files;
+  const { view } = context.dc;
   if (gatedFor?.revision === revision && (!revision.files || gatedFor.nodes === context.state.status.nodes)) return;
   for (const node of memberNames(view)) updateNode(context, revision.files ?? NO_FILES, node);
   setFilesDcState(context, { gatedFor: { revision, nodes: context.state.status.nodes } });

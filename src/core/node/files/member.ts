@@ -27,7 +27,7 @@ import { primitiveId } from "../readiness/verdict.js";
 import { planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
 import { buildReport, sendReport } from "./report.js";
-import type { Installation, LocalFiles, Reload } from "./state.js";
+import type { Installation, Reload } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 const INSPECTION_INTERVAL_MS: Millis = 15_000;
@@ -51,7 +51,7 @@ export function updateFiles(context: StepContext): void {
 export function inspectFilesNow(context: StepContext): void {
   const { record, failure } = context.state.files;
   const now = context.now.mono;
-  if (record) update(context, { inspectAt: now, failure: failure && { ...failure, retryAt: now } });
+  if (record) setFilesState(context, { inspectAt: now, failure: failure && { ...failure, retryAt: now } });
 }
 
 function startNextJob(context: StepContext, files: ManagedFiles): void {
@@ -71,15 +71,17 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
   if (isInspectionDue) inspect(context, wanted);
   // After a failed write, the report depends on what the inspection finds.
   if (isInspectionDue && failure) return;
-  if (verdict && verdict.id !== rollout?.id) update(context, { verdict: undefined, installedAt: undefined });
+  if (verdict && verdict.id !== rollout?.id) setFilesState(context, { verdict: undefined, installedAt: undefined });
   if (rollout && !context.state.files.verdict && !isInspectionDue) validate(context, rollout);
   const report = buildReport(context.state, wanted);
-  if (report !== context.state.files.report) update(context, { report });
+  if (report !== context.state.files.report) setFilesState(context, { report });
 }
 
 function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {
   const files = wanted.map(withoutContent);
-  update(context, { job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files }), files } });
+  setFilesState(context, {
+    job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files }), files },
+  });
 }
 
 function validate(context: StepContext, { id, files }: Rollout): void {
@@ -92,7 +94,7 @@ function validate(context: StepContext, { id, files }: Rollout): void {
   const { targets } = computePlan(context, "eventually");
   const operations = resourcesOf(files).flatMap((resource) => getOwn(targets, resource)?.spec ?? []);
   const correlationId = runTask(context, { kind: "validate", files, operations });
-  update(context, { job: { kind: "validate", correlationId, rollout: id } });
+  setFilesState(context, { job: { kind: "validate", correlationId, rollout: id } });
 }
 
 function startInstallation(
@@ -109,7 +111,7 @@ function startInstallation(
   const task = plan?.task ?? recordTask(record);
   const installation = { record: plan?.record ?? record, resources: plan?.resources ?? [], rollout: rollout?.id };
   const job = { kind: "write", correlationId: runTask(context, task), installation } as const;
-  update(context, { job, record: task.record });
+  setFilesState(context, { job, record: task.record });
   const paths = [...task.files.map(({ path }) => path), ...task.restore];
   const versions = task.files.map((file) => file.rollout);
   if (paths.length > 0 && !failure)
@@ -122,14 +124,18 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
   if (job?.correlationId !== correlationId) return;
   const { mono, wall } = context.now;
   const error = result.error?.slice(0, MAX_REASON_LENGTH);
-  update(context, { job: undefined });
+  setFilesState(context, { job: undefined });
   if (job.kind === "validate") {
     setVerdict(context, { id: job.rollout, state: error === undefined ? "valid" : "invalid", reason: error ?? "" });
   } else if (job.kind === "inspect" && error !== undefined) {
     const retryAt = mono + RETRY_MS;
-    update(context, { inspectAt: retryAt, inspected: [], failure: failure?.record ? failure : { error, retryAt } });
+    setFilesState(context, {
+      inspectAt: retryAt,
+      inspected: [],
+      failure: failure?.record ? failure : { error, retryAt },
+    });
   } else if (job.kind === "inspect") {
-    update(context, {
+    setFilesState(context, {
       record: record ?? result.record ?? {},
       inspected: job.files,
       drift: result.drift ?? {},
@@ -139,10 +145,14 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
   } else if (error !== undefined) {
     onWriteFailed(context, job.installation, error);
   } else if (job.kind === "write") {
-    update(context, { failure: undefined, inspected: [], installedAt: job.installation.rollout ? wall : undefined });
+    setFilesState(context, {
+      failure: undefined,
+      inspected: [],
+      installedAt: job.installation.rollout ? wall : undefined,
+    });
     continueInstallation(context, job.installation);
   } else {
-    update(context, { record: job.installation.record, inspectAt: mono + INSPECTION_INTERVAL_MS });
+    setFilesState(context, { record: job.installation.record, inspectAt: mono + INSPECTION_INTERVAL_MS });
   }
 }
 
@@ -150,35 +160,36 @@ function onWriteFailed(context: StepContext, { record, rollout }: Installation, 
   const { mono } = context.now;
   if (context.state.files.failure?.error !== error)
     context.trace("error", "config.files-failed", {}, `cannot install the managed files: ${error}`);
-  update(context, { failure: { error, record, retryAt: mono + RETRY_MS }, inspected: [], inspectAt: mono });
+  setFilesState(context, { failure: { error, record, retryAt: mono + RETRY_MS }, inspected: [], inspectAt: mono });
   if (rollout) setVerdict(context, { id: rollout, state: "failed", reason: `the installation failed: ${error}` });
 }
 
 function continueInstallation(context: StepContext, installation: Installation): void {
   const [resource, ...resources] = installation.resources;
   if (resource !== undefined) {
-    update(context, { job: { kind: "reload", installation: { ...installation, resources } } });
+    setFilesState(context, { job: { kind: "reload", installation: { ...installation, resources } } });
     queueReload(context, resource);
     recheck(context, context.now.mono, (id) => id === resource);
   } else if (!deepEqual(context.state.files.record, installation.record)) {
     const correlationId = runTask(context, recordTask(installation.record));
-    update(context, { job: { kind: "record", correlationId, installation } });
-  } else update(context, { job: undefined });
+    setFilesState(context, { job: { kind: "record", correlationId, installation } });
+  } else setFilesState(context, { job: undefined });
 }
 
 function onReloadEnded(context: StepContext, { resource, request, error = "" }: Reload): void {
   const { job, staleResource } = context.state.files;
-  if (!error && staleResource?.resource === resource) update(context, { staleResource: undefined });
+  if (!error && staleResource?.resource === resource) setFilesState(context, { staleResource: undefined });
   if (request) context.send([request.view.node], { kind: "reloaded", ...request, error });
   if (request || job?.kind !== "reload") return;
   const { rollout } = job.installation;
   if (error && rollout) {
-    update(context, { job: undefined });
+    setFilesState(context, { job: undefined });
     setVerdict(context, { id: rollout, state: "failed", reason: error });
     return;
   }
   // The disk has the right files, so a start would succeed, and the node remains eligible.
-  if (error) update(context, { staleResource: { error, resource, specs: activeInstances(context.state, resource) } });
+  if (error)
+    setFilesState(context, { staleResource: { error, resource, specs: activeInstances(context.state, resource) } });
   continueInstallation(context, job.installation);
 }
 
@@ -208,7 +219,7 @@ function setVerdict(context: StepContext, verdict: RolloutVerdict): void {
   const { verdict: previous, report } = context.state.files;
   if (previous?.id === verdict.id && previous.state !== "valid") return;
   if (verdict.state !== "valid") traceCause(context, cause(verdict.state, [context.self], verdict.reason));
-  update(context, { verdict, report: report && JSON.stringify({ ...JSON.parse(report), rollout: verdict }) });
+  setFilesState(context, { verdict, report: report && JSON.stringify({ ...JSON.parse(report), rollout: verdict }) });
 }
 
 function recordTask(record: Installation["record"]): Extract<FileTask, { kind: "write" }> {
@@ -219,8 +230,4 @@ function runTask(context: StepContext, task: FileTask): number {
   const correlationId = context.allocateCorrelationId();
   context.emit({ kind: "run-file-task", correlationId, task });
   return correlationId;
-}
-
-function update(context: StepContext, changes: Partial<LocalFiles>): void {
-  setFilesState(context, { files: { ...context.state.files, ...changes } });
 }

@@ -22,12 +22,14 @@ import type { Reload } from "./state.js";
 import { setFilesState } from "./writer.js";
 
 export function queueReload(context: StepContext, resource: ResourceId, request?: Reload["request"]): void {
-  setFilesState(context, { reloads: [...context.state.reloads, { resource, done: [], ...(request && { request }) }] });
+  setFilesState(context, {
+    reloads: [...context.state.files.reloads, { resource, done: [], ...(request && { request }) }],
+  });
 }
 
 /** Starts the next operation of the first reload, if it can. Removes and returns that reload once it has ended. */
 export function advanceReloads(context: StepContext): Reload | undefined {
-  const [reload, ...others] = context.state.reloads;
+  const [reload, ...others] = context.state.files.reloads;
   if (!reload || reload.running || !actingView(context.state.membership)) return undefined;
   if (reload.error === undefined && (isBusy(context.state, reload.resource) || startNextInstance(context, reload)))
     return undefined;
@@ -36,12 +38,15 @@ export function advanceReloads(context: StepContext): Reload | undefined {
 }
 
 /** The parameters of the primitive's instances that may be active here. */
-export function activeInstances({ execution }: NodeState, resource: ResourceId): readonly OperationSpec[] {
+export function activeInstances(
+  { executor: { execution } }: NodeState,
+  resource: ResourceId,
+): readonly OperationSpec[] {
   return Object.values(execution.active).filter((spec) => primitiveId(spec.resource) === resource);
 }
 
 /** Whether an operation is running whose result can change which instances are active. */
-function isBusy({ execution }: NodeState, resource: ResourceId): boolean {
+function isBusy({ executor: { execution } }: NodeState, resource: ResourceId): boolean {
   return Object.values(execution.calls).some(
     ({ spec }) => spec.interval === 0 && primitiveId(spec.resource) === resource,
   );
@@ -71,7 +76,7 @@ function run(context: StepContext, reload: Reload, step: Step, spec: OperationSp
 
 function buildOperation(state: NodeState, step: Step, spec: OperationSpec): OperationSpec {
   // Agents are more lenient in a probe, so the health check is the recurring monitor if there is one.
-  const recurring = Object.values(state.execution.recurring)
+  const recurring = Object.values(state.executor.execution.recurring)
     .map(({ call }) => call.spec)
     .find(({ resource, operation }) => resource === spec.resource && operation === "monitor");
   if (step === "monitor" && recurring) return recurring;
@@ -83,14 +88,14 @@ function buildOperation(state: NodeState, step: Step, spec: OperationSpec): Oper
 
 /** Returns false if the operation was not part of a reload. */
 export function handleReloadResult(context: StepContext, correlationId: number, result: OperationResult): boolean {
-  const [first] = context.state.reloads;
+  const [first] = context.state.files.reloads;
   if (first?.running?.correlationId !== correlationId) return false;
   const { running, ...reload } = first;
   const { step, spec } = running;
   // A reload that leaves the old configuration active reports the resource as degraded.
   const succeeded =
     result.kind === "exited" && (step === "reload" ? result.rc === OcfRc.ok : ACTIVE_CODES.includes(result.rc));
-  const isChanging = Object.values(context.state.execution.calls).some(
+  const isChanging = Object.values(context.state.executor.execution.calls).some(
     (call) => call.spec.resource === spec.resource && CANCELS_MONITORS.has(call.spec.operation),
   );
   if (step === "reload") {
@@ -115,5 +120,5 @@ function describeFailure({ kind, rc, exitReason }: OperationResult): string {
 }
 
 function replaceFirst(context: StepContext, reload: Reload): void {
-  setFilesState(context, { reloads: [reload, ...context.state.reloads.slice(1)] });
+  setFilesState(context, { reloads: [reload, ...context.state.files.reloads.slice(1)] });
 }

@@ -43,9 +43,9 @@ export function sendReport(context: StepContext): void {
   const stored = status.nodes[context.self]?.attributes[FILE_REPORT_ATTRIBUTE] ?? "";
   const inFlight = sent && sameViewId(sent.view, view) ? sent.report : undefined;
   if (report !== (inFlight ?? stored)) {
-    setFilesState(context, { files: { ...files, sent: { report, view } } });
+    setFilesState(context, { sent: { report, view } });
     context.send([view.node], { kind: "file-report", view, report });
-  } else if (sent && stored === report) setFilesState(context, { files: { ...files, sent: undefined } });
+  } else if (sent && stored === report) setFilesState(context, { sent: undefined });
 }
 
 export function handleFileReport(context: StepContext, node: NodeName, report: string): void {

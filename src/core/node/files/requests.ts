@@ -33,7 +33,7 @@ export function changeFiles(
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the managed files: ${obstacle}` };
-  const { files: before = NO_FILES, configuration, membership, previousMembership } = context.dc.revision;
+  const { files: before = NO_FILES, configuration, membership, previousMembership } = context.dc.replication.revision;
   const files =
     request.kind === "roll-out-files"
       ? beginRollout(before, configuration, request.files, { rollout: request.id, author, time: context.now.wall })
@@ -53,7 +53,9 @@ export function reloadResource(
   client: RequestOrigin,
   { resource: id, node }: Extract<Request, { kind: "reload" }>,
 ): Refusal | undefined {
-  const { revision, view, reloadRequests } = context.dc;
+  const { revision } = context.dc.replication;
+  const { view } = context.dc;
+  const { reloadRequests } = context.dc.files;
   const resource = findReloadTarget(revision.configuration, id);
   if (typeof resource !== "string") return resource;
   const members = memberNames(view).filter((each) => each === (node ?? each));
@@ -75,12 +77,12 @@ function continueReload(context: StepContext, request: ReloadRequest): void {
     replyToClient(context, client, { kind: "done", message: `Reloaded ${resource} on ${nodes.join(", ")}` });
     return;
   }
-  setFilesDcState(context, { reloadRequests: [...context.dc.reloadRequests, request] });
+  setFilesDcState(context, { reloadRequests: [...context.dc.files.reloadRequests, request] });
   context.send([next], { kind: "reload", view: context.dc.view.id, id, resource });
 }
 
 export function handleReloaded(context: StepContext, from: NodeName, id: number, error: string): void {
-  const { reloadRequests } = context.dc;
+  const { reloadRequests } = context.dc.files;
   const request = reloadRequests.find((each) => each.id === id && each.nodes[each.done] === from);
   if (!request) return;
   setFilesDcState(context, { reloadRequests: reloadRequests.filter((each) => each !== request) });

@@ -35,11 +35,11 @@ type Ending = Pick<RolloutResult, "outcome" | "reason">;
 
 /** The timeouts are long, and are noticed at a heartbeat. */
 export function advanceRollout(context: StepContext): void {
-  const { files } = context.dc.revision;
+  const { files } = context.dc.replication.revision;
   if (!files) return;
   journalResults(context, files.results);
   const { rollout } = files;
-  if (rollout && context.dc.rolloutWait?.id !== rollout.id) adoptRollout(context, rollout);
+  if (rollout && context.dc.files.rolloutWait?.id !== rollout.id) adoptRollout(context, rollout);
   const ending = rollout && (findFailure(context, rollout) ?? advanceMembers(context, files, rollout));
   // The members roll back at once, even if no revision can be written now.
   if (!rollout || (ending && ending.outcome !== "committed")) withdrawInstructions(context);
@@ -49,12 +49,13 @@ export function advanceRollout(context: StepContext): void {
 function adoptRollout(context: StepContext, { id, files }: Rollout): void {
   measureWait(context, id, "");
   // An inherited rollout was started by an earlier DC.
-  if (context.dc.revision.version.epoch === context.dc.view.id.epoch)
+  if (context.dc.replication.revision.version.epoch === context.dc.view.id.epoch)
     journalStep(context, { id, step: "started", paths: files.map(({ path }) => path), reason: "" });
 }
 
 function findFailure(context: StepContext, { id }: Rollout): Ending | undefined {
-  const { rolloutWait: wait, view } = context.dc;
+  const { rolloutWait: wait } = context.dc.files;
+  const { view } = context.dc;
   if (wait?.id === id && wait.failure) return wait.failure;
   for (const node of memberNames(view)) {
     const verdict = fileReport(context.state.status.nodes[node]?.attributes)?.rollout;
@@ -102,13 +103,16 @@ function advanceMembers(context: StepContext, files: ManagedFiles, rollout: Roll
 }
 
 function isSettled({ dc, state }: StepContext): boolean {
-  const isIdle = !dc.transition && dc.rescheduleReason === undefined && dc.schedulerRun === undefined;
+  const isIdle =
+    !dc.controller.transition &&
+    dc.controller.rescheduleReason === undefined &&
+    dc.controller.schedulerRun === undefined;
   return isIdle && state.status.leases?.expired !== false;
 }
 
 /** How long the rollout has been at this step. */
 function measureWait(context: StepContext, id: string, step: string): Millis {
-  const { rolloutWait: wait } = context.dc;
+  const { rolloutWait: wait } = context.dc.files;
   if (wait?.id === id && wait.step === step) return context.now.mono - wait.since;
   setFilesDcState(context, { rolloutWait: { id, step, since: context.now.mono } });
   return 0;
@@ -129,7 +133,8 @@ function withdrawInstructions(context: StepContext): void {
 }
 
 function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollout, ending: Ending): void {
-  const { writing, proposalRetryAt, revision } = context.dc;
+  const { writing, proposalRetryAt } = context.dc.config;
+  const { revision } = context.dc.replication;
   if (writing || revision.previousMembership || proposalRetryAt > context.now.mono || findWriteObstacle(context))
     return;
   const result = { id: rollout.id, paths: rollout.files.map(({ path }) => path), ...ending, time: context.now.wall };
@@ -146,7 +151,7 @@ function proposeEnding(context: StepContext, files: ManagedFiles, rollout: Rollo
 
 /** The journal is not synced with the revision, so a power cut can lose the entry for a result. It is then added. */
 function journalResults(context: StepContext, results: ManagedFiles["results"]): void {
-  const { journaledResults: known, rolloutWait } = context.dc;
+  const { journaledResults: known, rolloutWait } = context.dc.files;
   if (known?.results === results) return;
   const since = known?.since ?? context.now.mono;
   if (!known) setFilesDcState(context, { journaledResults: { since } });

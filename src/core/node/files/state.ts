@@ -10,12 +10,6 @@ import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 
 export interface FilesSlice {
-  readonly files: LocalFiles;
-  /** The first is in progress. */
-  readonly reloads: readonly Reload[];
-}
-
-export interface LocalFiles {
   /** The record of installed versions on disk (record.ts). Undefined until it has been read. */
   readonly record: Values | undefined;
   readonly job: FileJob | undefined;
@@ -36,6 +30,8 @@ export interface LocalFiles {
   /** The `FileReport` as JSON, or "". It stays as it is during a job, so that a rollout never blocks a failover. */
   readonly report: string;
   readonly sent: { readonly report: string; readonly view: ViewId } | undefined;
+  /** The first is in progress. */
+  readonly reloads: readonly Reload[];
 }
 
 type FileJob =
@@ -97,19 +93,17 @@ export interface ReloadRequest {
 }
 
 export const INITIAL_FILES_STATE: FilesSlice = {
-  files: {
-    record: undefined,
-    job: undefined,
-    inspected: [],
-    drift: {},
-    inspectAt: Number.NEGATIVE_INFINITY,
-    failure: undefined,
-    staleResource: undefined,
-    verdict: undefined,
-    installedAt: undefined,
-    report: "",
-    sent: undefined,
-  },
+  record: undefined,
+  job: undefined,
+  inspected: [],
+  drift: {},
+  inspectAt: Number.NEGATIVE_INFINITY,
+  failure: undefined,
+  staleResource: undefined,
+  verdict: undefined,
+  installedAt: undefined,
+  report: "",
+  sent: undefined,
   reloads: [],
 };
 

@@ -1,6 +1,5 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 import { dcWriter, nodeWriter } from "../context/writer.js";
-import type { FilesDcSlice, FilesSlice } from "./state.js";
 
-export const setFilesState = nodeWriter<FilesSlice>();
-export const setFilesDcState = dcWriter<FilesDcSlice>();
+export const setFilesState = nodeWriter("files");
+export const setFilesDcState = dcWriter("files");

@@ -32,7 +32,7 @@ import { storedText } from "../../model/trace.js";
 import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { effectiveMembershipConfig, newestRevision } from "../context/queries.js";
-import { initialDcState } from "../context/state.js";
+import { EMPTY_STATUS, initialDcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { requestFirstSchedulerRun } from "../controller/abort.js";
 import { completeInterruptedFencings, mergeFencingHistory } from "../fencer/history.js";
@@ -44,14 +44,13 @@ import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk, syncHistory } from "../replication/history-sync.js";
 import { initMemberStore } from "../replication/member-stores.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
-import { EMPTY_STATUS } from "../replication/state.js";
 import { logMemberDamage } from "../replication/state-recovery.js";
 import { shouldWaitForNewNodes } from "./new-node-wait.js";
 import { distrustStaleDownStates } from "./stale-down-state.js";
-import { setJoinDcState, setJoinState } from "./writer.js";
+import { setJoinDcState, setSharedDcState, setSharedState } from "./writer.js";
 
 export function becomeDc(context: StepContext, view: View): void {
-  setJoinState(context, { dc: initialDcState(view, newestRevision(context.state), context.now) });
+  setSharedState(context, { dc: initialDcState(view, newestRevision(context.state), context.now) });
   context.trace(
     "info",
     "dc.elected",
@@ -62,11 +61,11 @@ export function becomeDc(context: StepContext, view: View): void {
 
 /** Drops the DC's state of all subsystems. Does nothing on other nodes. */
 export function resignAsDc(context: StepContext): void {
-  setJoinState(context, { dc: undefined });
+  setSharedState(context, { dc: undefined });
 }
 
 export function handleJoinReport(context: StepContext, from: NodeName, report: MemberReport): void {
-  setJoinDcState(context, { reports: { ...context.dc.reports, [from]: report } });
+  setSharedDcState(context, { reports: { ...context.dc.reports, [from]: report } });
   initMemberStore(context, from, report);
   logMemberDamage(context, from, report);
   mergePeerExitReports(context, report.peerExits);
@@ -80,7 +79,7 @@ export function handleFetchedRevision(context: StepContext, revision: Revision):
 }
 
 export function handleStatusReplica(context: StepContext, from: NodeName, replica: ClusterStatus): void {
-  setJoinDcState(context, { statusReplicas: { ...context.dc.statusReplicas, [from]: replica } });
+  setJoinDcState(context, { statusReplicas: { ...context.dc.join.statusReplicas, [from]: replica } });
 }
 
 /**
@@ -93,9 +92,9 @@ export function advanceJoin(context: StepContext): void {
   if (phase !== "gathering" || memberNames(view).some((node) => !reports[node])) return;
   const newest = newestReport(reports);
   const holders = chooseReplicaHolders(reports);
-  if (!context.dc.fetchesSent) fetchMissingData(context, newest, holders);
+  if (!context.dc.join.fetchesSent) fetchMissingData(context, newest, holders);
 
-  const { statusReplicas } = context.dc;
+  const { statusReplicas } = context.dc.join;
   const lacksNewestRevision = compareVersions(newest.report.revision, newestRevision(context.state).version) > 0;
   if (lacksNewestRevision || holders.some((node) => !statusReplicas[node]) || awaitsWitness(context)) return;
   const newestFirst = holders.flatMap((node) => statusReplicas[node] ?? []);
@@ -163,7 +162,7 @@ function chooseReplicaHolders(reports: Readonly<Record<NodeName, MemberReport>>)
 function synchronise(context: StepContext, status: ClusterStatus, reprobes: readonly StatusChange[]): void {
   const members = memberNames(context.dc.view);
   const revision = newestRevision(context.state);
-  setJoinDcState(context, { phase: "syncing" });
+  setSharedDcState(context, { phase: "syncing" });
   setCommittedRevision(context, revision);
   const outdatedMembers = isEmptyVersion(revision.version)
     ? []
@@ -261,7 +260,7 @@ function reprobeInterruptedMigrations(
 }
 
 function inFlightFencingIds(context: StepContext): readonly string[] {
-  return Object.values(context.state.fencer.attempts).map(({ id }) => id);
+  return Object.values(context.state.fencer.coordinator.attempts).map(({ id }) => id);
 }
 
 /** Prefers the status from the later view. Within one view, `fenced` and `left` supersede `lost`. */
@@ -289,9 +288,11 @@ export function onJoinBroadcastAcknowledged(context: StepContext, error: string)
       `the newest configuration is not on every disk yet: ${error}`,
     );
   }
-  const pending = Object.values(context.dc.pendingBroadcasts).some((broadcast) => broadcast.then.kind === "join");
+  const pending = Object.values(context.dc.replication.pendingBroadcasts).some(
+    (broadcast) => broadcast.then.kind === "join",
+  );
   if (pending || context.dc.phase === "ready") return;
-  setJoinDcState(context, { phase: "ready" });
+  setSharedDcState(context, { phase: "ready" });
   requestFirstSchedulerRun(context);
   context.trace("info", "dc.ready", {}, "join complete: all members have the same configuration and status");
   syncHistory(context);

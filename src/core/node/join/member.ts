@@ -23,18 +23,18 @@ export function reportToDc(context: StepContext, view: View): void {
   const report: MemberReport = {
     revision: newestRevision(context.state).version,
     versions: versionsOnDisk(context.state),
-    storageHealth: context.state.storageHealth,
-    damage: context.state.storageDamage,
+    storageHealth: context.state.replication.storageHealth,
+    damage: context.state.replication.storageDamage,
     nodeStatus,
-    highestCallId: highestCallId(context.state.execution),
+    highestCallId: highestCallId(context.state.executor.execution),
     peerExits: peerExitReports(context.state, context.now.mono),
     confirmedFencings: confirmedFencings(context),
     lastSeen: lastSeenReports(context),
     incomingMigrations: incomingMigrations(context.self, context.state.status.nodes),
-    ...(context.state.statusView ? { statusView: context.state.statusView } : {}),
+    ...(context.state.replication.statusView ? { statusView: context.state.replication.statusView } : {}),
     ...(context.state.status.tickets && { revokedGrants: revokedGrants(context.state.status.tickets) }),
     ...(context.state.membershipConfig.tickets && { ticketLeases: remainingTicketLeases(context) }),
-    statusNumber: context.state.statusSequence,
+    statusNumber: context.state.replication.statusSequence,
   };
   context.send([view.id.node], { kind: "report", view: view.id, report });
 }
@@ -45,7 +45,7 @@ function ownStatus(context: StepContext, view: View): NodeStatus {
     state: "member",
     incarnation: context.state.settings.incarnation,
     epoch: view.id.epoch,
-    wasQuorate: context.state.statusView !== undefined,
+    wasQuorate: context.state.replication.statusView !== undefined,
     ...watchdogReport(context.state),
     attributes: previousStatus.attributes,
     ...(previousStatus.requestIds && { requestIds: previousStatus.requestIds }),

@@ -21,7 +21,10 @@ export function shouldWaitForNewNodes(
   replicas: readonly ClusterStatus[],
 ): boolean {
   if (now.mono >= waitEndsAt(state, dc)) return false;
-  const previouslyKnownNodes = currentMembershipConfig({ revisions: [dc.revision], settings: state.settings }).nodes;
+  const previouslyKnownNodes = currentMembershipConfig({
+    revisions: [dc.replication.revision],
+    settings: state.settings,
+  }).nodes;
   const members = memberNames(dc.view);
   const newNodes = sortedKeys(currentMembershipConfig(state).nodes).filter(
     (node) => !previouslyKnownNodes[node] && !members.includes(node),
@@ -31,7 +34,7 @@ export function shouldWaitForNewNodes(
 
 /** Monotonic time at which the wait ends; Infinity if the DC is not waiting. */
 export function newNodeWaitDeadline(state: NodeState, dc: DcState, steppedAt: number): number {
-  const hasFetchedRevision = dc.phase === "gathering" && dc.revision !== newestRevision(state);
+  const hasFetchedRevision = dc.phase === "gathering" && dc.replication.revision !== newestRevision(state);
   const deadline = waitEndsAt(state, dc);
   return hasFetchedRevision && deadline > steppedAt ? deadline : Number.POSITIVE_INFINITY;
 }

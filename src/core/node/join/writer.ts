@@ -1,8 +1,7 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 
-import type { NodeState } from "../context/state.js";
-import { dcWriter, nodeWriter } from "../context/writer.js";
-import type { JoinDcSlice } from "./state.js";
+import { dcWriter, sharedDcWriter, sharedWriter } from "../context/writer.js";
 
-export const setJoinState = nodeWriter<Pick<NodeState, "dc">>();
-export const setJoinDcState = dcWriter<JoinDcSlice>();
+export const setJoinDcState = dcWriter("join");
+export const setSharedState = sharedWriter<"dc">();
+export const setSharedDcState = sharedDcWriter<"phase" | "reports">();

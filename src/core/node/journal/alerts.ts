@@ -60,7 +60,8 @@ function sendAlerts(
 ): void {
   const { alerts } = newestRevision(context.state).configuration;
   if (!alerts) return;
-  const { settings, alertSequence: sequence } = context.state;
+  const { settings } = context.state;
+  const { alertSequence: sequence } = context.state.journal;
   const runs = alertRuns(alerts, event, { ...delivery, version: settings.version, sequence });
   if (runs.length === 0) return;
   setJournalState(context, { alertSequence: sequence + runs.length });

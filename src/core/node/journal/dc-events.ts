@@ -19,14 +19,7 @@ import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
-import {
-  amendEntry,
-  appendEntry,
-  lastEntryId,
-  recordLocalEvent,
-  storeStepEntries,
-  updateJournalWriter,
-} from "./replication.js";
+import { amendEntry, appendEntry, lastEntryId, recordLocalEvent, storeStepEntries } from "./replication.js";
 import { setJournalDcState } from "./writer.js";
 
 /** Maximum number of actions in one entry. */
@@ -35,7 +28,7 @@ const MAX_ACTIONS_PER_ENTRY = 100;
 /** Records the last entry of this step, if there is one, as the cause of the next transition. */
 export function journalTrigger(context: StepContext): void {
   const trigger = lastEntryId(context);
-  if (trigger) updateJournalWriter(context, { trigger });
+  if (trigger) setJournalDcState(context, { trigger });
 }
 
 export function journalTransitionStart(
@@ -44,7 +37,7 @@ export function journalTransitionStart(
   { summary }: TransitionPlan,
   reason: string,
 ): void {
-  const { trigger, ...writer } = context.dc.journal;
+  const { trigger } = context.dc.journal;
   const { leases } = context.state.status;
   const omittedLines = Math.max(0, summary.length - MAX_EXPLAINED_LINES);
   const event: JournalEvent = {
@@ -56,7 +49,7 @@ export function journalTransitionStart(
     ...(leases?.expired ? { leasesExpiredAt: leases.until } : {}),
   };
   const entryId = appendEntry(context, event, trigger);
-  setJournalDcState(context, { journal: { ...writer, transition: entryId, uneventfulMonitors: 0 } });
+  setJournalDcState(context, { transition: entryId, trigger: undefined, uneventfulMonitors: 0 });
 }
 
 /** Omits monitors, cancellations and notifications. Their results are recorded separately. */
@@ -98,7 +91,7 @@ export function journalResult(
 ): void {
   const { transition, uneventfulMonitors } = context.dc.journal;
   if (inTransition && !isUnexpected && record.operation === "monitor") {
-    updateJournalWriter(context, { uneventfulMonitors: uneventfulMonitors + 1 });
+    setJournalDcState(context, { uneventfulMonitors: uneventfulMonitors + 1 });
     return;
   }
   const { resource, operation, interval, outcome, rc, expectedRc, exitReason, execMs, queueMs } = record;
@@ -112,7 +105,7 @@ export function journalTransitionEnd(
   transition: Transition,
   abortReason: string | undefined,
 ): void {
-  const { transition: startEntry, uneventfulMonitors, ...writer } = context.dc.journal;
+  const { transition: startEntry, uneventfulMonitors } = context.dc.journal;
   const outcome = isComplete(transition) ? "complete" : abortReason === undefined ? "failed" : "stopped";
   const reason = outcome === "stopped" ? (abortReason ?? "") : "";
   appendEntry(
@@ -120,13 +113,14 @@ export function journalTransitionEnd(
     { kind: "transition-ended", transition: transition.id, how: outcome, why: reason, uneventfulMonitors },
     startEntry,
   );
-  setJournalDcState(context, { journal: { ...writer, uneventfulMonitors: 0 } });
+  setJournalDcState(context, { transition: undefined, uneventfulMonitors: 0 });
 }
 
 /** Called when the view ends. Unsent entries are kept locally, and the other nodes fetch them in the next view. */
 export function closeJournal(context: StepContext): void {
   if (!context.state.dc) return;
-  if (context.dc.transition) journalTransitionEnd(context, context.dc.transition, "the membership changed");
+  if (context.dc.controller.transition)
+    journalTransitionEnd(context, context.dc.controller.transition, "the membership changed");
   storeStepEntries(context);
 }
 
@@ -140,7 +134,7 @@ export function journalFencing(context: StepContext, record: FencingRecord): voi
 /** Call before executing the request, so that its consequences follow it in the journal. */
 export function journalCommand(context: StepContext, { author, request }: QueuedRequest): EntryId {
   const id = appendEntry(context, { kind: "command", author, command: summariseCommand(request) });
-  if (REQUEST_CLASSES[request.kind] === "revision") updateJournalWriter(context, { command: id });
+  if (REQUEST_CLASSES[request.kind] === "revision") setJournalDcState(context, { command: id });
   return id;
 }
 
@@ -150,8 +144,7 @@ export function journalRefusal(
   id: EntryId,
   refused: { code: RefusalCode; message: string },
 ): void {
-  const { command, ...writer } = context.dc.journal;
-  if (command === id) setJournalDcState(context, { journal: writer });
+  if (context.dc.journal.command === id) setJournalDcState(context, { command: undefined });
   const message = truncate(refused.message, PERMITTED_LIMITS.text);
   amendEntry(context, id, (event) =>
     event.kind === "command" ? { ...event, refused: { code: refused.code, message } } : event,
@@ -260,5 +253,5 @@ function namesIn({ set, remove }: { readonly set: object; readonly remove: reado
 
 /** Records `trigger` as the cause of the next transition. */
 export function setTransitionTrigger(context: StepContext, trigger: EntryId): void {
-  updateJournalWriter(context, { trigger });
+  setJournalDcState(context, { trigger });
 }

@@ -12,8 +12,10 @@ import { setJournalState } from "./writer.js";
 export function journalLocalChanges(context: StepContext, before: NodeState): void {
   const { state } = context;
   if (before.membership.eligible !== state.membership.eligible) journalEpochWrites(context, state.membership.eligible);
-  if (before.unwrittenVersions !== state.unwrittenVersions) journalRevisionWrites(context, before);
-  if (before.links.statuses !== state.links.statuses) journalLinkChanges(context, before.links.statuses);
+  if (before.replication.unwrittenVersions !== state.replication.unwrittenVersions)
+    journalRevisionWrites(context, before);
+  if (before.peers.links.statuses !== state.peers.links.statuses)
+    journalLinkChanges(context, before.peers.links.statuses);
   if (before.revisions !== state.revisions && state.dc) journalOrphans(context, before);
 }
 
@@ -22,8 +24,8 @@ function journalEpochWrites(context: StepContext, isWritable: boolean): void {
 }
 
 function journalRevisionWrites(context: StepContext, before: NodeState): void {
-  const isWritable = context.state.unwrittenVersions.length === 0;
-  if (isWritable === (before.unwrittenVersions.length === 0)) return;
+  const isWritable = context.state.replication.unwrittenVersions.length === 0;
+  if (isWritable === (before.replication.unwrittenVersions.length === 0)) return;
   recordLocalEvent(context, {
     kind: "disk",
     what: "configuration",
@@ -37,7 +39,7 @@ function journalRevisionWrites(context: StepContext, before: NodeState): void {
  * links to a peer is recorded as a view change instead.
  */
 function journalLinkChanges(context: StepContext, before: readonly LinkStatus[]): void {
-  const { statuses: links } = context.state.links;
+  const { statuses: links } = context.state.peers.links;
   const knownDownLinks = context.state.journal.downLinks;
   const isReachable = (peer: string) => links.some((other) => other.peer === peer && other.up);
   const wasUp = (link: LinkStatus) => before.some((old) => linkKey(old) === linkKey(link) && old.up);
@@ -49,7 +51,7 @@ function journalLinkChanges(context: StepContext, before: readonly LinkStatus[])
   const downLinks = [...knownDownLinks, ...failed.map(linkKey)].filter(
     (name) => !recovered.some((link) => linkKey(link) === name),
   );
-  setJournalState(context, { journal: { ...context.state.journal, downLinks } });
+  setJournalState(context, { downLinks });
   for (const { peer, link, up } of [...failed, ...recovered])
     recordLocalEvent(context, { kind: "link", peer, link, up });
 }

@@ -19,7 +19,7 @@ import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entr
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
 import type { JournalEvent } from "../../journal/event.js";
 import { entriesIn, type JournalSpan, newestSpans, spansSince, subtractSpans, toSpans } from "../../journal/span.js";
-import { INITIAL_SYNC, type JournalState, type JournalSync, type JournalWriter } from "../../journal/state.js";
+import { INITIAL_SYNC, type JournalState, type JournalSync } from "../../journal/state.js";
 import { actingView } from "../../membership/membership.js";
 import { silenceMs } from "../../membership/state.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
@@ -49,13 +49,9 @@ export function recordLocalEvent(context: StepContext, event: JournalEvent): voi
   const { notes } = context.state.journal;
   const note: JournalNote = { time: uniqueTimestamp(notes, context.now.wall), node: context.self, event };
   const dropped = notes.length < MAX_NOTES ? 0 : 1;
-  updateJournal(context, { notes: [...notes.slice(dropped), note] });
+  setJournalState(context, { notes: [...notes.slice(dropped), note] });
   if (dropped > 0) updateSync(context, { sentNotes: Math.max(0, context.state.journal.sync.sentNotes - dropped) });
   sendNotes(context);
-}
-
-export function updateJournalWriter(context: StepContext, changes: Partial<JournalWriter>): void {
-  setJournalDcState(context, { journal: { ...context.dc.journal, ...changes } });
 }
 
 /** The ID of the last entry created in this step. */
@@ -73,17 +69,17 @@ export function amendEntry(context: StepContext, id: EntryId, change: (event: Jo
 /** Records a committed revision, or an `orphaned` one that was written in the losing partition of a split. */
 export function journalRevision(context: StepContext, revision: Revision, orphaned = false): void {
   const { version, author, comment, time } = revision;
-  const { command, ...writer } = context.dc.journal;
+  const { command } = context.dc.journal;
   const event: JournalEvent = { kind: "revision", version, author, comment, time, orphaned };
   appendEntry(context, event, orphaned ? undefined : command);
-  if (!orphaned) setJournalDcState(context, { journal: writer });
+  if (!orphaned) setJournalDcState(context, { command: undefined });
 }
 
 /** Adds this step's entries to the local journal, sends their alerts and returns them. */
 export function storeStepEntries(context: StepContext): readonly JournalEntry[] {
   const entries = context.entries.splice(0);
   if (entries.length === 0) return entries;
-  updateJournalWriter(context, { nextNumber: context.dc.journal.nextNumber + entries.length });
+  setJournalDcState(context, { nextNumber: context.dc.journal.nextNumber + entries.length });
   storeEntries(context, entries);
   alertOnEntries(context, entries);
   return entries;
@@ -93,7 +89,7 @@ export function storeStepEntries(context: StepContext): readonly JournalEntry[] 
 export function flushJournal(context: StepContext): void {
   const entries = storeStepEntries(context);
   if (entries.length === 0) return;
-  updateJournalWriter(context, { unsent: [...context.dc.journal.unsent, ...entries] });
+  setJournalDcState(context, { unsent: [...context.dc.journal.unsent, ...entries] });
   if (entries.some(({ event }) => !BATCHED_EVENTS.includes(event.kind))) sendJournal(context);
 }
 
@@ -105,7 +101,7 @@ export function sendJournalIfDue(context: StepContext): void {
 
 function sendJournal(context: StepContext): void {
   const { unsent } = context.dc.journal;
-  updateJournalWriter(context, { unsent: [], sentAt: context.now.mono });
+  setJournalDcState(context, { unsent: [], sentAt: context.now.mono });
   const others = memberNames(context.dc.view).filter((node) => node !== context.self);
   for (let from = 0; others.length > 0 && from < unsent.length; from += BATCH_SIZE) {
     context.send(others, { kind: "journal", view: context.dc.view.id, entries: unsent.slice(from, from + BATCH_SIZE) });
@@ -122,7 +118,7 @@ function storeEntries(context: StepContext, incoming: readonly JournalEntry[]): 
   const { entries, notes, unwritten } = context.state.journal;
   const added = selectNewEntries(entries, incoming);
   if (added.length === 0) return;
-  updateJournal(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
+  setJournalState(context, { entries: mergeEntries(entries, added), unwritten: [...unwritten, ...added] });
   if (notes.length > 0) dropRecordedNotes(context, added);
 }
 
@@ -135,7 +131,7 @@ export function writeJournalIfDue(context: StepContext): void {
 export function writeJournal(context: StepContext): void {
   const { unwritten } = context.state.journal;
   if (unwritten.length === 0) return;
-  updateJournal(context, { unwritten: [], writtenAt: context.now.mono });
+  setJournalState(context, { unwritten: [], writtenAt: context.now.mono });
   context.persist({ kind: "journal", entries: unwritten }, { kind: "journal" });
 }
 
@@ -143,7 +139,7 @@ function dropRecordedNotes(context: StepContext, added: readonly JournalEntry[])
   const { notes, sync } = context.state.journal;
   const remaining = notes.filter((queued) => !added.some((entry) => isSameEvent(entry, queued)));
   if (remaining.length === notes.length) return;
-  updateJournal(context, { notes: remaining });
+  setJournalState(context, { notes: remaining });
   updateSync(context, { sentNotes: Math.max(0, sync.sentNotes - (notes.length - remaining.length)) });
 }
 
@@ -162,7 +158,7 @@ function isSameEvent(entry: JournalNote, other: JournalNote): boolean {
 export function onJournalWritten(context: StepContext, error: string | undefined): void {
   const succeeded = error === undefined;
   if (succeeded === context.state.journal.writable) return;
-  updateJournal(context, { writable: succeeded });
+  setJournalState(context, { writable: succeeded });
   recordLocalEvent(context, {
     kind: "disk",
     what: "journal",
@@ -176,9 +172,9 @@ export function onJournalWritten(context: StepContext, error: string | undefined
 /** Starts the journal synchronisation of a new view. On the DC, call after `becomeDc`. */
 export function openJournal(context: StepContext, view: View): void {
   const previousMembers = context.state.journal.members;
-  updateJournal(context, { members: view.members, sync: INITIAL_SYNC });
+  setJournalState(context, { members: view.members, sync: INITIAL_SYNC });
   if (context.state.dc) {
-    updateJournalWriter(context, { trigger: journalView(context, view, previousMembers) });
+    setJournalDcState(context, { trigger: journalView(context, view, previousMembers) });
     return;
   }
   const spans = toSpans(context.state.journal.entries);
@@ -207,7 +203,7 @@ function silenceOf({ state, now }: StepContext, lost: readonly NodeName[]): { si
 /** Records a change of the quorum state that this node reports to its clients. */
 export function journalQuorumChange(context: StepContext, quorate: boolean, note: string): void {
   if (quorate === context.state.journal.quorate || !actingView(context.state.membership)) return;
-  updateJournal(context, { quorate });
+  setJournalState(context, { quorate });
   if (context.state.dc) appendEntry(context, { kind: "quorum", quorate, note });
 }
 
@@ -286,7 +282,7 @@ function missingSpans(
 
 function onBatchReceived(context: StepContext): void {
   const { fetchingFrom: _fetchingFrom, ...sync } = context.state.journal.sync;
-  updateJournal(context, { sync });
+  setJournalState(context, { sync });
   fetchJournal(context);
 }
 
@@ -313,10 +309,6 @@ function sendNotes(context: StepContext): void {
   else context.send([view.id.node], { kind: "journal-notes", view: view.id, notes: unsent });
 }
 
-function updateJournal(context: StepContext, changes: Partial<JournalState>): void {
-  setJournalState(context, { journal: { ...context.state.journal, ...changes } });
-}
-
 function updateSync(context: StepContext, changes: Partial<JournalSync>): void {
-  updateJournal(context, { sync: { ...context.state.journal.sync, ...changes } });
+  setJournalState(context, { sync: { ...context.state.journal.sync, ...changes } });
 }

@@ -7,21 +7,18 @@ import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { DiskState } from "../../protocol/host-io.js";
 
-export interface JournalSlice {
-  readonly journal: JournalState;
+export interface JournalSlice extends JournalState {
   /** The number of alert agent runs that this node has started. */
   readonly alertSequence: number;
 }
 
-export interface JournalDcSlice {
-  readonly journal: JournalWriter;
-}
+export type JournalDcSlice = JournalWriter;
 
 export function initialJournalState(self: NodeName, disk: DiskState, now: Now): JournalSlice {
-  return { journal: newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertSequence: 0 };
+  return { ...newJournal(disk.journal ?? [], damageNotes(self, disk.damage ?? [], now.wall)), alertSequence: 0 };
 }
 
-export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = { journal: INITIAL_WRITER };
+export const INITIAL_JOURNAL_DC_STATE: JournalDcSlice = INITIAL_WRITER;
 
 /** One note for each problem found in the state directory at startup. */
 function damageNotes(node: NodeName, damage: readonly string[], wall: number): readonly JournalNote[] {

@@ -28,7 +28,8 @@ export function findFeatureObstacle(context: StepContext, draft: object): string
 
 /** Why this request must not be forwarded to `dc`, or undefined if the DC is not known to be too old for it. */
 export function findRequestObstacle(context: StepContext, dc: NodeName, request: Request): string | undefined {
-  const { peerInfo, settings } = context.state;
+  const { peerInfo } = context.state.peers;
+  const { settings } = context.state;
   const level = peerInfo[dc]?.featureLevel;
   if (level === undefined || level >= supportedLevel(settings.features)) return undefined;
   // An older DC cannot recognize a feature that is only a new value in a known field, such as the name of an agent.
@@ -40,7 +41,7 @@ export function findRequestObstacle(context: StepContext, dc: NodeName, request:
 
 /** The DC's other members whose feature level is lower than `level`. */
 function membersBelowLevel(context: StepContext, level: number): readonly NodeName[] {
-  const levelOf = (node: NodeName) => context.state.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
+  const levelOf = (node: NodeName) => context.state.peers.peerInfo[node]?.featureLevel ?? BASE_FEATURE_LEVEL;
   return memberNames(context.dc.view).filter((node) => node !== context.self && levelOf(node) < level);
 }
 

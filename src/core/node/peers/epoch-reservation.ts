@@ -22,7 +22,7 @@ type EpochWrite = Extract<WritePurpose, { kind: "epoch" }>;
 /** Ensures that `epoch` is reserved. Membership is notified when it is on disk: in this step, if it already is. */
 export function ensureEpochReserved(context: StepContext, epoch: number): void {
   const [correlationId, write] = epochWritesInFlight(context).find(([, { epoch: upTo }]) => upTo >= epoch) ?? [];
-  if (epoch <= context.state.reservedEpoch) context.persistedEpochs.push(epoch);
+  if (epoch <= context.state.peers.reservedEpoch) context.persistedEpochs.push(epoch);
   else if (write) context.setWritePurpose(Number(correlationId), { ...write, awaited: [...write.awaited, epoch] });
   else reserve(context, epoch, [epoch]);
   extendReservation(context, epoch);
@@ -30,7 +30,10 @@ export function ensureEpochReserved(context: StepContext, epoch: number): void {
 
 /** Extends the reservation when `epoch`, used by this node or a peer, comes close to its end. */
 export function extendReservation(context: StepContext, epoch: number): void {
-  if (context.state.reservedEpoch - epoch >= RESERVED_EPOCHS / 2 || context.now.mono < context.state.reserveRetryAt)
+  if (
+    context.state.peers.reservedEpoch - epoch >= RESERVED_EPOCHS / 2 ||
+    context.now.mono < context.state.peers.reserveRetryAt
+  )
     return;
   if (epochWritesInFlight(context).length === 0) reserve(context, epoch, []);
 }
@@ -52,7 +55,8 @@ export function onEpochsPersisted(
   { epoch, awaited }: EpochWrite,
   error: string | undefined,
 ): readonly number[] {
-  if (error === undefined) setPeersState(context, { reservedEpoch: Math.max(context.state.reservedEpoch, epoch) });
+  if (error === undefined)
+    setPeersState(context, { reservedEpoch: Math.max(context.state.peers.reservedEpoch, epoch) });
   else setPeersState(context, { reserveRetryAt: context.now.mono + context.state.settings.tokenMs });
   return awaited;
 }

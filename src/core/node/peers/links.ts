@@ -3,11 +3,11 @@ import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type L
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "../context/step-context.js";
-import { setPeersState, untrackedPeersState } from "./writer.js";
+import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
 /** Returns false for a stale heartbeat, or a duplicate that arrived on another link. */
 export function receiveOnLink(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): boolean {
-  const before = context.state.links;
+  const before = context.state.peers.links;
   const step = handleLinkHeartbeat(before, input.from, input.link, input.heartbeat, context.now.wall);
   applyLinksStep(context, step);
   return step.isNew;
@@ -15,20 +15,22 @@ export function receiveOnLink(context: StepContext, input: Extract<NodeInput, { 
 
 /** Advances the heartbeat sequence number. Returns the link fields of the next heartbeat. */
 export function advanceHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
-  const { links, membership, settings } = context.state;
+  const { links } = context.state.peers;
+  const { membership, settings } = context.state;
   applyLinksStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
-  const { sent, downLinks } = context.state.links;
+  const { sent, downLinks } = context.state.peers.links;
   return { number: sent, downLinks };
 }
 
 export function reconfigureLinks(context: StepContext): void {
-  const { links, membershipConfig } = context.state;
+  const { links } = context.state.peers;
+  const { membershipConfig } = context.state;
   setPeersState(context, { links: applyMembershipConfig(links, membershipConfig, context.now.mono, context.now.wall) });
 }
 
 /** Records the links whose local interface has no carrier, as reported by the host. */
 export function updateCarrier(context: StepContext, linksWithoutCarrier: readonly number[]): void {
-  const before = context.state.linksWithoutCarrier;
+  const before = context.state.peers.linksWithoutCarrier;
   setPeersState(context, { linksWithoutCarrier });
   for (const link of linksWithoutCarrier.filter((each) => !before.includes(each))) {
     context.trace("warn", "links.carrier-lost", { link }, `link ${link}: the local interface has no carrier`);
@@ -39,7 +41,7 @@ export function updateCarrier(context: StepContext, linksWithoutCarrier: readonl
 }
 
 function applyLinksStep(context: StepContext, { state, effects }: LinksStep): void {
-  if (state.peers === context.state.links.peers) untrackedPeersState(context).links = state;
+  if (state.peers === context.state.peers.links.peers) setPeersStateUntracked(context, { links: state });
   else setPeersState(context, { links: state });
   for (const effect of effects) context.emit(effect);
 }

@@ -26,7 +26,8 @@ import { setPeersState } from "./writer.js";
 const HINT_LIFETIME_MS: Millis = 5000;
 
 export function recordHint(context: StepContext, from: NodeName, hint: HeartbeatHint): void {
-  const { hints, hintedAt, nodeIds } = context.state;
+  const { hints, hintedAt } = context.state.peers;
+  const { nodeIds } = context.state;
   if (from === context.self || !Object.hasOwn(nodeIds, from) || isRefuted(context, from, hint)) return;
   setPeersState(context, {
     hints: deepEqual(hints[from], hint) ? hints : { ...hints, [from]: hint },
@@ -35,7 +36,8 @@ export function recordHint(context: StepContext, from: NodeName, hint: Heartbeat
 }
 
 export function expireHints(context: StepContext): void {
-  const { hints, hintedAt, settings } = context.state;
+  const { hints, hintedAt } = context.state.peers;
+  const { settings } = context.state;
   const oldest = context.now.mono - Math.max(HINT_LIFETIME_MS, settings.tokenMs);
   const entries = Object.entries(hints);
   const kept = entries.filter(([node, hint]) => (hintedAt[node] ?? 0) > oldest && !isRefuted(context, node, hint));
@@ -52,14 +54,15 @@ function isRefuted({ state, now, self }: StepContext, node: NodeName, { setting 
 /** A key that a rotation has replaced is still usable, because the state directory has its successor. */
 export function recordKeyFile(context: StepContext, key: ClusterKey | undefined): void {
   const stored = knownKeys(newestRevision(context.state).credentials?.keys);
-  const { current } = context.state.keys.ring;
+  const { current } = context.state.config.keys.ring;
   const isUsable = key === current || (key !== undefined && stored.includes(key) && stored.includes(current));
   setPeersState(context, { hasWrongKeyFile: !isUsable });
 }
 
 /** Sorted by node name. */
 export function mismatchReports(state: NodeState): readonly Mismatch[] {
-  const { settings, hints, peerInfo, fileTokenMs } = state;
+  const { settings, fileTokenMs } = state;
+  const { hints, peerInfo } = state.peers;
   const isTokenFromFile = clusterProperty(newestRevision(state).configuration, "timing") === undefined;
   return sortedKeys(state.nodeIds).flatMap((node) => {
     const { tokenMs = fileTokenMs, hasWrongKeyFile } = peerInfo[node] ?? {};
@@ -67,7 +70,7 @@ export function mismatchReports(state: NodeState): readonly Mismatch[] {
     if (hint) return [{ node, setting: hint.setting, message: describeHint(state, node, hint) }];
     return [
       ...(isTokenFromFile && tokenMs !== fileTokenMs ? [tokenMismatch(state, node, tokenMs)] : []),
-      ...((node === settings.self ? state.hasWrongKeyFile : hasWrongKeyFile) ? [keyFileMismatch(node)] : []),
+      ...((node === settings.self ? state.peers.hasWrongKeyFile : hasWrongKeyFile) ? [keyFileMismatch(node)] : []),
     ];
   });
 }
@@ -106,7 +109,7 @@ function describeHint(state: NodeState, node: NodeName, hint: HeartbeatHint): st
 }
 
 /** The node that is alone with its key presumably has the wrong one. */
-function keyRemedy({ membership, hints, settings: { self } }: NodeState, node: NodeName): string {
+function keyRemedy({ membership, settings: { self }, peers: { hints } }: NodeState, node: NodeName): string {
   const copy = (from: string, to: string) => `copy the key file from ${from} to ${to} and restart quorated on ${to}`;
   if (memberNames(membership.view).length > 1) return copy(self, node);
   const others = Object.values(hints).filter(({ setting }) => setting === "key");

@@ -40,10 +40,10 @@ function recordStall(context: StepContext, lateMs: Millis): void {
   const { mono, wall } = context.now;
   const stall: OwnStall = { lateMs: Math.round(lateMs), time: wall, at: mono };
   const own = [
-    ...context.state.stalls.own.filter((other) => other.lateMs > stall.lateMs && isRecent(other, mono)),
+    ...context.state.peers.stalls.own.filter((other) => other.lateMs > stall.lateMs && isRecent(other, mono)),
     stall,
   ];
-  setPeersState(context, { stalls: { ...context.state.stalls, own } });
+  setPeersState(context, { stalls: { ...context.state.peers.stalls, own } });
 }
 
 function isRecent(stall: OwnStall, now: number): boolean {
@@ -52,7 +52,7 @@ function isRecent(stall: OwnStall, now: number): boolean {
 
 /** Records this step's stall in the journal. Call after membership has handled it. */
 export function journalStall(context: StepContext): void {
-  const { own, lastJournaled } = context.state.stalls;
+  const { own, lastJournaled } = context.state.peers.stalls;
   const last = own.at(-1);
   if (last?.at !== context.now.mono) return;
   const isRateLimited =
@@ -60,7 +60,7 @@ export function journalStall(context: StepContext): void {
     last.at - lastJournaled.at < JOURNAL_INTERVAL_MS &&
     last.lateMs < 2 * lastJournaled.lateMs;
   if (isRateLimited) return;
-  setPeersState(context, { stalls: { ...context.state.stalls, lastJournaled: last } });
+  setPeersState(context, { stalls: { ...context.state.peers.stalls, lastJournaled: last } });
   const { tokenMs } = context.state.settings;
   const worst = own[0] ?? last;
   const suggestedTokenMs = suggestedToken(worst.lateMs, tokenMs);
@@ -68,23 +68,28 @@ export function journalStall(context: StepContext): void {
 }
 
 /** This node's longest stall within the window. `now` is monotonic time. */
-export function worstStall({ stalls }: Pick<NodeState, "stalls">, now: number): Stall | undefined {
+export function worstStall({ peers: { stalls } }: Pick<NodeState, "peers">, now: number): Stall | undefined {
   const worst = stalls.own.find((stall) => isRecent(stall, now));
   return worst && { lateMs: worst.lateMs, time: worst.time };
 }
 
 export function recordPeerStall(context: StepContext, from: NodeName, { stall }: Heartbeat): void {
-  const { peers } = context.state.stalls;
+  const { peers } = context.state.peers.stalls;
   if (peers[from]?.time === stall?.time && peers[from]?.lateMs === stall?.lateMs) return;
   const { [from]: _known, ...others } = peers;
-  setPeersState(context, { stalls: { ...context.state.stalls, peers: stall ? { ...others, [from]: stall } : others } });
+  setPeersState(context, {
+    stalls: { ...context.state.peers.stalls, peers: stall ? { ...others, [from]: stall } : others },
+  });
 }
 
 /** The longest recent stall of this node and of each peer, sorted by node name. */
-export function stallReports(state: Pick<NodeState, "stalls" | "settings" | "nodeIds" | "steppedAt">): StallReport[] {
+export function stallReports(state: Pick<NodeState, "peers" | "settings" | "nodeIds" | "steppedAt">): StallReport[] {
   const { self, tokenMs } = state.settings;
   const own = worstStall(state, state.steppedAt);
-  const stallsByNode: Readonly<Record<NodeName, Stall>> = { ...state.stalls.peers, ...(own ? { [self]: own } : {}) };
+  const stallsByNode: Readonly<Record<NodeName, Stall>> = {
+    ...state.peers.stalls.peers,
+    ...(own ? { [self]: own } : {}),
+  };
   return sortedKeys(stallsByNode).flatMap((node) => {
     const stall = stallsByNode[node];
     if (!stall || !Object.hasOwn(state.nodeIds, node)) return [];

@@ -27,14 +27,14 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     requiredLevel: featureLevel ?? BASE_FEATURE_LEVEL,
     tokenMs: state.fileTokenMs,
     ...(timing && { timing }),
-    ...(state.hasWrongKeyFile && { hasWrongKeyFile: true }),
-    ...(state.leases.gate?.problem ? { gateProblem: state.leases.gate.problem } : {}),
+    ...(state.peers.hasWrongKeyFile && { hasWrongKeyFile: true }),
+    ...(state.executor.leases.gate?.problem ? { gateProblem: state.executor.leases.gate.problem } : {}),
     ...(state.etcd.problem ? { etcdProblem: state.etcd.problem } : {}),
   };
 }
 
 export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo: received }: Heartbeat): void {
-  const { peerInfo } = context.state;
+  const { peerInfo } = context.state.peers;
   const previous = peerInfo[from];
   if (!received) return;
   const aheadMs = received.clock - context.now.wall;
@@ -61,10 +61,10 @@ export function recordPeerInfo(context: StepContext, from: NodeName, { peerInfo:
 }
 
 /** One report for each peer that has sent a heartbeat, sorted by node name. */
-export function peerReports(state: Pick<NodeState, "peerInfo" | "nodeIds" | "steppedAt">): PeerReport[] {
-  const peers = sortedKeys(state.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
+export function peerReports(state: Pick<NodeState, "peers" | "nodeIds" | "steppedAt">): PeerReport[] {
+  const peers = sortedKeys(state.peers.peerInfo).filter((node) => Object.hasOwn(state.nodeIds, node));
   return peers.map((node) => {
-    const { version = "", skew } = state.peerInfo[node] ?? {};
+    const { version = "", skew } = state.peers.peerInfo[node] ?? {};
     const isPersistent = skew !== undefined && state.steppedAt - skew.since >= MIN_SKEW_DURATION_MS;
     return { node, version, clockAheadMs: isPersistent ? Math.round(skew.aheadMs) : 0 };
   });

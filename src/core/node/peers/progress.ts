@@ -37,7 +37,7 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { recordLocalEvent } from "../journal/replication.js";
 import type { Connection, ProgressState } from "./state.js";
-import { setPeersState, untrackedPeersState } from "./writer.js";
+import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
 /**
  * Minimum for all timeouts, in token timeouts: the host replaces a silent connection within four, and the new
@@ -76,7 +76,7 @@ export function observePeer(context: StepContext, input: Extract<NodeInput, { ki
   if (heartbeat.faults) logPeerFaults(context, from, heartbeat);
   if (peer?.incarnation !== heartbeat.incarnation) inheritConnectionFault(context, from);
   setFaults(context, from, heartbeat.faults ?? NONE);
-  const { [from]: excluded, ...excludedUntil } = context.state.progress.excludedUntil;
+  const { [from]: excluded, ...excludedUntil } = context.state.peers.progress.excludedUntil;
   // A restarted daemon gets a new chance.
   if (excluded !== undefined && peer?.incarnation !== heartbeat.incarnation) updateProgress(context, { excludedUntil });
   return connection !== undefined && sampleConnection(context, from, heartbeat, connection);
@@ -87,7 +87,7 @@ export function observePeer(context: StepContext, input: Extract<NodeInput, { ki
  * would be admitted and fenced again.
  */
 function inheritConnectionFault(context: StepContext, peer: NodeName): void {
-  const { connections } = context.state.progress;
+  const { connections } = context.state.peers.progress;
   const previous = connections[peer];
   if (!previous || !isMutual(context.state, context.self, { kind: "connection", subject: peer })) return;
   updateProgress(context, { connections: { ...connections, [peer]: { ...previous, broken: true } } });
@@ -95,7 +95,8 @@ function inheritConnectionFault(context: StepContext, peer: NodeName): void {
 
 /** Logs a peer's faults here, because it may be fenced before its own journal entries are replicated. */
 function logPeerFaults(context: StepContext, from: NodeName, { eligible, faults = NONE }: Heartbeat): void {
-  const { membership, progress } = context.state;
+  const { membership } = context.state;
+  const { progress } = context.state.peers;
   const hasWithdrawn = !eligible && membership.peers[from]?.eligible !== false;
   const aboutThisNode = faultsExcept(faults, progress.faults[from] ?? NONE).filter(
     (fault) => isPeerFault(fault) && fault.subject === context.self && !isMutual(context.state, from, fault),
@@ -110,7 +111,8 @@ function sampleConnection(
   heartbeat: Heartbeat,
   sample: ConnectionSample,
 ): boolean {
-  const { progress, membership } = context.state;
+  const { progress } = context.state.peers;
+  const { membership } = context.state;
   const { incarnation } = heartbeat;
   const { receivedBytes, diagnosis } = sample;
   const previous = progress.connections[from];
@@ -138,12 +140,12 @@ function receivesHeartbeatsOf(self: NodeName, { reachable, faults = NONE }: Hear
 function connectionTimeout({ state, now }: StepContext): Millis {
   const { tokenMs } = state.settings;
   const timeoutMs = baseConnectionTimeout(state);
-  return now.mono - state.progress.alertedAt < tokenMs ? timeoutMs - TIMEOUT_SPREAD_TOKENS * tokenMs : timeoutMs;
+  return now.mono - state.peers.progress.alertedAt < tokenMs ? timeoutMs - TIMEOUT_SPREAD_TOKENS * tokenMs : timeoutMs;
 }
 
 /** Each additional link adds one token timeout, to allow for link failover. */
 function baseConnectionTimeout(state: NodeState): Millis {
-  return scaledTimeout(CONNECTION_TIMEOUT_MS, state) + (state.links.count - 1) * state.settings.tokenMs;
+  return scaledTimeout(CONNECTION_TIMEOUT_MS, state) + (state.peers.links.count - 1) * state.settings.tokenMs;
 }
 
 function scaledTimeout(floorMs: Millis, { settings }: NodeState): Millis {
@@ -154,7 +156,7 @@ function scaledTimeout(floorMs: Millis, { settings }: NodeState): Millis {
 export function trackAgentRuns(context: StepContext, input: NodeInput): void {
   const finished = input.kind === "operation-finished" || input.kind === "fence-agent-finished";
   if (!finished && !context.effects.some(({ kind }) => kind === "run-operation" || kind === "run-fence-agent")) return;
-  const runs = { ...context.state.progress.runs };
+  const runs = { ...context.state.peers.progress.runs };
   if (finished) delete runs[input.correlationId];
   const queueMs = AGENT_QUEUE_MS * (Object.keys(runs).length + context.effects.length);
   for (const effect of context.effects) {
@@ -174,13 +176,15 @@ export function trackAgentRuns(context: StepContext, input: NodeInput): void {
 
 /** True about once per heartbeat interval. */
 export function isCheckDue({ state, now }: StepContext): boolean {
-  return now.mono - state.progress.checkedAt >= state.settings.tokenMs / (2 * HEARTBEATS_PER_TOKEN);
+  return now.mono - state.peers.progress.checkedAt >= state.settings.tokenMs / (2 * HEARTBEATS_PER_TOKEN);
 }
 
 /** Updates this node's faults. Returns the exclusions for membership if they have changed. */
 export function checkProgress(context: StepContext): Exclusions | undefined {
   const { warned, expired } = advancePendingTasks(context);
-  const { progress, membership, leases } = context.state;
+  const { progress } = context.state.peers;
+  const { membership } = context.state;
+  const { leases } = context.state.executor;
   const { others } = membership.roster;
   const unresponsive = excludeUnresponsive(context, expired);
   const faults: NodeFault[] = [
@@ -195,7 +199,7 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
     ...makeFaults("lease", leases.expired),
     ...makeFaults(
       "storage",
-      includesVersion(context.state.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
+      includesVersion(context.state.replication.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
     ),
   ];
   logFaultChanges(context, progress.faults[context.self] ?? NONE, faults);
@@ -216,7 +220,7 @@ function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): reado
 /** Adds the time since the last check to each pending task. Returns the faults of those that are overdue. */
 function advancePendingTasks(context: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
   const { state, now } = context;
-  const elapsedMs = Math.min(now.mono - state.progress.checkedAt, overdueAfterMs(state.membership));
+  const elapsedMs = Math.min(now.mono - state.peers.progress.checkedAt, overdueAfterMs(state.membership));
   const waitedMs: Record<string, Millis> = {};
   const warned: NodeFault[] = [];
   const expired: NodeFault[] = [];
@@ -226,7 +230,7 @@ function advancePendingTasks(context: StepContext): Record<"warned" | "expired",
     ...pendingAgentRuns(state, isUrgent),
     ...pendingMemberReplies(state, isUrgent),
   ]) {
-    const previous = state.progress.waitedMs[key];
+    const previous = state.peers.progress.waitedMs[key];
     const totalMs = previous === undefined ? 0 : previous + elapsedMs;
     waitedMs[key] = totalMs;
     if (totalMs >= warnMs) warned.push(fault);
@@ -258,7 +262,7 @@ function pendingDiskWrites(state: NodeState): readonly PendingTask[] {
 function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly PendingTask[] {
   const graceMs = scaledTimeout(isUrgent ? EVACUATION_TIMEOUT_MS : AGENT_GRACE_MS, state);
   const firstByQueue = new Map<string, PendingTask>();
-  for (const [key, { queue, timeoutMs }] of Object.entries(state.progress.runs)) {
+  for (const [key, { queue, timeoutMs }] of Object.entries(state.peers.progress.runs)) {
     if (firstByQueue.has(queue)) continue;
     const fault: NodeFault = { kind: "executor", subject: "" };
     firstByQueue.set(queue, { key, fault, warnMs: timeoutMs + graceMs / 2, timeoutMs: timeoutMs + graceMs });
@@ -268,12 +272,13 @@ function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly Pending
 
 /** The oldest reply that the DC is still waiting for from each member. */
 function pendingMemberReplies(state: NodeState, isUrgent: boolean): readonly PendingTask[] {
-  const { dc, progress, settings } = state;
+  const { dc, settings } = state;
+  const { progress } = state.peers;
   if (!dc) return NONE;
   const timeoutMs = isUrgent
     ? scaledTimeout(EVACUATION_TIMEOUT_MS, state)
     : Math.max(REPLY_TIMEOUT_MS, 2 * baseConnectionTimeout(state));
-  const broadcasts = Object.entries(dc.pendingBroadcasts);
+  const broadcasts = Object.entries(dc.replication.pendingBroadcasts);
   return memberNames(dc.view).flatMap((node): PendingTask[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
     if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
@@ -289,9 +294,11 @@ function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]
   const { state, now } = context;
   for (const { subject } of expired.filter(isPeerFault)) {
     const until = now.mono + 4 * scaledTimeout(REPLY_TIMEOUT_MS, state);
-    updateProgress(context, { excludedUntil: { ...state.progress.excludedUntil, [subject]: until } });
+    updateProgress(context, { excludedUntil: { ...state.peers.progress.excludedUntil, [subject]: until } });
   }
-  return state.membership.roster.others.filter((node) => (state.progress.excludedUntil[node] ?? NEVER) > now.mono);
+  return state.membership.roster.others.filter(
+    (node) => (state.peers.progress.excludedUntil[node] ?? NEVER) > now.mono,
+  );
 }
 
 /**
@@ -300,7 +307,8 @@ function excludeUnresponsive(context: StepContext, expired: readonly NodeFault[]
  * could fence the healthy nodes. In that case it forms none and relies on being fenced.
  */
 function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"] {
-  const { membershipConfig, membership, progress } = state;
+  const { membershipConfig, membership } = state;
+  const { progress } = state.peers;
   if (membership.exclusions.withdrawal !== "none") return membership.exclusions.withdrawal;
   if (now.mono - progress.recoveredAt < DISK_TIMEOUT_MS / 2) return "none";
   const votes = (nodes: readonly NodeName[]) =>
@@ -317,7 +325,7 @@ function chooseWithdrawal({ state, now }: StepContext): Exclusions["withdrawal"]
 }
 
 function setFaults(context: StepContext, node: NodeName, faults: readonly NodeFault[]): void {
-  const { progress } = context.state;
+  const { progress } = context.state.peers;
   const previous = progress.faults[node] ?? NONE;
   if (deepEqual(previous, faults)) return;
   const hasNewConnectionFault = faultsExcept(faults, previous).some(({ kind }) => kind === "connection");
@@ -329,7 +337,8 @@ function setFaults(context: StepContext, node: NodeName, faults: readonly NodeFa
 }
 
 function updateSilentPeers(context: StepContext): void {
-  const { progress, membership, settings } = context.state;
+  const { progress } = context.state.peers;
+  const { membership, settings } = context.state;
   const involved = Object.entries(progress.faults).flatMap(([node, faults]) =>
     faults.flatMap(({ subject }) => [node, subject]),
   );
@@ -363,20 +372,20 @@ function logFault(context: StepContext, node: NodeName, fault: NodeFault): void 
   });
 }
 
-function formatFault({ settings, progress }: NodeState, node: NodeName, fault: NodeFault): string {
+function formatFault({ settings, peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): string {
   const peer = node === settings.self ? fault.subject : node;
   const isOwnConnection = node === settings.self || fault.subject === settings.self;
   return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
 }
 
 /** Whether the other end of the connection reports the fault too. */
-function isMutual({ progress }: NodeState, node: NodeName, fault: NodeFault): boolean {
+function isMutual({ peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): boolean {
   return progress.faults[fault.subject]?.some(({ kind, subject }) => kind === fault.kind && subject === node) ?? false;
 }
 
 /** The faults to show in the status. Faults of a node that has since gone down stay: they explain why it was fenced. */
 export function faultReports(state: NodeState): readonly FaultReport[] {
-  const { faults, silent } = state.progress;
+  const { faults, silent } = state.peers.progress;
   const nodes = sortedKeys(faults).filter((node) => Object.hasOwn(state.nodeIds, node));
   return nodes.flatMap((node) => {
     const shown = (faults[node] ?? NONE).filter(
@@ -393,7 +402,7 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
 
 /** Does not set `hasChanged`, so that most heartbeats stay on the fast path. */
 function updateProgress(context: StepContext, changes: Partial<ProgressState>): void {
-  untrackedPeersState(context).progress = { ...context.state.progress, ...changes };
+  setPeersStateUntracked(context, { progress: { ...context.state.peers.progress, ...changes } });
 }
 
 function faultCause(node: NodeName, fault: NodeFault, text: string): Cause {

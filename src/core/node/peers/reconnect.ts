@@ -10,7 +10,7 @@ import type { StepContext } from "../context/step-context.js";
 
 export function detectReconnect(context: StepContext, before: NodeState): void {
   // Both nodes may hold an address. readiness/two-node.ts announces it once it is known which of them keeps it.
-  if (context.state.twoNode && context.state.twoNode.phase !== "single") return;
+  if (context.state.readiness.twoNode && context.state.readiness.twoNode.phase !== "single") return;
   if (hasNewMember(before, context.state) || hasRecoveredLink(before, context.state))
     context.emit({ kind: "network-healed" });
 }
@@ -21,7 +21,7 @@ function hasNewMember({ membership: before }: NodeState, { membership: after }: 
   return memberNames(after.view).some((name) => !previousMembers.includes(name));
 }
 
-function hasRecoveredLink({ links: before }: NodeState, { links: after }: NodeState): boolean {
+function hasRecoveredLink({ peers: { links: before } }: NodeState, { peers: { links: after } }: NodeState): boolean {
   if (before.statuses === after.statuses) return false;
   const wasDown = (peer: string, link: number) =>
     before.statuses.some((old) => old.peer === peer && old.link === link && !old.up);

@@ -1,18 +1,15 @@
-/** State about the other nodes: membership, links, epochs, stalls and faults. */
+/** State about the other nodes: links, epochs, stalls and faults. */
 
-import { nodeIdsByName } from "../../cib/membership-config.js";
 import { createLinks, type LinksState } from "../../links/links.js";
 import type { NodeFault } from "../../membership/faults.js";
 import type { Stall } from "../../membership/heartbeat.js";
-import { createMembership } from "../../membership/membership.js";
-import { type MembershipState, NEVER } from "../../membership/state.js";
+import { NEVER } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { ConnectionSample, DiskState, HeartbeatHint, NodeSettings } from "../../protocol/host-io.js";
 
 export interface PeersSlice {
-  readonly membership: MembershipState;
   readonly links: LinksState;
   /** Links whose local interface has no carrier. */
   readonly linksWithoutCarrier: readonly number[];
@@ -32,13 +29,8 @@ export interface PeersSlice {
 }
 
 export function initialPeersState(settings: NodeSettings, disk: DiskState, now: Now): PeersSlice {
-  const { self, incarnation, tokenMs, membership } = settings;
+  const { self, membership } = settings;
   return {
-    membership: createMembership(
-      { self, incarnation, tokenMs, nodeIds: nodeIdsByName(membership) },
-      disk.epoch,
-      now.mono,
-    ),
     links: createLinks(self, membership, now.mono, now.wall),
     linksWithoutCarrier: [],
     reservedEpoch: disk.epoch,

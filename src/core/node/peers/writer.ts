@@ -1,6 +1,7 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
-import { nodeWriter, untrackedWriter } from "../context/writer.js";
-import type { PeersSlice } from "./state.js";
+import { nodeWriter, sharedWriter, untrackedSharedWriter, untrackedWriter } from "../context/writer.js";
 
-export const setPeersState = nodeWriter<PeersSlice>();
-export const untrackedPeersState = untrackedWriter<PeersSlice>();
+export const setPeersState = nodeWriter("peers");
+export const setPeersStateUntracked = untrackedWriter("peers");
+export const setSharedState = sharedWriter<"membership">();
+export const untrackedSharedState = untrackedSharedWriter<"membership">();

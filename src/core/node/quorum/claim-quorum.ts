@@ -14,7 +14,8 @@ import { isWitnessBeingReplaced } from "./witness-client.js";
  * lease, but not begin one: after a gap, the address may have been started elsewhere.
  */
 export function quorumClaimEnd({ state, self, now }: StepContext): number {
-  const { heartbeatAcks, witness, membership } = state;
+  const { heartbeatAcks, witness } = state.quorum;
+  const { membership } = state;
   const peers = Object.entries(heartbeatAcks.peers);
   const witnessSentAt = (isWitnessBeingReplaced(state) ? undefined : witness.claimSentAt) ?? Number.NEGATIVE_INFINITY;
   const configs = { config: currentMembershipConfig(state), previousConfig: newestRevision(state).previousMembership };

@@ -5,7 +5,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeState } from "../context/state.js";
 
 /** The claim for a message sent now: the length that this node asks for, or more if an earlier lease lasts longer. */
-export function currentClaimMs({ leases }: NodeState, now: number): Millis {
+export function currentClaimMs({ executor: { leases } }: NodeState, now: number): Millis {
   const askedMs = leases.claims.at(-1)?.lengthMs ?? 0;
   const inheritedMs = leases.mayHaveInherited ? lifetimeClaimMs(EXTENDED_LEASE_MS) : 0;
   return Math.ceil(Math.max(askedMs, inheritedMs, leases.silentAt - now));
@@ -15,7 +15,14 @@ export function currentClaimMs({ leases }: NodeState, now: number): Millis {
  * Monotonic time until which an acknowledgement of the message sent at `sentAt` lets this node hold addresses. A
  * shorter claim that was sent since may have replaced that message's at the receiver, so the shortest one counts.
  */
-export function acknowledgedClaimEnd({ leases: { claims } }: NodeState, sentAt: number): number {
+export function acknowledgedClaimEnd(
+  {
+    executor: {
+      leases: { claims },
+    },
+  }: NodeState,
+  sentAt: number,
+): number {
   const first = claims.findLastIndex(({ since }) => since < sentAt);
   if (first < 0) return Number.NEGATIVE_INFINITY;
   return sentAt + Math.min(...claims.slice(first).map(({ lengthMs }) => lengthMs));

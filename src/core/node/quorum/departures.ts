@@ -23,7 +23,7 @@ export function strandedBy(
 
 /** Counts on a witness that has not failed: a vote that is merely late must not stop the resources. */
 export function strandedByShutdowns(context: StepContext): readonly NodeName[] {
-  const witnessVotes = context.state.witness.lastError ? 0 : Number.POSITIVE_INFINITY;
+  const witnessVotes = context.state.quorum.witness.lastError ? 0 : Number.POSITIVE_INFINITY;
   return strandedBy(context, membersShuttingDown(context), witnessVotes);
 }
 

@@ -14,7 +14,7 @@ export function askEtcdDevice(context: StepContext, request: WitnessRequest): Wi
   const { options } = context.state.etcd;
   const reason = findEtcdObstacle(context.state);
   const withheld = reason === AWAITING_REGISTRATION ? request : undefined;
-  setQuorumState(context, { etcdDevice: { ...context.state.etcdDevice, withheld } });
+  setQuorumState(context, { etcdDevice: { ...context.state.quorum.etcdDevice, withheld } });
   if (withheld) return undefined;
   if (reason !== undefined) return { kind: "failed", number: request.number, reason };
   return options && driveDevice(context, options, { kind: "request", request });
@@ -26,7 +26,8 @@ export function continueEtcdDevice(
   correlationId: number,
   result: EtcdResult,
 ): WitnessClientInput | undefined {
-  const { etcd, etcdDevice, witness } = context.state;
+  const { etcd } = context.state;
+  const { etcdDevice, witness } = context.state.quorum;
   const { votes, presence } = etcdDevice.awaited;
   if (etcdDevice.withheld && correlationId !== presence) return askEtcdDevice(context, etcdDevice.withheld);
   if (!etcd.options || (correlationId !== votes && correlationId !== presence)) return undefined;
@@ -42,7 +43,8 @@ function driveDevice(
   options: EtcdOptions,
   input: EtcdDeviceInput,
 ): WitnessClientInput | undefined {
-  const { etcdDevice, settings, timing, heartbeatAcks } = context.state;
+  const { etcdDevice, heartbeatAcks } = context.state.quorum;
+  const { settings, timing } = context.state;
   const environment = {
     self: context.self,
     directory: quorumDirectory(settings.cluster, options.clusterId),

@@ -22,7 +22,7 @@ import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import type { HeartbeatAckState, PeerAck } from "./state.js";
 import { witnessLeaseRemainingMs } from "./witness-client.js";
-import { setQuorumState, untrackedQuorumState } from "./writer.js";
+import { setQuorumState, setQuorumStateUntracked } from "./writer.js";
 
 /** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
 const SEND_TIME_RETENTION_TOKENS = 3;
@@ -35,7 +35,8 @@ export function buildHeartbeatAcks(
   sequence: number,
   flags: Pick<HeartbeatAcks, "watchdogArmed" | "claimMs">,
 ): HeartbeatAcks {
-  const { heartbeatAcks, membership, settings } = context.state;
+  const { heartbeatAcks } = context.state.quorum;
+  const { membership, settings } = context.state;
   const keepSince = context.now.mono - SEND_TIME_RETENTION_TOKENS * settings.tokenMs;
   updateAcks(context, {
     sent: [...heartbeatAcks.sent.filter(({ at }) => at >= keepSince), { number: sequence, at: context.now.mono }],
@@ -54,7 +55,7 @@ export function buildHeartbeatAcks(
 }
 
 export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
-  const { heartbeatAcks } = context.state;
+  const { heartbeatAcks } = context.state.quorum;
   const { acks, incarnation, number: sequence } = heartbeat;
   const previous = heartbeatAcks.peers[from];
   if (
@@ -84,12 +85,12 @@ export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartb
     acknowledgedSentAt,
   };
   const updated = { ...heartbeatAcks, peers: { ...heartbeatAcks.peers, [from]: peer } };
-  if (previous && isSameAckState(previous, peer)) untrackedQuorumState(context).heartbeatAcks = updated;
+  if (previous && isSameAckState(previous, peer)) setQuorumStateUntracked(context, { heartbeatAcks: updated });
   else setQuorumState(context, { heartbeatAcks: updated });
 }
 
 /** Monotonic time at which the peer's claim ends. An earlier daemon on this node may have acknowledged a long one. */
-export function peerClaimEnd({ heartbeatAcks, startedAt, timing }: NodeState, peer: NodeName): number {
+export function peerClaimEnd({ quorum: { heartbeatAcks }, startedAt, timing }: NodeState, peer: NodeName): number {
   return heartbeatAcks.peers[peer]?.claimEndsAt ?? forgottenClaimsExpiredAt(startedAt, timing.maxMs);
 }
 
@@ -98,7 +99,8 @@ export function peerClaimEnd({ heartbeatAcks, startedAt, timing }: NodeState, pe
  * a quorum of the old configuration, which need not share a node with a quorum of the new one.
  */
 export function restartMemberClaims(context: StepContext): void {
-  const { heartbeatAcks, membership } = context.state;
+  const { heartbeatAcks } = context.state.quorum;
+  const { membership } = context.state;
   const peers = { ...heartbeatAcks.peers };
   for (const node of memberNames(membership.view)) {
     const peer = peers[node];
@@ -134,7 +136,10 @@ function isSameAckState(before: PeerAck, after: PeerAck): boolean {
   );
 }
 
-function acknowledgedSendTime({ settings, heartbeatAcks }: NodeState, { reachable, acks }: Heartbeat): number {
+function acknowledgedSendTime(
+  { settings, quorum: { heartbeatAcks } }: NodeState,
+  { reachable, acks }: Heartbeat,
+): number {
   const index = reachable.findIndex(({ node, incarnation }) => {
     return node === settings.self && incarnation === settings.incarnation;
   });
@@ -150,7 +155,7 @@ export function membershipLeaseStart({ state, now }: StepContext, view: View): n
   let leaseStart = now.mono;
   for (const { node, incarnation } of view.members) {
     if (node === state.settings.self) continue;
-    const peer = state.heartbeatAcks.peers[node];
+    const peer = state.quorum.heartbeatAcks.peers[node];
     const isInSameView = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
     leaseStart = Math.min(leaseStart, isInSameView ? peer.acknowledgedSentAt : Number.NEGATIVE_INFINITY);
   }
@@ -159,7 +164,7 @@ export function membershipLeaseStart({ state, now }: StepContext, view: View): n
 
 /** Also checks the DC's latest heartbeat, because the status broadcast that reports a loss of quorum may be delayed. */
 export function isQuorumConfirmedByDc({ state, self }: StepContext, { id }: View): boolean {
-  return isQuorate(state) && (id.node === self || state.heartbeatAcks.peers[id.node]?.quorate === true);
+  return isQuorate(state) && (id.node === self || state.quorum.heartbeatAcks.peers[id.node]?.quorate === true);
 }
 
 /**
@@ -172,10 +177,10 @@ export function quorateUntil(context: StepContext): number {
   if (view.id.node === context.self)
     return context.now.mono + (witnessLeaseRemainingMs(context) ?? Number.POSITIVE_INFINITY);
   const { acknowledgedSentAt = Number.NEGATIVE_INFINITY, quorateMs } =
-    context.state.heartbeatAcks.peers[view.id.node] ?? {};
+    context.state.quorum.heartbeatAcks.peers[view.id.node] ?? {};
   return quorateMs === undefined ? Number.POSITIVE_INFINITY : acknowledgedSentAt + quorateMs;
 }
 
 function updateAcks(context: StepContext, changes: Partial<HeartbeatAckState>): void {
-  setQuorumState(context, { heartbeatAcks: { ...context.state.heartbeatAcks, ...changes } });
+  setQuorumState(context, { heartbeatAcks: { ...context.state.quorum.heartbeatAcks, ...changes } });
 }

@@ -72,7 +72,11 @@ function collectQuorumInputs(context: StepContext): QuorumInputs {
 export function updateQuorum(context: StepContext): void {
   if (context.dc.phase !== "ready") return;
   const inputs = collectQuorumInputs(context);
-  if (context.dc.quorumInputs && (sameInputs(context.dc.quorumInputs, inputs) || awaitsWitnessRenewal(context))) return;
+  if (
+    context.dc.quorum.quorumInputs &&
+    (sameInputs(context.dc.quorum.quorumInputs, inputs) || awaitsWitnessRenewal(context))
+  )
+    return;
   const before = context.state.status.quorum;
   const quorum = computeQuorumStatus(context);
   setQuorumDcState(context, { quorumInputs: inputs, quorateSince: quorateSince(context, quorum.quorate) });
@@ -88,7 +92,7 @@ export function updateQuorum(context: StepContext): void {
 /** When quorum began (monotonic). Reset at a view's first evaluation, because quorum may have lapsed in the join. */
 function quorateSince({ dc, now }: StepContext, quorate: boolean): number | undefined {
   if (!quorate) return undefined;
-  return dc.quorumInputs ? (dc.quorateSince ?? now.mono) : now.mono;
+  return dc.quorum.quorumInputs ? (dc.quorum.quorateSince ?? now.mono) : now.mono;
 }
 
 function sameInputs(a: QuorumInputs, b: QuorumInputs): boolean {

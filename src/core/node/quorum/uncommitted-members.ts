@@ -26,7 +26,7 @@ import { setQuorumDcState } from "./writer.js";
 /** Records the members that the next scheduler run must treat as in standby. */
 export function recordUncommittedMembers(context: StepContext): void {
   const uncommitted = findUncommittedMembers(context);
-  const added = uncommitted.filter((node) => !context.dc.uncommittedMembers.includes(node));
+  const added = uncommitted.filter((node) => !context.dc.quorum.uncommittedMembers.includes(node));
   if (added.length > 0)
     context.trace(
       "warn",
@@ -38,7 +38,8 @@ export function recordUncommittedMembers(context: StepContext): void {
 }
 
 export function findUncommittedMembers(context: StepContext): readonly NodeName[] {
-  const { revision, view } = context.dc;
+  const { revision } = context.dc.replication;
+  const { view } = context.dc;
   const leaving = nodesToRemove(revision).map(([node]) => node);
   const committedConfig = revision.previousMembership ?? membershipConfigOf(context, revision);
   return memberNames(view).filter((node) => {
@@ -66,7 +67,7 @@ function membershipConfigOf({ state }: StepContext, revision: Revision): Members
 
 /** Aborts the transition once a member that the last scheduler run left in standby is committed. */
 export function releaseCommittedMembers(context: StepContext): void {
-  const { uncommittedMembers } = context.dc;
+  const { uncommittedMembers } = context.dc.quorum;
   if (uncommittedMembers.length === 0) return;
   const uncommitted = findUncommittedMembers(context);
   const committed = uncommittedMembers.filter((node) => !uncommitted.includes(node));

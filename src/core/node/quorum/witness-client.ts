@@ -38,7 +38,7 @@ import { INITIAL_QUORUM_STATE } from "./state.js";
 import { setQuorumState } from "./writer.js";
 
 export function driveWitnessClient(context: StepContext, input: WitnessClientInput = { kind: "tick" }): void {
-  const { witness: before } = context.state;
+  const { witness: before } = context.state.quorum;
   if (!witnessToQuery(context.state) && before === INITIAL_WITNESS_CLIENT) return;
   const environment = buildEnvironment(context.state);
   const { state, effects } = stepWitnessClient(before, input, environment, context.now.mono);
@@ -68,12 +68,12 @@ export function handleWitnessOutcome(context: StepContext, queryNumber: number, 
 
 /** The witness's votes for this DC's view: 0, or Infinity, meaning as many as the membership configuration allows. */
 export function grantedWitnessVotes(context: StepContext): number {
-  if (!context.state.witness.lease) return 0;
+  if (!context.state.quorum.witness.lease) return 0;
   const { view, change, strict } = buildEnvironment(context.state);
   const requiredVersion = strict ? change : undefined;
   if (
     isWitnessBeingReplaced(context.state) ||
-    !holdsVotes(context.state.witness, view, requiredVersion, context.now.mono)
+    !holdsVotes(context.state.quorum.witness, view, requiredVersion, context.now.mono)
   )
     return 0;
   return Number.POSITIVE_INFINITY;
@@ -81,13 +81,13 @@ export function grantedWitnessVotes(context: StepContext): number {
 
 /** The remaining time of the witness's lease, if this DC's quorum depends on it; otherwise undefined. */
 export function witnessLeaseRemainingMs({ state, now }: StepContext): Millis | undefined {
-  const { lease } = state.witness;
+  const { lease } = state.quorum.witness;
   return lease && dependsOnWitness(state) ? Math.max(0, Math.floor(lease.until - now.mono)) : undefined;
 }
 
 /** Monotonic time until which the witness's acknowledgements let nodes outside this DC's view hold leased addresses. */
 export function witnessClaimsEndAt(state: NodeState): number {
-  const endAt = state.witness.lease?.otherClaimsEndAt;
+  const endAt = state.quorum.witness.lease?.otherClaimsEndAt;
   // A view that is quorate on its own shares a node with every quorum of acknowledgements.
   return endAt !== undefined && dependsOnWitness(state) ? endAt : Number.NEGATIVE_INFINITY;
 }
@@ -95,7 +95,7 @@ export function witnessClaimsEndAt(state: NodeState): number {
 /** Whether quorum depends on the witness and its first answer is still outstanding. */
 export function awaitsWitness(context: StepContext): boolean {
   const environment = buildEnvironment(context.state);
-  if (!environment.witness || !awaitsVotes(context.state.witness, environment, context.now.mono)) return false;
+  if (!environment.witness || !awaitsVotes(context.state.quorum.witness, environment, context.now.mono)) return false;
   return dependsOnWitness(context.state);
 }
 
@@ -118,24 +118,27 @@ function dependsOnWitness(state: NodeState): boolean {
 /** Whether the newest revision is safe: either quorum does not depend on the witness, or the witness has stored it. */
 export function isWitnessUpToDate(context: StepContext): boolean {
   const { view, change } = buildEnvironment(context.state);
-  return !dependsOnWitness(context.state) || holdsVotes(context.state.witness, view, change, context.now.mono);
+  return !dependsOnWitness(context.state) || holdsVotes(context.state.quorum.witness, view, change, context.now.mono);
 }
 
 /** Whether the witness has yet to renew its votes for a joint configuration. The previous result stands until then. */
 export function awaitsWitnessRenewal(context: StepContext): boolean {
   const { view, strict } = buildEnvironment(context.state);
-  return strict && holdsVotes(context.state.witness, view, undefined, context.now.mono) && awaitsWitness(context);
+  return (
+    strict && holdsVotes(context.state.quorum.witness, view, undefined, context.now.mono) && awaitsWitness(context)
+  );
 }
 
 /** Monotonic time at which the witness client's next timer expires; Infinity without a witness. */
 export function witnessDeadline(state: NodeState, now: Millis): Millis {
   if (!witnessToQuery(state)) return Number.POSITIVE_INFINITY;
-  return witnessClientDeadline(state.witness, buildEnvironment(state), now);
+  return witnessClientDeadline(state.quorum.witness, buildEnvironment(state), now);
 }
 
 /** Undefined for a cluster without a witness. */
 export function witnessStatus(state: NodeState): WitnessStatus | undefined {
-  const { witness: client, membershipConfig, membership, steppedAt } = state;
+  const { witness: client } = state.quorum;
+  const { membershipConfig, membership, steppedAt } = state;
   const { witness } = membershipConfig.quorum;
   if (!witness) return undefined;
   const quorum = currentQuorum(state);
@@ -154,7 +157,7 @@ export function witnessStatus(state: NodeState): WitnessStatus | undefined {
 }
 
 export function sameWitnessStatus(a: NodeState, b: NodeState): boolean {
-  const [one, other] = [a.witness, b.witness];
+  const [one, other] = [a.quorum.witness, b.quorum.witness];
   if (one === other) return true;
   return one.lastError === other.lastError && one.lastVerdict === other.lastVerdict && !one.lease === !other.lease;
 }

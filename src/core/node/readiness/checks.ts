@@ -32,26 +32,26 @@ export function setChecks(context: StepContext, readinessChecks: Checks): void {
   const waiting = entries.filter(([, { running }]) => running === undefined);
   const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
   const readinessDue = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
-  setReadinessState(context, { readinessChecks, readinessDue });
+  setReadinessState(context, { checks: readinessChecks, due: readinessDue });
   publishReadiness(context);
 }
 
 /** Updates the attributes that this node reports to the DC. */
 export function publishReadiness(context: StepContext): void {
-  const problems = Object.entries(context.state.readinessChecks).flatMap(([id, { problem }]) =>
+  const problems = Object.entries(context.state.readiness.checks).flatMap(([id, { problem }]) =>
     problem ? [[readinessAttribute(id), formatReadiness(problem)]] : [],
   );
-  const readiness = { ...Object.fromEntries(problems), ...context.state.twoNodeAttributes };
-  if (!deepEqual(readiness, context.state.readiness)) setReadinessState(context, { readiness });
+  const readiness = { ...Object.fromEntries(problems), ...context.state.readiness.twoNodeAttributes };
+  if (!deepEqual(readiness, context.state.readiness.problems)) setReadinessState(context, { problems: readiness });
 }
 
 export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {
-  return getOwn(state.readinessChecks, resource);
+  return getOwn(state.readiness.checks, resource);
 }
 
 export function updateCheck(context: StepContext, resource: ResourceId, changes: Partial<Check>): void {
   const check = getCheck(context, resource);
-  if (check) setChecks(context, { ...context.state.readinessChecks, [resource]: { ...check, ...changes } });
+  if (check) setChecks(context, { ...context.state.readiness.checks, [resource]: { ...check, ...changes } });
 }
 
 /** Brings the selected checks forward to `due`. One that is running is repeated, because its result may be stale. */
@@ -60,7 +60,7 @@ export function recheck(
   due: number,
   isSelected: (resource: ResourceId, check: Check, index: number) => boolean,
 ): void {
-  const entries = Object.entries(context.state.readinessChecks).map(([id, check], index) => {
+  const entries = Object.entries(context.state.readiness.checks).map(([id, check], index) => {
     return [id, due < check.due && isSelected(id, check, index) ? { ...check, due } : check];
   });
   setChecks(context, Object.fromEntries(entries));
@@ -68,20 +68,20 @@ export function recheck(
 
 export function handleNetworkChange(context: StepContext): void {
   recheck(context, context.now.mono + NETWORK_SETTLE_MS, (resource, { problem }) => {
-    const target = context.state.readinessPlan?.targets[resource];
+    const target = context.state.readiness.plan?.targets[resource];
     return target !== undefined && (problem !== undefined || isAddress(target.spec.agent));
   });
 }
 
 export function runDueChecks(context: StepContext): void {
   const { state, now } = context;
-  if (state.readinessDue > now.mono) return;
+  if (state.readiness.due > now.mono) return;
   const active = activeResources(state);
-  for (const [resource, check] of Object.entries(state.readinessChecks)) {
-    if (state.readinessDue > now.mono) return;
+  for (const [resource, check] of Object.entries(state.readiness.checks)) {
+    if (state.readiness.due > now.mono) return;
     if (check.running !== undefined || check.due > now.mono) continue;
     // An agent could mistake its own server for an obstacle. The first check runs anyway, to learn the method.
-    const isAgent = state.readinessPlan?.targets[resource]?.spec.agent.class === "ocf";
+    const isAgent = state.readiness.plan?.targets[resource]?.spec.agent.class === "ocf";
     if (isAgent && active.has(resource) && check.method && !check.problem)
       updateCheck(context, resource, { due: nextDue(context, undefined) });
     else startCheck(context, resource);
@@ -90,13 +90,13 @@ export function runDueChecks(context: StepContext): void {
 
 export function startCheck(context: StepContext, resource: ResourceId): void {
   const correlationId = context.allocateCorrelationId();
-  const operation = resource === WHOLE_NODE ? undefined : context.state.readinessPlan?.targets[resource]?.spec;
+  const operation = resource === WHOLE_NODE ? undefined : context.state.readiness.plan?.targets[resource]?.spec;
   updateCheck(context, resource, { running: correlationId, due: Infinity });
   context.emit({ kind: "check-readiness", correlationId, ...(operation && { operation }) });
 }
 
 export function nextDue(context: StepContext, problem: ReadinessProblem | undefined): number {
-  const intervalMs = context.state.readinessPlan?.intervalMs ?? Infinity;
+  const intervalMs = context.state.readiness.plan?.intervalMs ?? Infinity;
   if (!problem || problem.state === "warning") return context.now.mono + intervalMs;
   const backoffMs = problem.state === "blocked" ? blockedBackoff(context, problem) : Infinity;
   return context.now.mono + Math.min(intervalMs, PROBLEM_INTERVAL_MS, backoffMs);
@@ -104,7 +104,7 @@ export function nextDue(context: StepContext, problem: ReadinessProblem | undefi
 
 /** A service may be down until a block ends, so the wait for the next check adds at most a tenth to a long outage. */
 function blockedBackoff({ state, now }: StepContext, { since }: ReadinessProblem): Millis {
-  const blocked = Object.values(state.readinessChecks).filter(({ problem }) => problem?.state === "blocked");
+  const blocked = Object.values(state.readiness.checks).filter(({ problem }) => problem?.state === "blocked");
   const ageMs = now.wall - since * 1000;
   return Math.max(BLOCKED_INTERVAL_MS, blocked.length * BLOCKED_SPACING_MS, Math.floor(ageMs / 10));
 }

@@ -36,10 +36,10 @@ export function handleReadinessReport(
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
   storeReport(context, node, status, readinessAttributes(attributes));
-  const readinessRequests = context.dc.readinessRequests.map((request) =>
+  const readinessRequests = context.dc.readiness.requests.map((request) =>
     request.round <= round ? { ...request, waitingFor: request.waitingFor.filter((each) => each !== node) } : request,
   );
-  setReadinessDcState(context, { readinessRequests });
+  setReadinessDcState(context, { requests: readinessRequests });
   answerReadinessRequests(context);
 }
 
@@ -78,7 +78,7 @@ export function checkReadiness(context: StepContext, client: RequestOrigin): voi
     waitingFor,
     until: context.now.mono + REQUEST_TIMEOUT_MS,
   };
-  setReadinessDcState(context, { readinessRequests: [...context.dc.readinessRequests, request] });
+  setReadinessDcState(context, { requests: [...context.dc.readiness.requests, request] });
 }
 
 /** An administrator who cleans up has probably repaired something. */
@@ -97,12 +97,12 @@ function requestChecks(context: StepContext, nodes: readonly NodeName[]): number
 }
 
 export function answerReadinessRequests(context: StepContext): void {
-  const { readinessRequests } = context.dc;
+  const { requests: readinessRequests } = context.dc.readiness;
   const done = readinessRequests.filter(
     ({ waitingFor, until }) => waitingFor.length === 0 || until <= context.now.mono,
   );
   if (done.length === 0) return;
-  setReadinessDcState(context, { readinessRequests: readinessRequests.filter((each) => !done.includes(each)) });
+  setReadinessDcState(context, { requests: readinessRequests.filter((each) => !done.includes(each)) });
   for (const { client, waitingFor } of done) {
     const message = waitingFor.length === 0 ? "" : `the readiness checks of ${waitingFor.join(", ")} have not finished`;
     changeStatus(context, [], { kind: "reply", to: client, message });

@@ -23,7 +23,7 @@ const PLAN_SPACING_MS: Millis = 20;
 
 export function updatePlan(context: StepContext): void {
   const { state, now, self } = context;
-  const previous = state.readinessPlan;
+  const previous = state.readiness.plan;
   const revision = newestRevision(state);
   const attributes = state.status.nodes[self]?.attributes;
   const isCurrent = previous?.revision === revision && previous.attributes === attributes;
@@ -34,7 +34,7 @@ export function updatePlan(context: StepContext): void {
   const intervalMs = Math.max(configuredMs, (ids.length - BURST) * CHECK_SPACING_MS);
   const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
   const plan = { targets, expiresAt, revision, attributes, intervalMs, keepUntil };
-  setReadinessState(context, { readinessPlan: plan });
+  setReadinessState(context, { plan: plan });
   const checks = ids.map((id, index) => {
     const due = now.mono + Math.max(0, index - BURST) * CHECK_SPACING_MS;
     return [id, carryOver(getCheck(context, id), due, id, previous, plan)];

@@ -32,7 +32,7 @@ export function startResourceCheck(
   context: StepContext,
   { view, node, id, operation }: Extract<PeerMessage, { kind: "check-resource" }>,
 ): void {
-  const { resourceChecks } = context.state;
+  const { resourceChecks } = context.state.readiness;
   if (resourceChecks.length >= MAX_RUNNING) {
     const message = `${context.self} is running too many checks: try again later`;
     const response = { kind: "refused", code: "conflict", message } as const;
@@ -46,7 +46,7 @@ export function startResourceCheck(
 
 /** Ignores the results of other checks. */
 export function finishResourceCheck(context: StepContext, correlationId: number, result: ReadinessResult): void {
-  const { resourceChecks } = context.state;
+  const { resourceChecks } = context.state.readiness;
   const check = resourceChecks.find((each) => each.correlationId === correlationId);
   if (!check) return;
   setReadinessState(context, { resourceChecks: resourceChecks.filter((each) => each !== check) });

@@ -20,11 +20,12 @@ export function updateReadiness(context: StepContext): void {
 
 /** Monotonic time. Replanning and resending are not urgent, and wait for the next heartbeat. */
 export function readinessDeadline(state: NodeState): number {
-  const { readinessDue, heldFailures, dc } = state;
+  const { due: readinessDue, heldFailures } = state.readiness;
+  const { dc } = state;
   return Math.min(
     twoNodeDeadline(state),
     readinessDue,
     heldFailures[0]?.until ?? Infinity,
-    dc?.readinessRequests[0]?.until ?? Infinity,
+    dc?.readiness.requests[0]?.until ?? Infinity,
   );
 }

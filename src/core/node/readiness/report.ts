@@ -18,33 +18,33 @@ export function reportReadiness(context: StepContext): void {
   // The quorum result arrives with the join's snapshot, which would overwrite an earlier report.
   const view = currentQuorum(state)?.view;
   if (!view) return;
-  const { readiness: attributes, readinessSent: sent } = state;
+  const { problems: attributes, sent } = state.readiness;
   const round = takeFinishedRound(context, view);
   const isSent = sent?.attributes === attributes && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
   if (round === undefined) {
     // While a different report is in flight, the status is about to change.
     const isSuperseding = sent !== undefined && sent.attributes !== attributes;
     if (!isSuperseding && deepEqual(readinessAttributes(state.status.nodes[self]?.attributes ?? {}), attributes)) {
-      if (sent) setReadinessState(context, { readinessSent: undefined });
+      if (sent) setReadinessState(context, { sent: undefined });
       return;
     }
     if (isSent) return;
   }
-  setReadinessState(context, { readinessSent: { attributes, view, at: now.mono } });
+  setReadinessState(context, { sent: { attributes, view, at: now.mono } });
   context.send([view.node], { kind: "readiness", view, attributes, round: round ?? 0 });
 }
 
 export function handleCheckRequest(context: StepContext, view: ViewId, number: number): void {
   const since = context.now.mono;
   recheck(context, since, (_, { problem }, index) => problem !== undefined || index < MAX_REQUESTED_CHECKS);
-  setReadinessState(context, { readinessRound: { view, number, since } });
+  setReadinessState(context, { round: { view, number, since } });
 }
 
 function takeFinishedRound(context: StepContext, view: ViewId): number | undefined {
-  const { readinessRound: round, readinessChecks } = context.state;
+  const { round, checks: readinessChecks } = context.state.readiness;
   if (!round) return undefined;
   if (Object.values(readinessChecks).some(({ running, due }) => running !== undefined || due <= round.since))
     return undefined;
-  setReadinessState(context, { readinessRound: undefined });
+  setReadinessState(context, { round: undefined });
   return sameViewId(round.view, view) ? round.number : undefined;
 }

@@ -33,7 +33,7 @@ const AFTER_STOP_MS: Millis = 1000;
 
 /** Passes the result of an operation to the executor, at once or after a check. */
 export function finishOperation(context: StepContext, correlationId: number, result: OperationResult): void {
-  const call = context.state.execution.calls[correlationId];
+  const call = context.state.executor.execution.calls[correlationId];
   if (!call) return;
   const resource = primitiveId(call.spec.resource);
   // The results of one resource must stay in order.
@@ -46,7 +46,7 @@ export function finishOperation(context: StepContext, correlationId: number, res
   if (mayLackPrecondition(context, resource, call, result)) {
     const { mono } = context.now;
     const held = { resource, correlationId, result, startedAt: mono - result.execMs, until: mono + MAX_HOLD_MS };
-    setReadinessState(context, { heldFailures: [...context.state.heldFailures, held] });
+    setReadinessState(context, { heldFailures: [...context.state.readiness.heldFailures, held] });
     startCheck(context, resource);
     return;
   }
@@ -84,11 +84,11 @@ function forgetProblem(context: StepContext, resource: ResourceId): void {
 export function handleCheckResult(context: StepContext, correlationId: number, result: ReadinessResult): void {
   finishResourceCheck(context, correlationId, result);
   const { state, now } = context;
-  const entry = Object.entries(state.readinessChecks).find(([, { running }]) => running === correlationId);
+  const entry = Object.entries(state.readiness.checks).find(([, { running }]) => running === correlationId);
   if (!entry) return;
   const [resource, check] = entry;
   const isHeld = (held: HeldFailure) => held.resource === resource;
-  const explainsFailure = state.heldFailures.some(isHeld) && result.method === "ready";
+  const explainsFailure = state.readiness.heldFailures.some(isHeld) && result.method === "ready";
   const verdict = interpretResult(state, resource, result);
   const block = explainsFailure && verdict?.state === "unready" ? nextBlock(check, now.mono) : check.block;
   const isBlocked = block !== undefined && now.mono < block.until;
@@ -104,7 +104,9 @@ export function handleCheckResult(context: StepContext, correlationId: number, r
   // The DC must know of the block when it reacts to the failure.
   reportReadiness(context);
   // The precondition may have returned since the operation began.
-  const wasUnready = state.heldFailures.some((held) => isHeld(held) && held.startedAt <= (recoveredAt ?? -Infinity));
+  const wasUnready = state.readiness.heldFailures.some(
+    (held) => isHeld(held) && held.startedAt <= (recoveredAt ?? -Infinity),
+  );
   releaseFailures(context, isHeld, explainsFailure && (preventsStart(problem) || wasUnready));
 }
 
@@ -139,7 +141,7 @@ export function releaseOverdueFailures(context: StepContext): void {
 }
 
 function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) => boolean, notReady: boolean): void {
-  const { heldFailures } = context.state;
+  const { heldFailures } = context.state.readiness;
   const selected = heldFailures.filter(isSelected);
   if (selected.length === 0) return;
   setReadinessState(context, { heldFailures: heldFailures.filter((held) => !isSelected(held)) });

@@ -12,17 +12,17 @@ import type { OperationResult, ProbeTarget, ReadinessResult } from "../../protoc
 import type { TakeoverPlan } from "../../scheduler/takeover.js";
 
 export interface ReadinessSlice {
-  readonly readinessPlan: CheckPlan | undefined;
+  readonly plan: CheckPlan | undefined;
   /** One for each target of the plan, and one for `WHOLE_NODE`. Empty while checks are disabled. */
-  readonly readinessChecks: Readonly<Record<ResourceId, Check>>;
+  readonly checks: Readonly<Record<ResourceId, Check>>;
   /** When the next check can start. */
-  readonly readinessDue: number;
+  readonly due: number;
   /** The problems that the checks have found, as node attributes (cib/readiness.ts). */
-  readonly readiness: Values;
+  readonly problems: Values;
   /** The last report to the DC, until the status shows it. */
-  readonly readinessSent: { readonly attributes: Values; readonly view: ViewId; readonly at: number } | undefined;
+  readonly sent: { readonly attributes: Values; readonly view: ViewId; readonly at: number } | undefined;
   /** Set while the DC waits for fresh results. */
-  readonly readinessRound: { readonly view: ViewId; readonly number: number; readonly since: number } | undefined;
+  readonly round: { readonly view: ViewId; readonly number: number; readonly since: number } | undefined;
   readonly heldFailures: readonly HeldFailure[];
   /** The running checks of `check-resource` requests. */
   readonly resourceChecks: readonly {
@@ -32,7 +32,7 @@ export interface ReadinessSlice {
   }[];
   /** Present in `two-node-mode=availability`. */
   readonly twoNode: TwoNodeState | undefined;
-  /** The part of `readiness` that is derived from `twoNode`. */
+  /** The part of `problems` that is derived from `twoNode`. */
   readonly twoNodeAttributes: Values;
 }
 
@@ -108,7 +108,7 @@ export interface HeldFailure {
 
 export interface ReadinessDcSlice {
   /** The `check-readiness` requests in progress. */
-  readonly readinessRequests: readonly {
+  readonly requests: readonly {
     readonly client: RequestOrigin;
     readonly round: number;
     readonly waitingFor: readonly NodeName[];
@@ -117,16 +117,16 @@ export interface ReadinessDcSlice {
 }
 
 export const INITIAL_READINESS_STATE: ReadinessSlice = {
-  readinessPlan: undefined,
-  readinessChecks: {},
-  readinessDue: Infinity,
-  readiness: {},
-  readinessSent: undefined,
-  readinessRound: undefined,
+  plan: undefined,
+  checks: {},
+  due: Infinity,
+  problems: {},
+  sent: undefined,
+  round: undefined,
   heldFailures: [],
   resourceChecks: [],
   twoNode: undefined,
   twoNodeAttributes: {},
 };
 
-export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { readinessRequests: [] };
+export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { requests: [] };

@@ -26,7 +26,8 @@ const CONFLICT = /is in use by another host/;
 
 export function updateTwoNode(context: StepContext): void {
   updateAddresses(context);
-  const { twoNode, membership } = context.state;
+  const { twoNode } = context.state.readiness;
+  const { membership } = context.state;
   if (!twoNode) return;
   const view = actingView(membership);
   for (const [resource, watch] of Object.entries(twoNode.addresses)) {
@@ -41,7 +42,7 @@ export function updateTwoNode(context: StepContext): void {
 }
 
 /** Monotonic time at which the next probe is due. */
-export function twoNodeDeadline({ twoNode }: NodeState): number {
+export function twoNodeDeadline({ readiness: { twoNode } }: NodeState): number {
   if (!twoNode) return Infinity;
   const dueTimes = Object.values(twoNode.addresses).flatMap(({ gateway, claim }) => [gateway.due, claim?.due]);
   return Math.min(...dueTimes.map((due) => due ?? Infinity));
@@ -50,7 +51,7 @@ export function twoNodeDeadline({ twoNode }: NodeState): number {
 function updateAddresses(context: StepContext): void {
   const { state, now, self } = context;
   const revision = newestRevision(state);
-  const previous = state.twoNode;
+  const previous = state.readiness.twoNode;
   if (!isAvailabilityMode(revision.configuration, state.membershipConfig)) {
     if (previous) setTwoNode(context, undefined);
     return;
@@ -76,7 +77,7 @@ function splitAddresses(text = ""): string[] {
 }
 
 function startDueProbes(context: StepContext, resource: ResourceId): void {
-  const watch = context.state.twoNode?.addresses[resource];
+  const watch = context.state.readiness.twoNode?.addresses[resource];
   if (!watch) return;
   const { target, gateway, claim } = watch;
   const start = (probe: NetworkProbe) => {
@@ -89,7 +90,7 @@ function startDueProbes(context: StepContext, resource: ResourceId): void {
     updateWatch(context, resource, { gateway: { ...gateway, ...started } });
   }
   if (claim && claim.due <= context.now.mono) {
-    const peer = context.state.execution.active[resource] ? (absentPeer(context)?.addresses ?? []) : [];
+    const peer = context.state.executor.execution.active[resource] ? (absentPeer(context)?.addresses ?? []) : [];
     const started = start({ kind: "address", ...target, peer, waitMs: probeWaitMs(claim) });
     updateWatch(context, resource, { claim: { ...claim, ...started } });
   }
@@ -103,7 +104,7 @@ function absentPeer({ state, self }: StepContext) {
 
 export function handleProbeResult(context: StepContext, input: Extract<NodeInput, { kind: "network-probed" }>): void {
   const { correlationId, result } = input;
-  for (const [resource, watch] of Object.entries(context.state.twoNode?.addresses ?? {})) {
+  for (const [resource, watch] of Object.entries(context.state.readiness.twoNode?.addresses ?? {})) {
     if (watch.gateway.running?.correlationId === correlationId)
       recordGateway(context, watch, result.responded, watch.gateway.running.since);
     if (watch.claim?.running?.correlationId === correlationId)
@@ -114,7 +115,7 @@ export function handleProbeResult(context: StepContext, input: Extract<NodeInput
 function recordGateway(context: StepContext, watch: AddressWatch, responded: boolean | undefined, since: number): void {
   const { resource } = watch.target;
   const gateway = trackGateway(watch.gateway, responded, since);
-  const isHeld = context.state.execution.active[resource] !== undefined;
+  const isHeld = context.state.executor.execution.active[resource] !== undefined;
   const hadGateway = gateway.state === "reachable" || (watch.hadGateway && isHeld);
   updateWatch(context, resource, { gateway, hadGateway });
   if (gateway.state === "unreachable" && watch.gateway.state !== "unreachable")
@@ -123,9 +124,9 @@ function recordGateway(context: StepContext, watch: AddressWatch, responded: boo
 
 function recordClaim(context: StepContext, resource: ResourceId, isAnswered: boolean, isPeerPresent: boolean): void {
   const { state, now, self } = context;
-  const watch = state.twoNode?.addresses[resource];
+  const watch = state.readiness.twoNode?.addresses[resource];
   if (!watch?.claim) return;
-  const isHeld = state.execution.active[resource] !== undefined;
+  const isHeld = state.executor.execution.active[resource] !== undefined;
   const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
   const { hadGateway, gateway } = watch;
   const input = { isHeld, isAnswered, isPeerPresent, gateway: gateway.state, hadGateway, hasLowerId };
@@ -147,7 +148,7 @@ const CLAIM_TEXTS = {
 
 /** True if a start has only lost the race for an address to the absent peer. That is not a failure of this node. */
 export function recordLostRace(context: StepContext, { spec }: Call, { exitReason }: OperationResult): boolean {
-  const watch = getOwn(context.state.twoNode?.addresses ?? {}, spec.resource);
+  const watch = getOwn(context.state.readiness.twoNode?.addresses ?? {}, spec.resource);
   if (!watch?.claim || spec.operation !== "start" || !CONFLICT.test(exitReason)) return false;
   updateWatch(context, spec.resource, { claim: { claim: "in-use", streak: 0, due: context.now.mono } });
   return true;
@@ -155,9 +156,9 @@ export function recordLostRace(context: StepContext, { spec }: Call, { exitReaso
 
 /** While this node was cut off or its daemon was down, the peer may have announced the address and then failed. */
 function announceIfSoleHolder(context: StepContext, resource: ResourceId): void {
-  const watch = context.state.twoNode?.addresses[resource];
+  const watch = context.state.readiness.twoNode?.addresses[resource];
   if (!watch) return;
-  const isSoleHolder = watch.claim?.claim === "free" && context.state.execution.active[resource] !== undefined;
+  const isSoleHolder = watch.claim?.claim === "free" && context.state.executor.execution.active[resource] !== undefined;
   const announced = isSoleHolder ? (watch.gateway.state ?? "unknown") : undefined;
   if (announced === watch.announced) return;
   updateWatch(context, resource, { announced });
@@ -166,7 +167,7 @@ function announceIfSoleHolder(context: StepContext, resource: ResourceId): void 
 
 /** Replaces the announcement of peers/reconnect.ts, which would also come from the node that is about to stop. */
 function announceAfterHeal(context: StepContext): void {
-  const { twoNode } = context.state;
+  const { twoNode } = context.state.readiness;
   if (!twoNode || !currentQuorum(context.state)) return;
   const phase = healPhase(context, Object.keys(twoNode.addresses));
   if (phase === twoNode.phase) return;
@@ -183,7 +184,7 @@ function healPhase({ state, self }: StepContext, resources: readonly ResourceId[
 }
 
 function updateWatch(context: StepContext, resource: ResourceId, changes: Partial<AddressWatch>): void {
-  const { twoNode } = context.state;
+  const { twoNode } = context.state.readiness;
   const watch = twoNode?.addresses[resource];
   if (!twoNode || !watch) return;
   setTwoNode(context, { ...twoNode, addresses: { ...twoNode.addresses, [resource]: { ...watch, ...changes } } });

@@ -23,7 +23,7 @@ export function isAddress({ type }: AgentName): boolean {
 }
 
 /** The resources that may be active on this node. Instances of a unique clone count as their primitive. */
-export function activeResources({ execution }: NodeState): ReadonlySet<ResourceId> {
+export function activeResources({ executor: { execution } }: NodeState): ReadonlySet<ResourceId> {
   return new Set(Object.keys(execution.active).map(primitiveId));
 }
 
@@ -57,8 +57,11 @@ export function isSelfContained(state: NodeState, resource: ResourceId): boolean
 }
 
 /** The direct and indirect dependencies, each with whether it may provide something that the check needs. */
-function dependenciesOf({ readinessPlan }: NodeState, resource: ResourceId): { id: ResourceId; mayProvide: boolean }[] {
-  const targetOf = (id: ResourceId) => getOwn(readinessPlan?.targets ?? {}, id);
+function dependenciesOf(
+  { readiness: { plan } }: NodeState,
+  resource: ResourceId,
+): { id: ResourceId; mayProvide: boolean }[] {
+  const targetOf = (id: ResourceId) => getOwn(plan?.targets ?? {}, id);
   const target = targetOf(resource);
   if (!target) return [];
   const reached = new Set(target.dependencies);

@@ -40,7 +40,7 @@ export function replicate(
   body: BroadcastBody,
   continuation: Continuation,
 ): void {
-  const sequence = context.dc.nextSequence;
+  const sequence = context.dc.replication.nextSequence;
   const pending: PendingBroadcast = {
     members: to,
     error: "",
@@ -49,7 +49,7 @@ export function replicate(
   };
   setReplicationDcState(context, {
     nextSequence: sequence + 1,
-    pendingBroadcasts: { ...context.dc.pendingBroadcasts, [sequence]: pending },
+    pendingBroadcasts: { ...context.dc.replication.pendingBroadcasts, [sequence]: pending },
   });
   context.send(to, { ...body, view: context.dc.view.id, number: sequence });
 }
@@ -79,7 +79,7 @@ export function recordAcknowledgement(
   sequence: number,
   error: string,
 ): { readonly then: Continuation; readonly error: string } | undefined {
-  const pending = context.dc.pendingBroadcasts[sequence];
+  const pending = context.dc.replication.pendingBroadcasts[sequence];
   if (!pending) return undefined;
   if (pending.revision && error === "") addStoredVersion(context, from, pending.revision);
   const members = pending.members.filter((node) => node !== from);
@@ -87,17 +87,20 @@ export function recordAcknowledgement(
     pending.error || (error && traceCause(context, cause("write-failed", [from], `${from}: ${error}`)));
   if (members.length > 0) {
     setReplicationDcState(context, {
-      pendingBroadcasts: { ...context.dc.pendingBroadcasts, [sequence]: { ...pending, members, error: firstError } },
+      pendingBroadcasts: {
+        ...context.dc.replication.pendingBroadcasts,
+        [sequence]: { ...pending, members, error: firstError },
+      },
     });
     return undefined;
   }
-  const { [sequence]: _completed, ...others } = context.dc.pendingBroadcasts;
+  const { [sequence]: _completed, ...others } = context.dc.replication.pendingBroadcasts;
   setReplicationDcState(context, { pendingBroadcasts: others });
   return { then: pending.then, error: firstError };
 }
 
 /** Monotonic time at which the first pending revision write times out; Infinity if there is none. */
-export function replicationDeadline(pendingBroadcasts: DcState["pendingBroadcasts"]): number {
+export function replicationDeadline(pendingBroadcasts: DcState["replication"]["pendingBroadcasts"]): number {
   let deadline = Number.POSITIVE_INFINITY;
   for (const sequence in pendingBroadcasts)
     deadline = Math.min(deadline, pendingBroadcasts[sequence]?.timeout?.until ?? deadline);
@@ -108,8 +111,8 @@ export function replicationDeadline(pendingBroadcasts: DcState["pendingBroadcast
 export function overdueWrites(
   context: StepContext,
 ): readonly { readonly from: NodeName; readonly number: number; readonly error: string }[] {
-  if (replicationDeadline(context.dc.pendingBroadcasts) > context.now.mono) return [];
-  return Object.entries(context.dc.pendingBroadcasts).flatMap(([sequence, { members, timeout }]) => {
+  if (replicationDeadline(context.dc.replication.pendingBroadcasts) > context.now.mono) return [];
+  return Object.entries(context.dc.replication.pendingBroadcasts).flatMap(([sequence, { members, timeout }]) => {
     if (!timeout || timeout.until > context.now.mono) return [];
     const error = `disk write timed out after ${formatDuration(timeout.forMs)}`;
     return members.map((from) => ({ from, number: Number(sequence), error }));

@@ -21,7 +21,8 @@ const BACKOFF_MS = 10_000;
 
 /** Starts the transfer of the next missing revision, unless one is in flight. */
 export function syncHistory(context: StepContext): void {
-  const { phase, pendingFetch } = context.dc;
+  const { phase } = context.dc;
+  const { pendingFetch } = context.dc.replication;
   if (phase !== "ready" || pendingFetch || isTransferInFlight(context)) return;
   for (const version of versionsToSync(context)) {
     const recipients = membersLacking(context, version);
@@ -30,7 +31,7 @@ export function syncHistory(context: StepContext): void {
 }
 
 function isTransferInFlight(context: StepContext): boolean {
-  return Object.values(context.dc.pendingBroadcasts).some(({ then }) => then.kind === "history-sync");
+  return Object.values(context.dc.replication.pendingBroadcasts).some(({ then }) => then.kind === "history-sync");
 }
 
 /** The versions on any member's disk that are within the history limit and not being written now, newest first. */
@@ -39,9 +40,9 @@ function versionsToSync(context: StepContext): readonly RevisionVersion[] {
     versionsOnDisk(context.state),
     ...memberNames(context.dc.view).map((node) => storedVersionsOf(context, node)),
   ].flat();
-  if (!isEmptyVersion(context.dc.revision.version)) versions.push(context.dc.revision.version);
+  if (!isEmptyVersion(context.dc.replication.revision.version)) versions.push(context.dc.replication.revision.version);
   const distinct = [...new Map(versions.map((version) => [formatVersion(version), version])).values()];
-  const inFlight = Object.values(context.dc.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
+  const inFlight = Object.values(context.dc.replication.pendingBroadcasts).flatMap(({ revision }) => revision ?? []);
   return truncateHistory(distinct.sort(compareVersions))
     .filter((version) => !includesVersion(inFlight, version))
     .reverse();
@@ -49,7 +50,7 @@ function versionsToSync(context: StepContext): readonly RevisionVersion[] {
 
 /** A member gets the current revision before any other: an older one alone could be a change that was reverted. */
 function membersLacking(context: StepContext, version: RevisionVersion): readonly NodeName[] {
-  const { version: current } = context.dc.revision;
+  const { version: current } = context.dc.replication.revision;
   const comparison = compareVersions(version, current);
   const mayStore = (node: NodeName) => comparison === 0 || (comparison < 0 && hasOnDisk(context, node, current));
   return memberNames(context.dc.view).filter(
@@ -59,7 +60,9 @@ function membersLacking(context: StepContext, version: RevisionVersion): readonl
 
 /** The versions on a member's disk, according to its report and acknowledgements. Exact for this node. */
 export function storedVersionsOf(context: StepContext, node: NodeName): readonly RevisionVersion[] {
-  return node === context.self ? versionsOnDisk(context.state) : (context.dc.memberStores[node]?.versions ?? []);
+  return node === context.self
+    ? versionsOnDisk(context.state)
+    : (context.dc.replication.memberStores[node]?.versions ?? []);
 }
 
 export function hasOnDisk(context: StepContext, node: NodeName, version: RevisionVersion): boolean {
@@ -91,7 +94,7 @@ function transferRevision(context: StepContext, version: RevisionVersion, recipi
 
 /** Continues after a fetched revision has been stored. */
 export function onRevisionFetched(context: StepContext, version: RevisionVersion): void {
-  const { pendingFetch } = context.dc;
+  const { pendingFetch } = context.dc.replication;
   if (pendingFetch && compareVersions(pendingFetch.version, version) === 0)
     setReplicationDcState(context, { pendingFetch: undefined });
   syncHistory(context);
@@ -104,18 +107,21 @@ export function onRevisionTransferred(context: StepContext, to: readonly NodeNam
 }
 
 export function isInBackoff(context: StepContext, node: NodeName): boolean {
-  return (context.dc.backoffUntil[node] ?? Number.NEGATIVE_INFINITY) > context.now.mono;
+  return (context.dc.replication.backoffUntil[node] ?? Number.NEGATIVE_INFINITY) > context.now.mono;
 }
 
 /** Skips a member for a while after a failed write. */
 export function startBackoff(context: StepContext, node: NodeName): void {
   setReplicationDcState(context, {
-    backoffUntil: { ...context.dc.backoffUntil, [node]: context.now.mono + BACKOFF_MS },
+    backoffUntil: { ...context.dc.replication.backoffUntil, [node]: context.now.mono + BACKOFF_MS },
   });
 }
 
 /** Monotonic time at which a fetch times out or a backoff ends; Infinity if neither is pending. */
-export function historySyncDeadline({ pendingFetch, backoffUntil }: StepContext["dc"], steppedAt: number): number {
+export function historySyncDeadline(
+  { replication: { pendingFetch, backoffUntil } }: StepContext["dc"],
+  steppedAt: number,
+): number {
   let deadline = pendingFetch?.until ?? Number.POSITIVE_INFINITY;
   for (const node in backoffUntil) {
     const until = backoffUntil[node];
@@ -126,7 +132,7 @@ export function historySyncDeadline({ pendingFetch, backoffUntil }: StepContext[
 
 export function handleHistorySyncTimer(context: StepContext): void {
   if (historySyncDeadline(context.dc, context.state.steppedAt) > context.now.mono) return;
-  const { pendingFetch } = context.dc;
+  const { pendingFetch } = context.dc.replication;
   if (pendingFetch && pendingFetch.until <= context.now.mono) {
     setReplicationDcState(context, { pendingFetch: undefined });
     removeStoredVersion(context, pendingFetch.from, pendingFetch.version);

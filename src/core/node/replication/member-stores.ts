@@ -12,13 +12,13 @@ export function initMemberStore(context: StepContext, node: NodeName, report: Me
 }
 
 export function addStoredVersion(context: StepContext, node: NodeName, version: RevisionVersion): void {
-  const store = context.dc.memberStores[node];
+  const store = context.dc.replication.memberStores[node];
   if (store) setStore(context, node, { ...store, versions: [...store.versions, version] });
 }
 
 /** For a member that reported a revision but did not send it when asked. */
 export function removeStoredVersion(context: StepContext, node: NodeName, version: RevisionVersion): void {
-  const store = context.dc.memberStores[node];
+  const store = context.dc.replication.memberStores[node];
   if (!store) return;
   setStore(context, node, {
     ...store,
@@ -27,10 +27,10 @@ export function removeStoredVersion(context: StepContext, node: NodeName, versio
 }
 
 export function markStoreIntact(context: StepContext, node: NodeName): void {
-  const store = context.dc.memberStores[node];
+  const store = context.dc.replication.memberStores[node];
   if (store) setStore(context, node, { ...store, health: "intact" });
 }
 
 function setStore(context: StepContext, node: NodeName, store: MemberStore): void {
-  setReplicationDcState(context, { memberStores: { ...context.dc.memberStores, [node]: store } });
+  setReplicationDcState(context, { memberStores: { ...context.dc.replication.memberStores, [node]: store } });
 }

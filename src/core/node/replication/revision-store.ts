@@ -25,22 +25,29 @@ import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { NodeState, WritePurpose } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { acknowledge } from "./broadcast.js";
-import { setReplicationDcState, setReplicationState } from "./writer.js";
+import { setReplicationDcState, setReplicationState, setSharedState } from "./writer.js";
 
-type RevisionState = Pick<NodeState, "revisions" | "unwrittenVersions">;
+type RevisionState = Pick<NodeState, "revisions" | "replication">;
 
-export function versionsOnDisk({ revisions, unwrittenVersions }: RevisionState): readonly RevisionVersion[] {
+export function versionsOnDisk({
+  revisions,
+  replication: { unwrittenVersions },
+}: RevisionState): readonly RevisionVersion[] {
   const versions = revisions.map(({ version }) => version);
   return versions.filter((version) => !isEmptyVersion(version) && !includesVersion(unwrittenVersions, version));
 }
 
 export function isOnDisk(state: RevisionState, version: RevisionVersion): boolean {
-  return findRevision(state.revisions, version) !== undefined && !includesVersion(state.unwrittenVersions, version);
+  return (
+    findRevision(state.revisions, version) !== undefined &&
+    !includesVersion(state.replication.unwrittenVersions, version)
+  );
 }
 
 /** Adds a revision to the history after its write has succeeded or failed. */
 export function recordRevisionWrite(context: StepContext, revision: Revision, error: string | undefined): void {
-  const { revisions: before, unwrittenVersions } = context.state;
+  const { revisions: before } = context.state;
+  const { unwrittenVersions } = context.state.replication;
   const failedBefore = includesVersion(unwrittenVersions, revision.version);
   if (error !== undefined) {
     context.trace(
@@ -51,8 +58,8 @@ export function recordRevisionWrite(context: StepContext, revision: Revision, er
     );
   }
   const others = unwrittenVersions.filter((version) => !isSameVersion(version, revision.version));
+  setSharedState(context, { revisions: withRevision(before, revision) });
   setReplicationState(context, {
-    revisions: withRevision(before, revision),
     unwrittenVersions: truncateHistory(error === undefined ? others : [...others, revision.version]),
   });
   if (!findRevision(before, revision.version)) logRevision(context, revision);
@@ -65,9 +72,10 @@ export function recordRevisionWrite(context: StepContext, revision: Revision, er
 export function addInFlightRevisions(context: StepContext): void {
   for (const write of Object.values(context.state.writes)) {
     if (!("revision" in write) || findRevision(context.state.revisions, write.revision.version)) continue;
-    const { revisions, unwrittenVersions } = context.state;
+    const { revisions } = context.state;
+    const { unwrittenVersions } = context.state.replication;
+    setSharedState(context, { revisions: withRevision(revisions, write.revision) });
     setReplicationState(context, {
-      revisions: withRevision(revisions, write.revision),
       unwrittenVersions: truncateHistory([...unwrittenVersions, write.revision.version]),
     });
     logRevision(context, write.revision);

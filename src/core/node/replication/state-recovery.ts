@@ -39,7 +39,8 @@ import { setReplicationState } from "./writer.js";
 
 /** The members whose votes do not count under the given configuration. Requires the join reports of all members. */
 export function nonVotingMembers(context: StepContext, config: MembershipConfig): readonly NodeName[] {
-  const { memberStores, view } = context.dc;
+  const { memberStores } = context.dc.replication;
+  const { view } = context.dc;
   const members = memberNames(view).filter((node) => memberStores[node]?.health !== "intact");
   if (members.length === 0) return members;
   const allNodesPresent = sortedKeys(config.nodes).every((node) => memberStores[node]);
@@ -56,7 +57,8 @@ export function logMemberDamage(context: StepContext, from: NodeName, { damage }
 
 /** Tells non-voting members that have stored the current revision to mark their storage intact. Requires quorum. */
 export function restoreVotes(context: StepContext): void {
-  const { phase, revision, memberStores, pendingBroadcasts } = context.dc;
+  const { phase } = context.dc;
+  const { revision, memberStores, pendingBroadcasts } = context.dc.replication;
   if (phase !== "ready") return;
   const nodes = memberNames(context.dc.view).filter((node) => {
     const needsRecovery = memberStores[node]?.health !== "intact" && !isInBackoff(context, node);
@@ -82,7 +84,7 @@ export function persistRecovery(
 }
 
 function markStorageRecovered(context: StepContext): void {
-  if (context.state.storageHealth === "damaged")
+  if (context.state.replication.storageHealth === "damaged")
     context.trace("info", "node.storage-recovered", {}, "state directory recovered from the other nodes");
   setReplicationState(context, { storageHealth: "intact", storageDamage: [] });
 }

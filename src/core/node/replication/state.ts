@@ -1,8 +1,7 @@
 /** State of this node's replicas (status and revisions) and of the DC's broadcasts. */
 
-import { buildHistory } from "../../cib/history.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
-import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
+import type { OperationRecord } from "../../cib/status.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
@@ -11,15 +10,11 @@ import type { DiskState } from "../../protocol/host-io.js";
 import type { StorageHealth } from "../../protocol/peer-messages.js";
 
 export interface ReplicationSlice {
-  /** This node's replica of the status section. */
-  readonly status: ClusterStatus;
-  /** The last quorate view whose DC this replica followed, and the sequence number of the last broadcast applied. */
+  /** The last quorate view whose DC the status replica followed, and the sequence number of the last broadcast applied. */
   readonly statusView: ViewId | undefined;
   readonly statusSequence: number;
   /** By operation key, this node's results that a newer pending record hides in the status. */
   readonly supersededResults: Readonly<Record<string, OperationRecord>>;
-  /** Oldest first, never empty, bounded. The last revision is in force. */
-  readonly revisions: readonly Revision[];
   /** The versions in `revisions` that are not on this node's disk. */
   readonly unwrittenVersions: readonly RevisionVersion[];
   readonly storageHealth: StorageHealth;
@@ -52,11 +47,9 @@ export interface MemberStore {
 
 export function initialReplicationState(disk: DiskState): ReplicationSlice {
   return {
-    status: EMPTY_STATUS,
     statusView: undefined,
     statusSequence: 0,
     supersededResults: {},
-    revisions: buildHistory(disk.revisions),
     unwrittenVersions: [],
     storageHealth: disk.storageHealth ?? "intact",
     storageDamage: disk.damage ?? [],
@@ -73,8 +66,6 @@ export function initialReplicationDcState(revision: Revision): ReplicationDcSlic
     backoffUntil: {},
   };
 }
-
-export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], oneShotRequests: [] };
 
 /** A broadcast in flight. `members` have yet to acknowledge it; `error` is the first error reported, or "". */
 export interface PendingBroadcast {

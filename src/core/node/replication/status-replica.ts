@@ -12,14 +12,15 @@ import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { StepContext } from "../context/step-context.js";
-import { setReplicationState } from "./writer.js";
+import { setReplicationState, setSharedState } from "./writer.js";
 
 /**
  * Applies the DC's status changes. A pending record replaces the previous result of the same operation. On this node,
  * that result remains true until the new operation has run, so it is kept in `supersededResults`.
  */
 export function applyStatusChanges(context: StepContext, changes: readonly StatusChange[]): void {
-  const { status, supersededResults } = context.state;
+  const { status } = context.state;
+  const { supersededResults } = context.state.replication;
   const ownRecords = status.nodes[context.self]?.operations ?? {};
   const pendingKeys = changes.flatMap((change) => {
     const isPending =
@@ -31,7 +32,7 @@ export function applyStatusChanges(context: StepContext, changes: readonly Statu
     const replaced = pendingKeys.flatMap((key) => (ownRecords[key] ? [[key, ownRecords[key]] as const] : []));
     setReplicationState(context, { supersededResults: Object.fromEntries([...others, ...replaced]) });
   }
-  setReplicationState(context, { status: applyChanges(status, changes, context.self) });
+  setSharedState(context, { status: applyChanges(status, changes, context.self) });
 }
 
 export function recordOwnResult(context: StepContext, key: string, record: OperationRecord): void {
@@ -42,26 +43,28 @@ export function recordOwnResult(context: StepContext, key: string, record: Opera
 
 /** Keeps a result that a newer pending record hides. It remains true until the newer operation has run. */
 function keepSupersededResult(context: StepContext, key: string, record: OperationRecord): void {
-  setReplicationState(context, { supersededResults: { ...context.state.supersededResults, [key]: record } });
+  setReplicationState(context, {
+    supersededResults: { ...context.state.replication.supersededResults, [key]: record },
+  });
 }
 
 /** Stores a result directly in the replica, so that the next join report has it even if there is no DC now. */
 function storeOwnResult(context: StepContext, key: string, record: OperationRecord): void {
   const { status } = context.state;
   const change = { kind: "operation" as const, node: context.self, key, record };
-  setReplicationState(context, { status: applyChanges(status, [change], "") });
+  setSharedState(context, { status: applyChanges(status, [change], "") });
 }
 
 export function setOwnStatus(context: StepContext, nodeStatus: NodeStatus): void {
   const { status } = context.state;
-  setReplicationState(context, { status: { ...status, nodes: { ...status.nodes, [context.self]: nodeStatus } } });
+  setSharedState(context, { status: { ...status, nodes: { ...status.nodes, [context.self]: nodeStatus } } });
 }
 
 /** Replaces the replica but keeps this node's operation records, which may be newer than its join report. */
 export function installSnapshot(context: StepContext, snapshot: ClusterStatus): void {
   const reported = snapshot.nodes[context.self] ?? NEW_NODE_STATUS;
   const operations = context.state.status.nodes[context.self]?.operations ?? {};
-  setReplicationState(context, {
+  setSharedState(context, {
     status: { ...snapshot, nodes: { ...snapshot.nodes, [context.self]: { ...reported, operations } } },
   });
 }
@@ -73,7 +76,7 @@ export function setReplicaPosition(context: StepContext, view: ViewId, sequence:
 
 /** Adds and removes node entries after a change of the membership configuration. */
 export function updateNodeList(context: StepContext, before: MembershipConfig, after: MembershipConfig): void {
-  setReplicationState(context, { status: withNodeList(context.state.status, before, after) });
+  setSharedState(context, { status: withNodeList(context.state.status, before, after) });
 }
 
 /** An added node has never run a resource of this cluster, so it starts as `left` and is not fenced. */

@@ -1,6 +1,6 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
-import { dcWriter, nodeWriter } from "../context/writer.js";
-import type { ReplicationDcSlice, ReplicationSlice } from "./state.js";
+import { dcWriter, nodeWriter, sharedWriter } from "../context/writer.js";
 
-export const setReplicationState = nodeWriter<ReplicationSlice>();
-export const setReplicationDcState = dcWriter<ReplicationDcSlice>();
+export const setReplicationState = nodeWriter("replication");
+export const setReplicationDcState = dcWriter("replication");
+export const setSharedState = sharedWriter<"status" | "revisions">();

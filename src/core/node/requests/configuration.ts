@@ -25,7 +25,7 @@ export function replaceConfiguration(
   queued: QueuedRequest,
   request: Extract<Request, { kind: "replace-configuration" }>,
 ): Refusal | undefined {
-  const { version } = context.dc.revision;
+  const { version } = context.dc.replication.revision;
   if (request.base && compareVersions(request.base, version) !== 0) {
     const versions = `revision ${formatVersion(request.base)}, now ${formatVersion(version)}`;
     const message = `the configuration has changed since it was read (${versions}): reload it and try again`;
@@ -39,7 +39,7 @@ export function restoreBackup(
   queued: QueuedRequest,
   { configuration, secrets, files, comment }: Extract<Request, { kind: "restore-backup" }>,
 ): Refusal | undefined {
-  const existingFiles = context.dc.revision.files;
+  const existingFiles = context.dc.replication.revision.files;
   if (existingFiles?.rollout)
     return { code: "conflict", message: "a rollout of managed files is in progress: try again when it has finished" };
   return writeConfiguration(context, queued, configuration, comment, "", secrets, files ?? (existingFiles && NO_FILES));
@@ -51,9 +51,9 @@ export function editConfiguration(
   request: Extract<Request, { kind: "edit" }>,
 ): Refusal | undefined {
   const nodes = sortedKeys(context.state.nodeIds);
-  const edited = applyEdit(context.dc.revision.configuration, request.edit, nodes);
+  const edited = applyEdit(context.dc.replication.revision.configuration, request.edit, nodes);
   if (edited.kind === "refused") return { code: edited.code, message: edited.message };
-  if (edited.configuration === context.dc.revision.configuration)
+  if (edited.configuration === context.dc.replication.revision.configuration)
     return confirmCurrentRevision(context, requestClient(queued), edited.message);
   return writeConfiguration(context, queued, edited.configuration, request.comment, edited.message);
 }
@@ -63,7 +63,7 @@ export function updateSecret(
   queued: QueuedRequest,
   request: Extract<Request, { kind: "change-secret" }>,
 ): Refusal | undefined {
-  const changed = changeSecret(context.dc.revision, request);
+  const changed = changeSecret(context.dc.replication.revision, request);
   if (changed.kind === "refused") return { code: changed.code, message: changed.message };
   return writeConfiguration(context, queued, changed.configuration, request.comment, changed.message, changed.secrets);
 }
@@ -78,8 +78,8 @@ function writeConfiguration(
   configuration: Configuration,
   comment: string,
   message: string,
-  secrets = context.dc.revision.secrets,
-  files = filesAfterChange(context.dc.revision, configuration),
+  secrets = context.dc.replication.revision.secrets,
+  files = filesAfterChange(context.dc.replication.revision, configuration),
 ): Refusal | undefined {
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot change the configuration: ${obstacle}` };
@@ -102,7 +102,7 @@ function writeConfiguration(
     newLeaseError(context, configuration);
   const error = fencingError ?? witnessTimingError(context.state, tokenMs);
   if (error) return { code: "invalid", message: error };
-  const { membership, previousMembership } = context.dc.revision;
+  const { membership, previousMembership } = context.dc.replication.revision;
   const client = requestClient(queued);
   const draft = {
     requestId: queued.request.attempt?.id,

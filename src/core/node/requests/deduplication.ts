@@ -25,7 +25,7 @@ export function findEarlierAttempt(context: StepContext, request: Request): "non
     const status = request.kind === "set-status-attributes" ? clusterStatus.nodes[request.node] : clusterStatus;
     return status?.requestIds?.includes(id) ? "applied" : "none";
   }
-  const chain = revisionChain(context.state.revisions, context.dc.revision);
+  const chain = revisionChain(context.state.revisions, context.dc.replication.revision);
   const index = chain.findIndex(({ requestId }) => requestId === id);
   const found = chain[index];
   if (found) return revisionOutcome(found, chain.slice(0, index));
@@ -64,7 +64,7 @@ export function isValidRead(
   context: StepContext,
   { version, epoch }: Extract<Request, { kind: "confirm-configuration" }>,
 ): boolean {
-  const { revision: current } = context.dc;
+  const { revision: current } = context.dc.replication;
   const read = findRevision([NO_REVISION, ...context.state.revisions], version);
   if (read && deepEqual(read.configuration, current.configuration)) return true;
   const chain = revisionChain(context.state.revisions, current);

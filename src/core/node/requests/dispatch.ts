@@ -31,9 +31,10 @@ import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
 export function handleDcRequest(context: StepContext, queued: QueuedRequest): void {
-  const busy = context.dc.phase !== "ready" || (context.dc.writing && writesConfiguration(context, queued.request));
+  const busy =
+    context.dc.phase !== "ready" || (context.dc.config.writing && writesConfiguration(context, queued.request));
   if (busy) {
-    setRequestsDcState(context, { queue: [...context.dc.queue, queued] });
+    setRequestsDcState(context, { queue: [...context.dc.requests.queue, queued] });
     return;
   }
   const refusal = guardRequest(context, queued.request, () => beginRequest(context, queued));
@@ -74,8 +75,8 @@ function confirmRead(context: StepContext, client: RequestOrigin, request: Confi
 
 /** Handles the requests that were waiting for the join or for a revision write. */
 export function handleQueuedRequests(context: StepContext): void {
-  while (context.dc.phase === "ready" && context.dc.queue.length > 0 && !context.dc.writing) {
-    const [first, ...queue] = context.dc.queue;
+  while (context.dc.phase === "ready" && context.dc.requests.queue.length > 0 && !context.dc.config.writing) {
+    const [first, ...queue] = context.dc.requests.queue;
     setRequestsDcState(context, { queue });
     if (first) handleDcRequest(context, first);
   }

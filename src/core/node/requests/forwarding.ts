@@ -22,19 +22,19 @@ export function forwardToDc(
     context.reply(id, { kind: "refused", code: "invalid", message: obstacle });
     return;
   }
-  setRequestsState(context, { forwardedRequests: [...context.state.forwardedRequests, id] });
+  setRequestsState(context, { forwardedRequests: [...context.state.requests.forwardedRequests, id] });
   context.send([view.id.node], { kind: "request", view: view.id, id, author, request });
 }
 
 export function relayResponse(context: StepContext, id: number, response: Response): void {
-  const { forwardedRequests } = context.state;
+  const { forwardedRequests } = context.state.requests;
   if (forwardedRequests.includes(id)) context.reply(id, response);
   setRequestsState(context, { forwardedRequests: forwardedRequests.filter((other) => other !== id) });
 }
 
 /** Called when the view ends: its DC will not answer, and may or may not have applied the requests. */
 export function failForwardedRequests(context: StepContext): void {
-  const { forwardedRequests } = context.state;
+  const { forwardedRequests } = context.state.requests;
   setRequestsState(context, { forwardedRequests: [] });
   const message = "the cluster membership changed before the DC answered";
   for (const id of forwardedRequests) context.reply(id, { kind: "refused", code: "outcome-unknown", message });

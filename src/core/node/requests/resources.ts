@@ -37,7 +37,9 @@ export function moveResource(context: StepContext, queued: QueuedRequest, reques
     return;
   }
   const correlationId = context.allocateCorrelationId();
-  setRequestsDcState(context, { pendingMoves: { ...context.dc.pendingMoves, [correlationId]: { queued, move } } });
+  setRequestsDcState(context, {
+    pendingMoves: { ...context.dc.requests.pendingMoves, [correlationId]: { queued, move } },
+  });
   context.emit({
     kind: "run-scheduler",
     correlationId,
@@ -68,7 +70,7 @@ function resolveMove(
 
 /** Accepts or refuses a move request when its check has finished. */
 export function handleMoveChecked(context: StepContext, correlationId: number, refusal: Refusal | undefined): void {
-  const { [correlationId]: pending, ...moves } = context.dc.pendingMoves;
+  const { [correlationId]: pending, ...moves } = context.dc.requests.pendingMoves;
   if (!pending) return;
   setRequestsDcState(context, { pendingMoves: moves });
   const { queued, move } = pending;
@@ -84,7 +86,7 @@ function describeMove({ resource, to, from }: OneShotMove): string {
 }
 
 export function restartResource(context: StepContext, client: RequestOrigin, id: ResourceId): Refusal | undefined {
-  const exists = allResources(context.dc.revision.configuration).some((resource) => resource.id === id);
+  const exists = allResources(context.dc.replication.revision.configuration).some((resource) => resource.id === id);
   if (!exists) return resourceNotFound(id);
   const nodes = sortedKeys(context.state.status.nodes);
   const lastCallIds = Object.fromEntries(nodes.map((node) => [node, lastCallId(context.state.status.nodes[node])]));
@@ -186,7 +188,7 @@ export function failResource(
 
 /** Returns the resource that is placed as a unit: the enclosing group or clone, or else the resource itself. */
 function findTopLevel(context: StepContext, id: ResourceId): ResourceView | undefined {
-  const { configuration } = context.dc.revision;
+  const { configuration } = context.dc.replication.revision;
   const topLevel = configuration.resources.find((resource) =>
     allResources({ ...configuration, resources: [resource] }).some((child) => child.id === id),
   );

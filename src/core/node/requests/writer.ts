@@ -1,6 +1,5 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 import { dcWriter, nodeWriter } from "../context/writer.js";
-import type { RequestsDcSlice, RequestsSlice } from "./state.js";
 
-export const setRequestsState = nodeWriter<RequestsSlice>();
-export const setRequestsDcState = dcWriter<RequestsDcSlice>();
+export const setRequestsState = nodeWriter("requests");
+export const setRequestsDcState = dcWriter("requests");

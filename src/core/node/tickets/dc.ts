@@ -45,7 +45,7 @@ export function maintainTickets(context: StepContext): void {
     if (!sameViewId(state.tickets.view, state.dc.view.id)) continueFromEarlierView(context);
     for (const [ticket, options] of automaticTickets(state)) advance(context, ticket, options);
   } else if (!state.dc && actingView(state.membership)) {
-    const { arbitrations, requests, examinations, view } = INITIAL_TICKETS_STATE.tickets;
+    const { arbitrations, requests, examinations, view } = INITIAL_TICKETS_STATE;
     if (state.tickets.view) setTicketsState(context, { arbitrations, requests, examinations, view });
     queryLeases(context);
   }

@@ -84,7 +84,7 @@ const EXAMINATION_LIFETIME_MS: Millis = 60_000;
 /** The current examination, which is repeated only if its inputs have changed. */
 export function currentExamination(context: StepContext, ticket: string): DependentsReport {
   const { state, dc, now } = context;
-  const inputs = [dc.revision, state.status.nodes, state.status.leases, state.timing];
+  const inputs = [dc.replication.revision, state.status.nodes, state.status.leases, state.timing];
   const known = findTicket(state.tickets.examinations, ticket);
   const isValid = known && now.mono < known.until && inputs.every((input, index) => input === known.inputs[index]);
   if (isValid) return known.report;
@@ -123,7 +123,7 @@ function describeSite(context: StepContext, ticket: string, options: TicketOptio
     standby: findTicket(state.status.tickets, ticket)?.standby ?? false,
     mayRelease:
       report.unclean.length === 0 && (hasAllNodes || now.mono >= dc.installedAt + waitingTimeMs(options.leaseMs, 0)),
-    isReplicated: Object.keys(dc.pendingBroadcasts).length === 0,
+    isReplicated: Object.keys(dc.replication.pendingBroadcasts).length === 0,
     dependents,
   };
 }

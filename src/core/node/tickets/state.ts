@@ -6,10 +6,6 @@ import type { DependentsReport } from "../../tickets/dependents.js";
 import type { Arbitration } from "../../tickets/state.js";
 
 export interface TicketsSlice {
-  readonly tickets: TicketsState;
-}
-
-export interface TicketsState {
   /** On every node: the latest lease of each ticket that was granted here, from which the next DC continues. */
   readonly leases: Readonly<Record<string, TicketLease>>;
   /** On every node, for each ticket that it has seen granted. */
@@ -49,13 +45,11 @@ export interface Examination {
 }
 
 export const INITIAL_TICKETS_STATE: TicketsSlice = {
-  tickets: {
-    leases: {},
-    stopChecks: {},
-    nextQueryAt: Number.NEGATIVE_INFINITY,
-    arbitrations: {},
-    requests: {},
-    examinations: {},
-    view: undefined,
-  },
+  leases: {},
+  stopChecks: {},
+  nextQueryAt: Number.NEGATIVE_INFINITY,
+  arbitrations: {},
+  requests: {},
+  examinations: {},
+  view: undefined,
 };

@@ -23,7 +23,8 @@ function startCluster(onKeyring: (rings: ReadonlyMap<string, Keyring>) => void =
     create: (settings, disk, now) => productionCore.create({ ...settings, clusterKey: OLD_KEY }, disk, now),
     step: (state, input, now) => {
       const step = productionCore.step(state, input, now);
-      const { keys, settings } = step.state;
+      const { keys } = step.state.config;
+      const { settings } = step.state;
       if (rings.get(settings.self) !== keys.ring) onKeyring(rings.set(settings.self, keys.ring));
       return step;
     },
@@ -99,7 +100,7 @@ test("a rotation keeps the view, and no response or log contains a key or a toke
   );
   const visibleText = JSON.stringify([replies, world.trace]);
   assert.ok(visibleText.includes(TOKEN_ID));
-  for (const secret of [TOKEN_SECRET, OLD_KEY, state.keys.ring.current])
+  for (const secret of [TOKEN_SECRET, OLD_KEY, state.config.keys.ring.current])
     assert.ok(!visibleText.includes(secret), secret);
 });
 

@@ -10,7 +10,7 @@ import { ownOperations } from "../../../../../src/core/node/executor/operations.
 import { setExecutorState } from "../../../../../src/core/node/executor/writer.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
 import { applyStatusChanges } from "../../../../../src/core/node/replication/status-replica.js";
-import { setReplicationState } from "../../../../../src/core/node/replication/writer.js";
+import { setReplicationState, setSharedState } from "../../../../../src/core/node/replication/writer.js";
 
 const NOW = { mono: 0, wall: 0 };
 const SETTINGS = {
@@ -46,10 +46,10 @@ function contextWith(
     attributes: {},
     operations: { [START_KEY]: recorded },
   };
-  setReplicationState(context, {
+  setSharedState(context, {
     status: { ...context.state.status, nodes: { lb1: nodeStatus } },
-    supersededResults: superseded,
   });
+  setReplicationState(context, { supersededResults: superseded });
   setExecutorState(context, { execution: { calls, active: {}, recurring: {}, repairs: {} } });
   return context;
 }

@@ -53,7 +53,7 @@ class NodeHarness {
   }
 
   get due(): number {
-    return executionDeadline(this.state.execution);
+    return executionDeadline(this.state.executor.execution);
   }
 }
 

@@ -8,7 +8,7 @@ import { newestRevision } from "../../../../../src/core/node/context/queries.js"
 import { handleOperationFinished, startCall } from "../../../../../src/core/node/executor/operations.js";
 import { reactToOwnFencing } from "../../../../../src/core/node/fencer/fence-reaction.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
-import { setReplicationState } from "../../../../../src/core/node/replication/writer.js";
+import { setSharedState } from "../../../../../src/core/node/replication/writer.js";
 
 const NOW = { mono: 0, wall: 0 };
 const SETTINGS = {
@@ -24,7 +24,7 @@ function effectsOfFencing(properties: Values, canReboot: boolean): readonly stri
   const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
   const context = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
   const configuration = { ...EMPTY_CONFIGURATION, properties };
-  setReplicationState(context, { revisions: [{ ...newestRevision(context.state), configuration }] });
+  setSharedState(context, { revisions: [{ ...newestRevision(context.state), configuration }] });
   reactToOwnFencing(context, "lb2");
   return context.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));
 }

@@ -146,7 +146,7 @@ for (const [role, before] of [
 }
 
 test("a delayed fencing action that became due during a stall is not executed", () => {
-  const phases = Object.values(DC.fencer.attempts).map(({ phase }) => phase.kind);
+  const phases = Object.values(DC.fencer.coordinator.attempts).map(({ phase }) => phase.kind);
   assert.deepEqual(phases, ["delayed"], "precondition: one fencing action is delayed");
   const { effects } = stepNode(DC, { kind: "time" }, nowAfter(DC, 2000));
   assert.equal(effects.filter(({ kind }) => kind === "run-fence-agent" || kind === "send").length, 0);
