@@ -6,7 +6,8 @@
  *     the content as JSON            the ciphertext of that JSON and its tag, in base64
  *     sha256 HEX                     of the preceding lines
  *
- * The checksum tells damage from a wrong passphrase. Only encryption protects against deliberate changes.
+ * The checksum tells damage from a wrong passphrase. Only encryption protects against deliberate changes, and only if
+ * the reader insists on it: whoever can replace the file can also write a header that says "none".
  *
  * Never: a backup is partly understood. Unknown fields and higher feature levels are refused.
  */
@@ -71,8 +72,16 @@ export function formatBackup(backup: Backup, passphrase?: string): string {
   return `${text}${checksumLine(text)}\n`;
 }
 
-/** Calls `getPassphrase` only for an intact, encrypted backup. Rejects with InvalidBackup. */
-export async function parseBackup(text: string, getPassphrase: () => Promise<string>): Promise<Backup> {
+/**
+ * A `given` passphrase must authenticate the backup. With `ask`, the file decides: `ask` is called only for an intact,
+ * encrypted backup, and `onUnauthenticated` for one that is not encrypted.
+ */
+export type PassphraseSource =
+  | { readonly kind: "given"; readonly passphrase: string }
+  | { readonly kind: "ask"; readonly ask: () => Promise<string>; readonly onUnauthenticated: () => void };
+
+/** Rejects with InvalidBackup. */
+export async function parseBackup(text: string, source: PassphraseSource): Promise<Backup> {
   const [magic = "", headerLine = "", body = "", checksum = "", ...rest] = text.split("\n");
   const version = new RegExp(`^${MAGIC} (\\d{1,9})\\r?$`).exec(magic)?.[1];
   if (version === undefined)
@@ -88,7 +97,15 @@ export async function parseBackup(text: string, getPassphrase: () => Promise<str
   if (checksum !== checksumLine(`${magic}\n${headerLine}\n${body}\n`) || rest.join("") !== "")
     throw new InvalidBackup("is damaged: its checksum does not match; use another copy");
   const header = parseJson(headerSchema, headerLine);
-  return parseContent(header.encryption === "none" ? body : decrypt(header, body, await getPassphrase()));
+  if (header.encryption !== "none")
+    return parseContent(decrypt(header, body, source.kind === "given" ? source.passphrase : await source.ask()));
+  if (source.kind === "given")
+    throw new InvalidBackup(
+      "is not encrypted, so the passphrase does not authenticate it: it may have been replaced; " +
+        "omit the passphrase only if you trust this file",
+    );
+  source.onUnauthenticated();
+  return parseContent(body);
 }
 
 function parseContent(json: string): Backup {
@@ -138,7 +155,7 @@ function decrypt({ salt, nonce }: EncryptionHeader, body: string, passphrase: st
     decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
     return Buffer.concat([decipher.update(bytes.subarray(0, -TAG_BYTES)), decipher.final()]).toString("utf8");
   } catch {
-    throw new InvalidBackup("cannot be decrypted: the passphrase is wrong");
+    throw new InvalidBackup("cannot be decrypted: the passphrase is wrong, or the file has been altered");
   }
 }
 

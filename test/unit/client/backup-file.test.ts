@@ -16,7 +16,13 @@ const BACKUP: Backup = {
   revision: { ...revision, membership, secrets: { db: { password: "sécret" } } },
 };
 
-const parse = (text: string, passphrase = "") => parseBackup(text, async () => passphrase);
+const parse = (text: string, passphrase?: string) =>
+  parseBackup(
+    text,
+    passphrase === undefined
+      ? { kind: "ask", ask: () => assert.fail("asked for a passphrase"), onUnauthenticated: () => undefined }
+      : { kind: "given", passphrase },
+  );
 
 /** Edits a backup and corrects its checksum. */
 function rewritten(text: string, from: string, to: string): string {
@@ -35,6 +41,30 @@ test("an encrypted backup reveals nothing, and needs its passphrase", async () =
   assert.deepEqual(await parse(text, "correct horse"), BACKUP);
   await assert.rejects(parse(text, "wrong"), /the passphrase is wrong/);
   await assert.rejects(parse(text.slice(0, -100), "correct horse"), /is truncated/);
+});
+
+test("a passphrase refuses every backup that it does not authenticate", async () => {
+  for (const passphrase of ["correct horse", ""])
+    await assert.rejects(parse(formatBackup(BACKUP), passphrase), /is not encrypted/);
+  const text = formatBackup(BACKUP, "correct horse");
+  const [magic = "", header = "", body = ""] = text.split("\n");
+  const forgeries = [
+    rewritten(text, magic, "quorate-backup 0"),
+    rewritten(text, header, '{"encryption":"none"}'),
+    rewritten(text, JSON.parse(header).nonce, "0".repeat(24)),
+    rewritten(text, body, ""),
+    rewritten(text, body, body.slice(4)),
+  ];
+  for (const each of forgeries) await assert.rejects(parse(each, "correct horse"), InvalidBackup);
+});
+
+test("without a passphrase, the reader learns that a backup is not authenticated", async (context) => {
+  const onUnauthenticated = context.mock.fn();
+  const source = { kind: "ask", ask: async () => "correct horse", onUnauthenticated } as const;
+  await parseBackup(formatBackup(BACKUP, "correct horse"), source);
+  assert.equal(onUnauthenticated.mock.callCount(), 0);
+  await parseBackup(formatBackup(BACKUP), source);
+  assert.equal(onUnauthenticated.mock.callCount(), 1);
 });
 
 test("every truncation and every changed character is detected", async () => {

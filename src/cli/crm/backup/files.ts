@@ -1,7 +1,7 @@
 /** Reads and writes backup files and their passphrases. */
 import { lstat, open, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { type Backup, InvalidBackup, parseBackup } from "../../../client/backup-file.js";
+import { type Backup, InvalidBackup, type PassphraseSource, parseBackup } from "../../../client/backup-file.js";
 import { keyId } from "../../../client/join-client.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
 import { CommandError, usageError } from "../../common/command-error.js";
@@ -12,7 +12,7 @@ import type { CommandOption, Invocation } from "../command.js";
 
 export const PASSPHRASE_FILE_OPTION: CommandOption = {
   flags: "--passphrase-file <file>",
-  summary: "Read the passphrase from the first line of this file (- for standard input) instead of prompting.",
+  summary: "Read the passphrase from the first line of this file (- for standard input) instead of prompting. An unencrypted backup is then refused.",
 };
 
 /** Throws CommandError unless root runs the command on the live cluster. */
@@ -32,9 +32,16 @@ export async function readBackup(call: Invocation): Promise<Backup> {
   const [file = ""] = call.args;
   if (file === "-" && call.options.passphraseFile === "-")
     throw usageError("the backup and the passphrase cannot both come from standard input");
-  return parseBackup(await readText(file), () => readPassphrase(call, "existing")).catch((error: unknown) => {
+  const name = file === "-" ? "standard input" : file;
+  const ask = () => readPassphrase(call, "existing");
+  const onUnauthenticated = () => call.session.warn(`${name} is not encrypted, so nothing proves who wrote it`);
+  const source: PassphraseSource =
+    call.options.passphraseFile === undefined
+      ? { kind: "ask", ask, onUnauthenticated }
+      : { kind: "given", passphrase: await ask() };
+  return parseBackup(await readText(file), source).catch((error: unknown) => {
     if (!(error instanceof InvalidBackup)) throw error;
-    throw new CommandError(ExitCode.data, `${file === "-" ? "standard input" : file} ${error.message}`);
+    throw new CommandError(ExitCode.data, `${name} ${error.message}`);
   });
 }
 
