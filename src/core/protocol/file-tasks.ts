@@ -7,7 +7,7 @@ import type { ManagedFile } from "../cib/managed-files.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 
 export type FileTask =
-  /** Returns `record` and `drift`, and changes nothing. The `files` have no content, and there may be none. */
+  /** Returns `record` and `drift`, and changes no managed file. The `files` have no content, and there may be none. */
   | { readonly kind: "inspect"; readonly files: readonly ManagedFile[] }
   /**
    * Checks that `files` could be installed (safe path, known owner and group), and that the resources would accept
@@ -20,7 +20,10 @@ export type FileTask =
       readonly kind: "write";
       /** Paths that become managed: saves the file that is there, or the fact that there is none, for `restore`. */
       readonly preserve: readonly string[];
-      /** Replaces the record, which the host stores for the core without interpreting it. Initially it is empty. */
+      /**
+       * Replaces the record, which is empty at first. Its keys are paths, and its values mean nothing to the host. The
+       * host deletes the copies that it has kept of any other path.
+       */
       readonly record: Values;
       /** Replaces each file atomically. Keeps a copy of a file that was edited by hand. */
       readonly files: readonly ManagedFile[];

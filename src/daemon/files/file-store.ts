@@ -4,8 +4,10 @@
  *   - `record.json`: the core's record.
  *   - `originals/`: the file that was at each path before it became managed.
  *   - `replaced/PATH/TIME`: the latest contents that a rollout has overwritten and that the cluster did not know.
+ *
+ * The copies can hold private keys, so they are kept only while their path is in the record.
  */
-import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Values } from "../../core/cib/configuration.js";
 import { contentHash } from "../../formats/managed-files/content.js";
@@ -50,6 +52,14 @@ export class FileStore {
     return copy;
   }
 
+  /** Deletes the copies of all paths except these, and the temporary files of interrupted writes next to them. */
+  async keepOnly(paths: readonly string[]): Promise<void> {
+    const originals = paths.map((path) => this.originalPath(path));
+    const directories = paths.map((path) => join(this.directory, "replaced", path));
+    await prune(join(this.directory, "originals"), (file) => originals.includes(file));
+    await prune(join(this.directory, "replaced"), (file) => directories.includes(dirname(file)));
+  }
+
   private originalPath(path: string): string {
     return join(this.directory, "originals", `${contentHash(Buffer.from(path))}.json`);
   }
@@ -68,5 +78,20 @@ export class FileStore {
       // The parser's message would quote the file.
       throw error instanceof SyntaxError ? new Error(`${path} is damaged`) : error;
     }
+  }
+}
+
+/** Deletes the files below `directory` that are not kept, and the directories that are then empty. */
+async function prune(directory: string, isKept: (file: string) => boolean): Promise<void> {
+  const entries = await readdir(directory, { withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return [];
+    throw error;
+  });
+  for (const entry of entries) {
+    const path = join(directory, entry.name);
+    if (entry.isDirectory()) {
+      await prune(path, isKept);
+      if ((await readdir(path)).length === 0) await rmdir(path);
+    } else if (!isKept(path)) await rm(path);
   }
 }

@@ -70,7 +70,10 @@ export class FileTasks {
       const difference = await this.findDifference(file).catch((error) => oneLine(errorSummary(error)));
       if (difference) drift.push([file.path, difference]);
     }
-    return { record: await this.store.readRecord(), drift: Object.fromEntries(drift) };
+    const record = await this.store.readRecord();
+    // Repeats a deletion that a power failure has undone. The record alone would not do, because it may be damaged.
+    await this.store.keepOnly([...Object.keys(record), ...files.map(({ path }) => path)]).catch(() => undefined);
+    return { record, drift: Object.fromEntries(drift) };
   }
 
   private async findDifference(file: ManagedFile): Promise<string | undefined> {
@@ -100,6 +103,7 @@ export class FileTasks {
 
   private async write({ preserve, record, files, restore }: Extract<FileTask, { kind: "write" }>): Promise<void> {
     const versions = await Promise.all(files.map(toLocalFile));
+    await this.forgetAllExcept(Object.keys(record));
     for (const path of preserve) await this.store.saveOriginal(path, await this.read(path));
     await this.store.writeRecord(record);
     await this.replace(versions);
@@ -108,6 +112,19 @@ export class FileTasks {
       const original = await this.store.readOriginal(path);
       if (original === "absent") await this.remove(path);
       else if (original !== "not-saved") await this.replace([original]);
+    }
+  }
+
+  /** Runs before the record loses the other paths, so that it is repeated after a failure. */
+  private async forgetAllExcept(paths: readonly string[]): Promise<void> {
+    const dropped = Object.keys(await this.store.readRecord()).filter((path) => !paths.includes(path));
+    if (dropped.length === 0) return;
+    await this.store.keepOnly(paths);
+    for (const path of dropped) {
+      this.knownHashes.delete(path);
+      // A path that is no longer safe is left alone.
+      const destination = await checkDestination(path, this.reserved).catch(() => undefined);
+      if (destination) await removeLeftovers(dirname(path));
     }
   }
 

@@ -29,7 +29,7 @@ function setUp(context: TestContext) {
     const copies = join(own, "files/replaced", path);
     return existsSync(copies) ? readdirSync(copies).map((name) => readFileSync(join(copies, name), "utf8")) : [];
   };
-  return { at: (name: string) => join(directory, name), tasks, open, write, copiesOf };
+  return { at: (name: string) => join(directory, name), store: join(own, "files"), tasks, open, write, copiesOf };
 }
 
 test("an inspection after a restart returns the record and the drift, and removes leftovers", async (context) => {
@@ -73,6 +73,34 @@ test("an edit is saved before it is overwritten, also if it was pushed and then 
   writeFileSync(path, "edited");
   for (const text of ["edited", "two"]) await write({ files: [managedFile(path, text)] });
   assert.deepEqual(copiesOf(path), ["edited"]);
+});
+
+test("no copy of a file outlives its entry in the record", async (context) => {
+  const { at, store, open, write, copiesOf } = setUp(context);
+  const [key, conf] = [at("key"), at("conf")];
+  const stored = () =>
+    readdirSync(store, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"))
+      .filter((text) => text.includes("old key") || text.includes(btoa("old key")));
+  const register = async () => {
+    writeFileSync(key, "old key");
+    const files = [managedFile(key, "new key"), managedFile(conf, "theirs")];
+    await write({ preserve: [key, conf], record: { [key]: "1", [conf]: "1" }, files });
+    assert.equal(stored().length, 2);
+  };
+  writeFileSync(conf, "mine");
+  await register();
+  mkdirSync(at(".quorate-new"));
+  // A new worker, as on a node that was offline when the file was removed.
+  assert.deepEqual(await write({ record: { [conf]: "1" } }, open()), {});
+  assert.deepEqual([stored(), copiesOf(conf), existsSync(at(".quorate-new"))], [[], ["mine"], false]);
+  assert.equal(readFileSync(key, "utf8"), "new key");
+
+  await register();
+  rmSync(join(store, "record.json"));
+  await open().run({ kind: "inspect", files: [managedFile(conf, "theirs")] });
+  assert.deepEqual([stored(), copiesOf(conf)], [[], ["mine"]]);
 });
 
 test("damaged content and unknown accounts are refused", async (context) => {
