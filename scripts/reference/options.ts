@@ -75,6 +75,8 @@ function describeOption(option: OptionSpec, scope: OptionScope | undefined): str
     prose(option.description),
     aliases.length > 0 && `Alias: ${aliases.map(code).join(", ")}.`,
     option.noEffect && `**No effect:** ${prose(option.noEffect)}.`,
+    option.delegable === "always" && "ACLs can delegate it.",
+    option.delegable === "by-name" && "ACLs can delegate it by name.",
     option.ignoresRules && "Rules do not apply to this option.",
     isUnsupported && "**Not supported:** setting it is refused.",
   ]

@@ -4,6 +4,7 @@
  * comparison is generic, so it also covers fields that are added to the model later.
  */
 import type { AttributeSet, Configuration } from "../cib/configuration.js";
+import { BOOTSTRAP_SET } from "../cib/options/plain-values.js";
 
 type PlainObject = Readonly<Record<string, unknown>>;
 
@@ -28,8 +29,8 @@ function collectDifferences(
   }
   const [modelFields, readBackFields] = [normalize(model ?? {}), normalize(readBack ?? {})];
   for (const key of new Set([...Object.keys(modelFields), ...Object.keys(readBackFields)])) {
-    // Conversion to a CIB generates missing ids.
-    if (key === "id" && !modelFields.id) continue;
+    // Conversion to a CIB generates missing ids. Only one of them has an effect.
+    if (key === "id" && !modelFields.id && readBackFields.id !== BOOTSTRAP_SET) continue;
     const id = Array.isArray(model) && (modelFields[key] as PlainObject | undefined)?.id;
     collectDifferences(modelFields[key], readBackFields[key], [...path, id ? String(id) : key], lostValues);
   }

@@ -1,47 +1,225 @@
-/** Detects privileged settings, whose effect reaches beyond the object that holds them. They require `write cib`. */
+/**
+ * Decides which changes need more than a permission for their element. Pacemaker's ACLs cover whole subtrees, so
+ * `write meta:db` would otherwise reach from `target-role` to `promoted-max`.
+ *
+ * A *privileged setting* can weaken safety, reveal a parameter, or affect more than its own object. Options are
+ * privileged unless the registry marks them `delegable`. A change is judged by comparing all privileged settings
+ * before and after it, with the conditions under which they apply. Removing or overriding one therefore counts too.
+ */
+import type { Permission } from "../cib/acl/permission.js";
+import { type CibElement, selects } from "../cib/acl/xpath.js";
+import { isCliConstraintId, isCliConstraintOf } from "../cib/cli-constraints.js";
+import type { Values } from "../cib/configuration.js";
+import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { findOption, type OptionSpec } from "../cib/options/option.js";
+import { BOOTSTRAP_SET } from "../cib/options/plain-values.js";
+import { CLUSTER_PROPERTIES, NODE_ATTRIBUTES, OPERATION_OPTIONS, RESOURCE_META } from "../cib/options/registry.js";
+import { FALLBACK_ATTRIBUTE } from "../handover/reports.js";
+import { deepEqual } from "../model/deep-equal.js";
+import { suggestSubject } from "./required-access.js";
+import { canReadAll, canWriteCib } from "./rules.js";
 
-import { type AttributeSet, allResources, type Configuration, type Values } from "../cib/configuration.js";
-import { FILE_REPORT_ATTRIBUTE, INSTALL_ATTRIBUTE } from "../cib/file-status.js";
-import { TRACE_DIRECTORY } from "../cib/options/tracing.js";
-import { isAclEnabled } from "./rules.js";
+/** The path from the root of the CIB to an element. */
+type Chain = readonly CibElement[];
 
-/** Node attributes that fence or shut down their node, or steer a rollout of managed files. */
-export const PRIVILEGED_ATTRIBUTES: readonly string[] = [
-  "terminate",
-  "shutdown",
-  FILE_REPORT_ATTRIBUTE,
-  INSTALL_ATTRIBUTE,
-];
-
-/** Describes the first privileged setting that `after` adds, as in "set trace-directory of db to /tmp". */
-export function privilegedChange(before: Configuration, after: Configuration): string | undefined {
-  if (!isAclEnabled(after)) return "turn off enable-acl";
-  const existingSettings = new Set(privilegedSettings(before));
-  return privilegedSettings(after).find((setting) => !existingSettings.has(setting));
+/** `action` completes "USER may not ...", and `permission` would allow it. */
+export interface PrivilegedChange {
+  readonly action: string;
+  readonly permission: string;
 }
 
-function privilegedSettings(configuration: Configuration): readonly string[] {
-  const { nodes, templates = [] } = configuration;
-  return [
-    // Root creates this directory and writes files into it.
-    ...[...allResources(configuration), ...templates].flatMap(({ id, meta, metaSets }) =>
-      describeSettings(id, TRACE_DIRECTORY, meta, metaSets),
-    ),
-    ...Object.entries(nodes).flatMap(([node, { attributes, attributeSets }]) =>
-      PRIVILEGED_ATTRIBUTES.flatMap((name) => describeSettings(node, name, attributes, attributeSets)),
-    ),
+interface Setting {
+  /** Identifies the setting, as in "promoted-max of db". It has several entries if several sets have a value for it. */
+  readonly name: string;
+  /** The value, and everything that decides whether it applies. */
+  readonly content: unknown;
+  readonly chain: Chain;
+  readonly delegable?: OptionSpec["delegable"];
+}
+
+/** Finds the first change between two CIBs that the permissions do not allow, whichever elements they cover. */
+export function findPrivilegedChange(
+  permissions: readonly Permission[],
+  before: CibElement,
+  after: CibElement,
+): PrivilegedChange | undefined {
+  const [oldChains, newChains] = [allChains([before]), allChains([after])];
+  // The attributes that rules test are public (public-configuration.ts), and the placement reveals them.
+  const alreadyTested = new Set(oldChains.flatMap(testedAttributes));
+  const revealed = newChains.flatMap(testedAttributes).find((name) => name !== "#uname" && !alreadyTested.has(name));
+  if (revealed !== undefined && !canReadAll(permissions))
+    return { action: `test the node attribute ${revealed} while a part of the CIB is hidden`, permission: "read cib" };
+  if (canWriteCib(permissions)) return undefined;
+  const attributeAccess = nodeAttributeAccess(oldChains);
+  // A resource takes its settings with it when it is deleted.
+  const remaining = new Set(newChains.map(resourceOf));
+  const keptChains = oldChains.filter((chain) => remaining.has(resourceOf(chain)));
+  const [oldSettings, newSettings] = [
+    privilegedSettings(keptChains, attributeAccess),
+    privilegedSettings(newChains, attributeAccess),
   ];
+  for (const name of new Set([...oldSettings.keys(), ...newSettings.keys()])) {
+    const sides = [oldSettings.get(name) ?? [], newSettings.get(name) ?? []];
+    const [oldContent, newContent] = sides.map((entries) => entries.map(({ content }) => content));
+    if (deepEqual(oldContent, newContent)) continue;
+    const denied = sides.flat().find((setting) => !isGrantedByName(permissions, setting));
+    if (!denied) continue;
+    const subject = denied.delegable === "by-name" ? suggestSubject(denied.chain, before) : "cib";
+    return { action: `change ${name}`, permission: `write ${subject}` };
+  }
+  return undefined;
 }
 
-/** Includes values that another set overrides, because they can take effect later. */
-function describeSettings(
-  owner: string,
-  name: string,
-  plain: Values,
-  sets: readonly AttributeSet[] = [],
-): readonly string[] {
-  const valueSets = [plain, ...sets.map(({ values }) => values)];
-  return valueSets.flatMap((values) =>
-    values[name] === undefined ? [] : [`set ${name} of ${owner} to ${values[name]}`],
+/** Finds a transient node attribute among `names` that `write status` does not cover. */
+export function findPrivilegedAttribute(cib: CibElement, names: readonly string[]): string | undefined {
+  const access = nodeAttributeAccess(allChains([cib]));
+  return names.find((name) => access(name, "transient") !== "always");
+}
+
+function isGrantedByName(permissions: readonly Permission[], { delegable, chain }: Setting): boolean {
+  const namesOption = ({ xpath }: Permission) =>
+    xpath.at(-1)?.conditions.some(({ name, value }) => name === "name" && value !== undefined);
+  return (
+    delegable === "by-name" &&
+    permissions.some((each) => each.kind === "write" && namesOption(each) && selects(each.xpath, chain))
   );
+}
+
+// ---- settings ----
+
+function privilegedSettings(
+  chains: readonly Chain[],
+  attributeAccess: AttributeAccess,
+): ReadonlyMap<string, readonly Setting[]> {
+  const byName = new Map<string, Setting[]>();
+  for (const setting of chains.flatMap((chain) => settingsAt(chain, attributeAccess))) {
+    if (setting.delegable === "always") continue;
+    const entries = byName.get(setting.name) ?? [];
+    entries.push(setting);
+    byName.set(setting.name, entries);
+  }
+  return byName;
+}
+
+function settingsAt(chain: Chain, attributeAccess: AttributeAccess): readonly Setting[] {
+  const [owner, set, element] = chain.slice(-3);
+  if (!owner || !set || !element) return [];
+  const { id, name = "", value, uname, type } = element.attributes;
+  if (isPrivilegedElement(element)) return [{ name: `${element.tag} ${id}`, content: withoutIds(element), chain }];
+  if (element.tag === "node" && type === "remote") return [{ name: `the type of ${uname}`, content: type, chain }];
+  if (element.tag === "op") {
+    const { id: _id, name: _name, interval: _interval, ...options } = element.attributes;
+    return Object.entries(options).map(([option, content]) => ({
+      name: `${option} of ${describeOwner(chain)}`,
+      content,
+      chain,
+      delegable: findOption(OPERATION_OPTIONS, option)?.delegable,
+    }));
+  }
+  if (element.tag !== "nvpair") return [];
+  const delegable = owner.tag === "node" && set.tag !== "utilization" ? attributeAccess(name) : optionAccess(chain);
+  if (delegable === "always") return [];
+  const rules = set.children.filter(({ tag }) => tag === "rule").map(withoutIds);
+  const content = [value, set.attributes.score, set.attributes.id === BOOTSTRAP_SET, rules];
+  return [{ name: `${name} of ${describeOwner(chain.slice(0, -2))}`, content, chain, delegable }];
+}
+
+/** Who may change the option at the end of `chain`. An unknown one is privileged, because agents receive it. */
+function optionAccess(chain: Chain): OptionSpec["delegable"] {
+  const [owner, set, pair] = chain.slice(-3);
+  const lookUp = (table: readonly OptionSpec[]) => findOption(table, pair?.attributes.name ?? "")?.delegable;
+  if (owner?.tag === "crm_config") return lookUp(CLUSTER_PROPERTIES);
+  // A default timeout applies to every stop, and a stop that times out fences its node.
+  if (owner?.tag === "op_defaults") return undefined;
+  if (owner?.tag === "op") return lookUp(OPERATION_OPTIONS);
+  if (set?.tag === "meta_attributes" && !chain.some(({ tag }) => tag === "alert")) return lookUp(RESOURCE_META);
+  // A permission for parameters or alerts is root's explicit choice.
+  return "always";
+}
+
+function describeOwner(chain: Chain): string {
+  const { tag = "", attributes = {} } = chain.at(-1) ?? {};
+  if (tag === "op") return `the ${attributes.name} operation of ${resourceOf(chain)}`;
+  if (tag === "node") return `node ${attributes.uname}`;
+  return tag === "crm_config" ? "the cluster" : (attributes.id ?? tag);
+}
+
+/** Whether an element is privileged as a whole. */
+function isPrivilegedElement(element: CibElement): boolean {
+  const { tag, attributes } = element;
+  const { id = "", rsc } = attributes;
+  if (tag === "fencing-level" || tag === "rsc_ticket") return true;
+  if (!["rsc_location", "rsc_colocation", "rsc_order"].includes(tag)) return false;
+  // `write ref:cli-prefer-db` must not reach other resources.
+  if (isCliConstraintId(id) && (tag !== "rsc_location" || !isCliConstraintOf(id, rsc ?? ""))) return true;
+  return (tag === "rsc_location" && rsc === undefined) || limitsProbes(element) || readsResource(element);
+}
+
+/** The cluster does not notice a resource that is active where it does not probe. */
+function limitsProbes({ attributes }: CibElement): boolean {
+  return (attributes["resource-discovery"] ?? "always") !== "always";
+}
+
+/** The placement shows the result of a comparison, so whoever controls one side can read the other. */
+function readsResource({ attributes, children }: CibElement): boolean {
+  return (attributes["value-source"] ?? "literal") !== "literal" || children.some(readsResource);
+}
+
+// ---- node attributes ----
+
+type AttributeAccess = (name: string, lifetime?: "transient") => OptionSpec["delegable"];
+
+/** Fencing and shutdown requests, promotion scores, and the cluster's own records. Health only repels resources. */
+const RESERVED_ATTRIBUTE = /^(terminate$|shutdown$|master-|#(?!health))/;
+
+/** Administrators invent most node attributes, so these are delegable unless the cluster gives them a meaning. */
+function nodeAttributeAccess(chains: readonly Chain[]): AttributeAccess {
+  const tests = chains.filter((chain) => testedAttributes(chain).length > 0);
+  const switches = [...new Set(tests.filter(isSwitch).flatMap(testedAttributes))].map(attributePattern);
+  return (name, lifetime) => {
+    if (RESERVED_ATTRIBUTE.test(name) || name.startsWith(FALLBACK_ATTRIBUTE)) return undefined;
+    if (switches.some((matches) => matches(name) || (name === "site-name" && matches("#site-name")))) return undefined;
+    if (failureAttributeResource(name) !== undefined) return lifetime === "transient" ? "always" : undefined;
+    const spec = findOption(NODE_ATTRIBUTES, name);
+    return spec ? spec.delegable : "always";
+  };
+}
+
+/** Whether a test of a node attribute in this element does more than steer the placement. */
+function isSwitch(chain: Chain): boolean {
+  const location = chain.find(({ tag }) => tag === "rsc_location");
+  if (location) return limitsProbes(location) || readsResource(location);
+  const setIndex = chain.findIndex(({ tag }) => tag === "meta_attributes");
+  const pairs = chain[setIndex]?.children.filter(({ tag }) => tag === "nvpair");
+  return !pairs || pairs.some((pair) => optionAccess([...chain.slice(0, setIndex + 1), pair]) !== "always");
+}
+
+function testedAttributes(chain: Chain): readonly string[] {
+  const { tag, attributes = {} as Values } = chain.at(-1) ?? {};
+  const names = [attributes["score-attribute"], attributes["node-attribute"], attributes["target-attribute"]];
+  return [...names, tag === "expression" ? attributes.attribute : undefined].flatMap((name) => name ?? []);
+}
+
+/** `%0` to `%9` stand for parts of a resource's id. Matches anything between the first and the last of them. */
+function attributePattern(tested: string): (name: string) => boolean {
+  const [prefix = "", ...rest] = tested.split(/%\d/);
+  const suffix = rest.at(-1);
+  return (name) => (suffix === undefined ? name === tested : name.startsWith(prefix) && name.endsWith(suffix));
+}
+
+// ---- the CIB ----
+
+function allChains(chain: Chain): readonly Chain[] {
+  return [chain, ...(chain.at(-1)?.children ?? []).flatMap((child) => allChains([...chain, child]))];
+}
+
+/** The id of the innermost resource or template on the path. */
+function resourceOf(chain: Chain): string | undefined {
+  return chain.findLast(({ tag }) => ["primitive", "group", "clone", "template"].includes(tag))?.attributes.id;
+}
+
+/** Generated ids depend on an element's position. Only the id of a `resource_ref` has a meaning. */
+function withoutIds({ tag, attributes, children }: CibElement): CibElement {
+  const { id: _, ...others } = attributes;
+  return { tag, attributes: tag === "resource_ref" ? attributes : others, children: children.map(withoutIds) };
 }

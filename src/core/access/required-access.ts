@@ -3,12 +3,10 @@
 import { xpathToSubject } from "../cib/acl/permission.js";
 import type { CibElement } from "../cib/acl/xpath.js";
 import type { Edit } from "../cib/editing/edits.js";
-import { changesGrant } from "../cib/tickets.js";
 import { mapValues } from "../model/records.js";
 import { INFINITY } from "../model/score.js";
 import type { Request } from "../protocol/client-api.js";
-import { PRIVILEGED_ATTRIBUTES } from "./privileged.js";
-import { isCoveredById } from "./rules.js";
+import { isCoveredById, isCoveredByLocation, RESOURCE_TAGS } from "./rules.js";
 
 /**
  * `read`: the request writes nothing. `status`: write access to the status section. `cib`: write access to the whole
@@ -48,11 +46,12 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
       };
     case "cleanup":
     case "refresh":
-    case "fail":
     case "clear-fencing-history":
     case "change-ticket":
     case "set-status-attributes":
       return "status";
+    // With on-fail=fence, a failure fences the node.
+    case "fail":
     case "fence":
     case "query-device":
     case "check-resource":
@@ -80,13 +79,11 @@ export function additionalAccess(request: NonEditRequest): RequiredAccess {
     case "change-secret":
       // Unstashing discloses the value.
       return request.change === "unstash" ? "cib" : "read";
-    case "set-status-attributes":
-      return PRIVILEGED_ATTRIBUTES.some((name) => name in request.set || request.remove.includes(name))
-        ? "cib"
-        : "read";
-    case "change-ticket":
-      // A revocation can fence nodes, and a grant can start a service at two sites.
-      return changesGrant(request) ? "cib" : "read";
+    case "change-ticket": {
+      // A revocation can fence nodes, a grant can start a service at two sites, and booth relies on the attributes.
+      const names = [...Object.keys(request.set), ...request.remove];
+      return !request.cleanup && names.every((name) => name === "standby") ? "read" : "cib";
+    }
     case "force-operation":
       return requiredAccess({ kind: "restart", resource: request.resource });
     default:
@@ -102,6 +99,8 @@ export function withImpossibleValues(edit: Edit): Edit {
 /** Suggests a narrow permission subject, such as `meta:vip:target-role`, that covers the last element of `chain`. */
 export function suggestSubject(chain: readonly CibElement[], cib: CibElement): string {
   const [owner, set, element] = chain.slice(-3);
+  if (element?.tag === "rsc_location" && element.attributes.rsc !== undefined && isCoveredByLocation(element, cib))
+    return xpathToSubject(`//rsc_location[@rsc='${element.attributes.rsc}']`);
   const subject = xpathToSubject(suggestXPath(chain, owner, set, element));
   if (!subject.startsWith("ref:") || isCoveredById(chain, cib)) return subject;
   return `xpath://${element?.tag}[@id='${element?.attributes.id}']`;
@@ -113,14 +112,15 @@ function suggestXPath(
   set?: CibElement,
   element?: CibElement,
 ): string {
-  const { name, id, rsc, uname } = element?.attributes ?? {};
+  const { name, id, uname } = element?.attributes ?? {};
   if (element?.tag === "nvpair") {
     const nvpairStep = `nvpair[@name='${name}']`;
     if (owner?.tag === "crm_config") return `//crm_config//${nvpairStep}`;
     if (owner?.tag === "node") return `//nodes/node/${set?.tag}/${nvpairStep}`;
-    if (owner?.attributes.id) return `//*[@id='${owner.attributes.id}']/${set?.tag}/${nvpairStep}`;
+    const tag = RESOURCE_TAGS.includes(owner?.tag ?? "") ? "*" : owner?.tag;
+    const predicate = owner?.attributes.id ? `[@id='${owner.attributes.id}']` : "";
+    return `//${tag}${predicate}/${set?.tag}/${nvpairStep}`;
   }
-  if (element?.tag === "rsc_location" && rsc !== undefined) return `//rsc_location[@rsc='${rsc}']`;
   if (uname !== undefined) return `//nodes/node[@uname='${uname}']`;
   return id === undefined ? `/${chain.map(({ tag }) => tag).join("/")}` : `//*[@id='${id}']`;
 }

@@ -8,6 +8,7 @@
 
 import { type Permission, type PermissionKind, parsePermission } from "../cib/acl/permission.js";
 import { type CibElement, selects, type XPath } from "../cib/acl/xpath.js";
+import { isCliConstraintId } from "../cib/cli-constraints.js";
 import type { Configuration } from "../cib/configuration.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import { deepEqual } from "../model/deep-equal.js";
@@ -54,6 +55,14 @@ export function accessAt(permissions: readonly Permission[], ...tags: readonly s
   return elements.reduce((scope, element) => childScope(permissions, scope, element), ROOT_SCOPE).access;
 }
 
+export function canWriteCib(permissions: readonly Permission[]): boolean {
+  return accessAt(permissions, "cib") === "write";
+}
+
+export function canReadAll(permissions: readonly Permission[]): boolean {
+  return accessAt(permissions, "cib") !== "deny" && permissions.every(({ kind }) => kind !== "deny");
+}
+
 /** Attributes that identify an element. They stay visible on a denied element that has readable descendants. */
 const IDENTITY_ATTRIBUTES = ["id", "uname", "class", "provider", "type", "template", "name", "interval"];
 
@@ -86,24 +95,29 @@ export function findDeniedChange(
   before: CibElement,
   after: CibElement,
 ): readonly CibElement[] | undefined {
-  const boundPermissions = permissions.flatMap((permission) => bindToObjects(permission, before));
+  const boundPermissions = permissions
+    .flatMap((permission) => bindToObjects(permission, before))
+    .flatMap((permission) => bindToLocations(permission, before, after));
   return findDenied(boundPermissions, { above: ROOT_SCOPE, element: before }, { above: ROOT_SCOPE, element: after });
 }
 
 /** Resources keep their identity when they move into or out of a group or clone. */
-const RESOURCE_TAGS = ["primitive", "group", "clone"];
+export const RESOURCE_TAGS = ["primitive", "group", "clone"];
 /** Constraints may be created under a permission that names only their id, such as `write ref:cli-prefer-vip`. */
 const CONSTRAINT_TAGS = ["rsc_location", "rsc_colocation", "rsc_order"];
 
 /**
  * Binds a write permission for "any element with this id" to the elements that have the id now. The author of a change
  * chooses the ids of new elements, so `write ref:x` would otherwise cover a set named x on any other object.
+ * `meta:x`, `params:x` and `utilization:x` cover only a resource, and not a node, template or alert named x.
  */
 function bindToObjects(permission: Permission, cib: CibElement): readonly Permission[] {
   const [firstStep, ...laterSteps] = permission.xpath;
   const selectsById =
     firstStep?.tag === "*" && firstStep.conditions.some(({ name, value }) => name === "id" && value !== undefined);
   if (permission.kind !== "write" || !selectsById) return [permission];
+  if (["meta_attributes", "instance_attributes", "utilization"].includes(laterSteps[0]?.tag ?? ""))
+    return RESOURCE_TAGS.map((tag) => ({ kind: "write", xpath: [{ ...firstStep, tag }, ...laterSteps] }));
   const existingPaths = selectedChains([firstStep], [], cib).map((chain): XPath => {
     const boundStep = { ...firstStep, tag: chain.at(-1)?.tag ?? "" };
     return RESOURCE_TAGS.includes(boundStep.tag)
@@ -112,6 +126,29 @@ function bindToObjects(permission: Permission, cib: CibElement): readonly Permis
   });
   const prefixes = existingPaths.length > 0 ? existingPaths : CONSTRAINT_TAGS.map((tag) => [{ ...firstStep, tag }]);
   return prefixes.map((prefix) => ({ kind: "write", xpath: [...prefix, ...laterSteps] }));
+}
+
+/**
+ * Binds `write location:x` to the constraints of `move` and `ban`, and to new ones. Any other constraint may be a ban
+ * that root relies on, and the CIB does not record who wrote it.
+ */
+function bindToLocations(permission: Permission, before: CibElement, after: CibElement): readonly Permission[] {
+  const [step, ...laterSteps] = permission.xpath;
+  const isShortForm =
+    step?.tag === "rsc_location" && laterSteps.length === 0 && step.conditions.map(({ name }) => name).join() === "rsc";
+  if (permission.kind !== "write" || !isShortForm) return [permission];
+  const idsIn = (cib: CibElement) => selectedChains([step], [], cib).map((chain) => chain.at(-1)?.attributes.id ?? "");
+  const existing = idsIn(before);
+  return [...existing.filter(isCliConstraintId), ...idsIn(after).filter((id) => !existing.includes(id))].map((id) => ({
+    kind: "write",
+    xpath: [{ ...step, conditions: [...step.conditions, { name: "id", value: id }] }],
+  }));
+}
+
+/** Whether `write location:RSC` would cover this location constraint of RSC in a change of `cib`. */
+export function isCoveredByLocation({ tag, attributes: { id = "" } }: CibElement, cib: CibElement): boolean {
+  const step = { deep: true, tag, conditions: [{ name: "id", value: id }] };
+  return isCliConstraintId(id) || selectedChains([step], [], cib).length === 0;
 }
 
 function selectedChains(xpath: XPath, parent: readonly CibElement[], element: CibElement): CibElement[][] {

@@ -7,7 +7,16 @@ import { INFINITY, type Score } from "../model/score.js";
 import type { Constraint, LocationConstraint } from "./configuration.js";
 
 export function isCliConstraint(constraint: Constraint): constraint is LocationConstraint {
-  return constraint.kind === "location" && /^cli-(prefer|ban|standby)-/.test(constraint.id);
+  return constraint.kind === "location" && isCliConstraintId(constraint.id);
+}
+
+export function isCliConstraintId(id: string): boolean {
+  return /^cli-(prefer|ban|standby)-/.test(id);
+}
+
+/** Whether `id` is one that `move` or `ban` gives a constraint of this resource. */
+export function isCliConstraintOf(id: string, resource: ResourceId): boolean {
+  return [`cli-prefer-${resource}`, `cli-standby-${resource}`].includes(id) || id.startsWith(`cli-ban-${resource}-on-`);
 }
 
 /**

@@ -7,7 +7,7 @@
  */
 
 import { valuesLostInCib } from "../../core/access/cib-round-trip.js";
-import { privilegedChange } from "../../core/access/privileged.js";
+import { findPrivilegedAttribute, findPrivilegedChange } from "../../core/access/privileged.js";
 import { type Projection, PUBLIC_PROJECTION, projectResponse } from "../../core/access/projection.js";
 import {
   additionalAccess,
@@ -17,7 +17,15 @@ import {
   withImpossibleValues,
 } from "../../core/access/required-access.js";
 import { restoreOriginal } from "../../core/access/restore-original.js";
-import { accessAt, filterReadable, findDeniedChange, isAclEnabled, userPermissions } from "../../core/access/rules.js";
+import {
+  accessAt,
+  canReadAll,
+  canWriteCib,
+  filterReadable,
+  findDeniedChange,
+  isAclEnabled,
+  userPermissions,
+} from "../../core/access/rules.js";
 import { credentialMask, withoutStashedValues } from "../../core/access/secret-masking.js";
 import { visibleStatus } from "../../core/access/visible-status.js";
 import type { Permission } from "../../core/cib/acl/permission.js";
@@ -96,6 +104,7 @@ export class AccessControl {
         const denial =
           this.checkPermission(name, permissions, requiredAccess(request)) ??
           this.checkPermission(name, permissions, additionalAccess(request)) ??
+          this.checkAttributes(name, permissions, request) ??
           this.checkTargetVisible(name, permissions, request);
         return denial ?? { kind: "allowed", request };
       }
@@ -159,6 +168,15 @@ export class AccessControl {
   private hiddenResourceIds(name: string, permissions: readonly Permission[]): ReadonlySet<string> {
     const { configuration } = this.currentRevision();
     return hiddenResources(configuration, this.filterConfiguration(configuration, name, permissions));
+  }
+
+  private checkAttributes(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
+    if (request.kind !== "set-status-attributes" || canWriteCib(permissions)) return undefined;
+    const names = [...Object.keys(request.set), ...request.remove];
+    const attribute = findPrivilegedAttribute(toCib(this.currentRevision().configuration), names);
+    return attribute === undefined
+      ? undefined
+      : denied(name, `change ${attribute} of node ${request.node}`, "write cib");
   }
 
   /** `write status` and `write cib` do not extend to a resource that the user may not see. */
@@ -275,8 +293,6 @@ export class AccessControl {
     const before = this.currentRevision().configuration;
     const denial = checkElements(name, permissions, before, after);
     if (denial) return denial;
-    const privileged = !canWriteCib(permissions) && privilegedChange(before, after);
-    if (privileged) return denied(name, privileged, "write cib");
     if (canWriteAll(permissions)) return undefined;
     const [oldValues, newValues] = [valuesOutsideCib(before), valuesOutsideCib(after)];
     const path = [...newValues.keys(), ...oldValues.keys()].find(
@@ -325,21 +341,15 @@ function checkElements(
   before: Configuration,
   after: Configuration,
 ): Refused | undefined {
-  const cib = toCib(before);
-  const chain = findDeniedChange(permissions, cib, toCib(after));
+  const [cib, changed] = [toCib(before), toCib(after)];
+  const privileged = findPrivilegedChange(permissions, cib, changed);
+  if (privileged) return denied(name, privileged.action, privileged.permission);
+  const chain = findDeniedChange(permissions, cib, changed);
   return chain && denied(name, `change ${describeElement(chain)}`, `write ${suggestSubject(chain, cib)}`);
-}
-
-function canWriteCib(permissions: readonly Permission[]): boolean {
-  return accessAt(permissions, "cib") === "write";
 }
 
 function canWriteAll(permissions: readonly Permission[]): boolean {
   return canWriteCib(permissions) && permissions.every(({ kind }) => kind === "write");
-}
-
-function canReadAll(permissions: readonly Permission[]): boolean {
-  return accessAt(permissions, "cib") !== "deny" && permissions.every(({ kind }) => kind !== "deny");
 }
 
 /** Whether the configuration contains masked values, as in a report or the output for an unprivileged user. */

@@ -12,7 +12,8 @@ import type { CommandOption, Invocation } from "../command.js";
 
 export const PASSPHRASE_FILE_OPTION: CommandOption = {
   flags: "--passphrase-file <file>",
-  summary: "Read the passphrase from the first line of this file (- for standard input) instead of prompting. An unencrypted backup is then refused.",
+  summary:
+    "Read the passphrase from the first line of this file (- for standard input) instead of prompting. An unencrypted backup is then refused.",
 };
 
 /** Throws CommandError unless root runs the command on the live cluster. */

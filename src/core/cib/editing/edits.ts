@@ -207,11 +207,13 @@ function addCliConstraint(
     const message = `${resource} is already ${edit.score > 0 ? "pinned to" : "banned from"} ${node} by constraint ${added.id}`;
     return { kind: "refused", code: "already-exists", message };
   }
-  const otherConstraints = configuration.constraints.filter(
-    (each) => each.id !== added.id && !(isCliConstraint(each) && each.resource === resource && each.node === node),
+  const kept = configuration.constraints.filter(
+    (each) => each.id === added.id || !(isCliConstraint(each) && each.resource === resource && each.node === node),
   );
+  // A replaced constraint keeps its position, because reordering needs write access to all constraints.
+  const index = kept.findIndex(({ id }) => id === added.id);
   return editSucceeded(
-    { ...configuration, constraints: [...otherConstraints, added] },
+    { ...configuration, constraints: index < 0 ? [...kept, added] : kept.with(index, added) },
     `${verb} constraint created for ${resource} to ${node}`,
   );
 }

@@ -56,6 +56,11 @@ export interface OptionTraits {
   readonly noEffect?: string;
   /** The option is read outside the scheduler, which alone evaluates rules. Setting it under a rule is a warning. */
   readonly ignoresRules?: true;
+  /**
+   * Lets ACLs delegate the option: with any permission that covers it (`always`), or only with one that names it
+   * (`by-name`). Any other option needs `write cib`. Leave this out if a value can weaken safety.
+   */
+  readonly delegable?: "always" | "by-name" | undefined;
 }
 
 export interface OptionSpec extends OptionTraits {

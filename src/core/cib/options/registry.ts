@@ -41,6 +41,8 @@ function option<Name extends string, const Kind extends ValueKind, Default exten
 const CONCURRENCY = { kind: "integer", min: 1, max: 1_000_000, orUnlimited: true } as const;
 const POSITIVE = { kind: "integer", min: 1, max: 1_000_000 } as const;
 const NOT_NEGATIVE_SCORE = { kind: "score", min: 0 } as const;
+const DELEGABLE = { delegable: "always" } as const;
+const DELEGABLE_BY_NAME = { delegable: "by-name" } as const;
 const FENCING_ACTION = oneOf("reboot", "off");
 
 export const CLUSTER_PROPERTIES = [
@@ -112,13 +114,14 @@ export const CLUSTER_PROPERTIES = [
     BOOLEAN,
     "false",
     "If true, the cluster does not start, stop or monitor any resource. Running resources keep running.",
+    DELEGABLE_BY_NAME,
   ),
   option(
     "cluster-recheck-interval",
     { kind: "duration", min: 1000, orZero: true },
     "15min",
     "Interval at which the scheduler runs when nothing has changed; 0 disables it. Time-based rules and failure timeouts take effect on time regardless.",
-    { ignoresRules: true },
+    { ignoresRules: true, delegable: "always" },
   ),
   option(
     "readiness-check-interval",
@@ -134,6 +137,7 @@ export const CLUSTER_PROPERTIES = [
     "Whether one failed start bans a resource from the node. If false, failed starts count towards migration-threshold.",
     {
       ignoresRules: true,
+      delegable: "always",
     },
   ),
   option(
@@ -141,6 +145,7 @@ export const CLUSTER_PROPERTIES = [
     { kind: "duration", min: 1000, orZero: true },
     "0",
     "If failures keep a resource from running anywhere, it is retried with a delay that doubles up to this limit. With 0, as in Pacemaker, it stays stopped until a cleanup or its failure-timeout. crm cluster init sets 20s.",
+    DELEGABLE,
   ),
   option(
     "startup-fencing",
@@ -154,7 +159,13 @@ export const CLUSTER_PROPERTIES = [
     "true",
     "Whether to probe a joining node for resources that are already running.",
   ),
-  option("stop-all-resources", BOOLEAN, "false", "If true, all resources are stopped and none is started."),
+  option(
+    "stop-all-resources",
+    BOOLEAN,
+    "false",
+    "If true, all resources are stopped and none is started.",
+    DELEGABLE_BY_NAME,
+  ),
   option(
     "stop-orphan-resources",
     BOOLEAN,
@@ -217,6 +228,7 @@ export const CLUSTER_PROPERTIES = [
     COUNT,
     "0",
     "Maximum number of resource actions that run at the same time in the cluster; 0 means no limit.",
+    DELEGABLE,
   ),
   option("node-action-limit", COUNT, "0", "In Pacemaker, the maximum number of actions that run at once on one node.", {
     noEffect: "only batch-limit limits concurrent actions",
@@ -226,6 +238,7 @@ export const CLUSTER_PROPERTIES = [
     CONCURRENCY,
     "-1",
     "Maximum number of live migrations that run at the same time on one node; -1 means no limit.",
+    DELEGABLE,
   ),
   option("cluster-name", TEXT, "", "Name of the cluster, for use by administrators, rules and agents."),
   option(
@@ -271,31 +284,36 @@ export const CLUSTER_PROPERTIES = [
     oneOf("default", "utilization", "minimal", "balanced"),
     "default",
     "How utilization affects placement: default ignores it, utilization only enforces capacities, balanced spreads the load, and minimal uses as few nodes as possible.",
+    DELEGABLE,
   ),
   option(
     "node-health-strategy",
     oneOf("none", "migrate-on-red", "only-green", "progressive", "custom"),
     "none",
     "How #health node attributes affect placement: migrate-on-red bans red nodes, only-green also bans yellow ones, progressive adds the node-health scores, and custom leaves it to rules.",
+    DELEGABLE,
   ),
-  option("node-health-base", SCORE, "0", "Base health score of every node under the progressive strategy."),
+  option("node-health-base", SCORE, "0", "Base health score of every node under the progressive strategy.", DELEGABLE),
   option(
     "node-health-green",
     SCORE,
     "0",
     "Score of a green health attribute under the progressive and custom strategies.",
+    DELEGABLE,
   ),
   option(
     "node-health-yellow",
     SCORE,
     "0",
     "Score of a yellow health attribute under the progressive and custom strategies.",
+    DELEGABLE,
   ),
   option(
     "node-health-red",
     SCORE,
     "-INFINITY",
     "Score of a red health attribute under the progressive and custom strategies.",
+    DELEGABLE,
   ),
 ];
 
@@ -316,34 +334,57 @@ export const RESOURCE_META = [
     ROLE,
     "Started",
     "Highest role that the resource may have. Stopped keeps it stopped, and Unpromoted prevents promotion.",
+    DELEGABLE,
   ),
   option(
     "is-managed",
     BOOLEAN,
     "true",
     "Whether the cluster may start and stop the resource. An unmanaged resource is still monitored.",
+    DELEGABLE_BY_NAME,
   ),
-  option("maintenance", BOOLEAN, "false", "If true, the cluster does not start, stop or monitor the resource."),
+  option(
+    "maintenance",
+    BOOLEAN,
+    "false",
+    "If true, the cluster does not start, stop or monitor the resource.",
+    DELEGABLE_BY_NAME,
+  ),
   option(
     "resource-stickiness",
     SCORE,
     "0",
     "Score added to the node on which the resource is running, to avoid needless moves. The default for clone instances is 1.",
+    DELEGABLE,
   ),
-  option("priority", SCORE, "0", "If not all resources can run, those with a higher priority are placed first."),
+  option(
+    "priority",
+    SCORE,
+    "0",
+    "If not all resources can run, those with a higher priority are placed first.",
+    DELEGABLE_BY_NAME,
+  ),
   option(
     "critical",
     BOOLEAN,
     "true",
     "Whether the resources that this one is colocated with move when it reaches its migration-threshold. If false, it stops instead.",
+    DELEGABLE_BY_NAME,
   ),
   option(
     "migration-threshold",
     NOT_NEGATIVE_SCORE,
     "INFINITY",
     "Number of failures on a node after which the resource is banned from that node.",
+    DELEGABLE,
   ),
-  option("failure-timeout", DURATION, "0", "Time after which a failure expires and no longer counts; 0 means never."),
+  option(
+    "failure-timeout",
+    DURATION,
+    "0",
+    "Time after which a failure expires and no longer counts; 0 means never.",
+    DELEGABLE,
+  ),
   option(
     "multiple-active",
     oneOf("stop_start", "stop_only", "block", "stop_unexpected"),
@@ -367,6 +408,7 @@ export const RESOURCE_META = [
     BOOLEAN,
     "false",
     "Whether the resource may run on nodes that their health attributes would otherwise exclude.",
+    DELEGABLE_BY_NAME,
   ),
   option(
     "provides",
@@ -459,20 +501,27 @@ export const OPERATION_NAMES: readonly string[] = [
 
 /** Options of an operation other than its name and interval. Most can also be set in `op_defaults`. */
 export const OPERATION_OPTIONS = [
-  option("timeout", TIMEOUT, "20s", "Time after which the agent is killed and the operation fails."),
+  option("timeout", TIMEOUT, "20s", "Time after which the agent is killed and the operation fails.", DELEGABLE),
   option(
     "on-fail",
     oneOf("ignore", "block", "stop", "restart", "standby", "fence", "demote"),
     "",
     "How to recover when the operation fails. The default is fence for stop (block if fencing is disabled), and restart for other operations.",
   ),
-  option("enabled", BOOLEAN, "true", "Whether the recurring operation runs. Set it to false to pause a monitor."),
-  option("role", ROLE, "", "Restricts a recurring monitor to nodes on which the resource has this role."),
+  option(
+    "enabled",
+    BOOLEAN,
+    "true",
+    "Whether the recurring operation runs. Set it to false to pause a monitor.",
+    DELEGABLE,
+  ),
+  option("role", ROLE, "", "Restricts a recurring monitor to nodes on which the resource has this role.", DELEGABLE),
   option(
     "start-delay",
     DURATION,
     "0",
     "Delay before the operation runs; for a recurring operation, before its first run.",
+    DELEGABLE,
   ),
   option("record-pending", BOOLEAN, "true", "Whether the operation appears as pending in the status while it runs.", {
     noEffect: "pending operations are always recorded",
@@ -488,11 +537,30 @@ export const OPERATION_OPTIONS = [
     { kind: "time" },
     "",
     "A recurring operation runs at this time plus a multiple of its interval. Ignored if start-delay is set.",
+    DELEGABLE,
   ),
-  option("description", TEXT, "", "Free text for administrators. The cluster ignores it."),
-  option("fails", POSITIVE, "1", "Number of consecutive errors of a recurring monitor that count as one failure."),
-  option("timeouts", POSITIVE, "1", "Number of consecutive timeouts of a recurring monitor that count as one failure."),
-  option("OCF_CHECK_LEVEL", COUNT, "0", "Depth of a monitor's check. The agent defines the meaning of each level."),
+  option("description", TEXT, "", "Free text for administrators. The cluster ignores it.", DELEGABLE),
+  option(
+    "fails",
+    POSITIVE,
+    "1",
+    "Number of consecutive errors of a recurring monitor that count as one failure.",
+    DELEGABLE,
+  ),
+  option(
+    "timeouts",
+    POSITIVE,
+    "1",
+    "Number of consecutive timeouts of a recurring monitor that count as one failure.",
+    DELEGABLE,
+  ),
+  option(
+    "OCF_CHECK_LEVEL",
+    COUNT,
+    "0",
+    "Depth of a monitor's check. The agent defines the meaning of each level.",
+    DELEGABLE,
+  ),
 ];
 
 /** Parameters of fence devices that the cluster interprets, as opposed to the fence agent. */
@@ -545,12 +613,19 @@ export const ALERT_META = [
 
 /** Node attributes that the cluster interprets. Administrators may add others. */
 export const NODE_ATTRIBUTES = [
-  option("standby", BOOLEAN, "off", "If true, the node runs no resources. It remains a member and keeps its vote."),
+  option(
+    "standby",
+    BOOLEAN,
+    "off",
+    "If true, the node runs no resources. It remains a member and keeps its vote.",
+    DELEGABLE,
+  ),
   option(
     "maintenance",
     BOOLEAN,
     "false",
     "If true, the cluster does not start, stop or monitor resources on the node.",
+    DELEGABLE_BY_NAME,
   ),
 ];
 

@@ -1,6 +1,8 @@
 /** Validates ACL roles and targets. Users need not exist, because accounts can differ between nodes. */
-import { parsePermission } from "../acl/permission.js";
+import { type Permission, parsePermission } from "../acl/permission.js";
 import type { Configuration } from "../configuration.js";
+import { findOption } from "../options/option.js";
+import { CLUSTER_PROPERTIES, RESOURCE_META } from "../options/registry.js";
 import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
 import { checkId, checkText } from "./options.js";
 
@@ -13,6 +15,8 @@ export function checkAcls(issues: Issues, { aclRoles = [], aclTargets = [] }: Co
       const parsed = parsePermission(text);
       if (checkText(issues, itemPath, "a permission", text) && "problem" in parsed)
         issues.error(itemPath, `${quoteInput(text)} ${parsed.problem}`);
+      else if ("kind" in parsed && namesPrivilegedOption(parsed))
+        issues.warning(itemPath, `${quoteInput(text)} has no effect: only \`write cib\` allows changing this option`);
     }
   }
   for (const target of aclTargets) {
@@ -22,4 +26,12 @@ export function checkAcls(issues: Issues, { aclRoles = [], aclTargets = [] }: Co
     for (const [index, role] of target.roles.entries())
       if (!roles.includes(role)) reportUnknownName(issues, [...path, String(index)], "value", "role", role, roles);
   }
+}
+
+function namesPrivilegedOption({ kind, xpath }: Permission): boolean {
+  const [parent, last] = xpath.slice(-2);
+  const option = last?.conditions.find(({ name }) => name === "name")?.value;
+  const table = parent?.tag === "crm_config" ? CLUSTER_PROPERTIES : RESOURCE_META;
+  const isOption = parent?.tag === "crm_config" || (parent?.tag === "meta_attributes" && xpath[0]?.tag === "*");
+  return kind === "write" && isOption && option !== undefined && !findOption(table, option)?.delegable;
 }
