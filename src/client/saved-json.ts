@@ -4,7 +4,7 @@
  */
 import * as z from "zod/mini";
 import type { JournalEntry } from "../core/journal/entry.js";
-import type { ClusterSnapshot } from "../core/scheduler/snapshot.js";
+import type { ScheduleInput } from "../core/scheduler/input.js";
 import { type Codec, DecodeError } from "../wire/codec.js";
 import { configuration } from "../wire/codecs/configuration.js";
 import { journalEntry } from "../wire/codecs/journal.js";
@@ -29,19 +29,22 @@ function codecSchema<T>(codec: Codec<T>) {
 
 const statusSchema = codecSchema(clusterStatus);
 
-const schedulerInputSchema = z.object({
+/** `satisfies` makes a field that is missing here a compile error, even an optional one. */
+const schedulerInputSchema = z.strictObject({
   configuration: codecSchema(configuration),
   status: statusSchema,
   nodeIds: z.record(z.string(), z.number()),
   quorate: z.boolean(),
   leases: z.exactOptional(z.enum(["none", "running", "over"])),
   dc: z.exactOptional(z.string()),
+  twoNode: z.exactOptional(z.boolean()),
+  assumeWatchdog: z.exactOptional(z.boolean()),
   now: z.number(),
-});
+} satisfies Record<keyof ScheduleInput, z.ZodMiniType>);
 
 const journalSchema = z.array(codecSchema(journalEntry));
 
-export function parseSchedulerInput(json: string): ClusterSnapshot {
+export function parseSchedulerInput(json: string): ScheduleInput {
   return parse(schedulerInputSchema, json);
 }
 

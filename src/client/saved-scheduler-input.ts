@@ -1,7 +1,8 @@
 /** Reads the scheduler inputs that the local daemon saved while it was the DC. */
+
 import { readdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { ClusterSnapshot } from "../core/scheduler/snapshot.js";
+import type { ScheduleInput } from "../core/scheduler/input.js";
 import { SCHEDULER_INPUT_DIRECTORY } from "../wire/frames.js";
 import { socketPath } from "./cluster-client.js";
 
@@ -10,7 +11,7 @@ import { socketPath } from "./cluster-client.js";
  * undefined if there is none. Rejects with the file system's error if the files are not readable, and with an Error
  * without a `code` if the file is damaged.
  */
-export async function readSavedSchedulerInput(since: number, until: number): Promise<ClusterSnapshot | undefined> {
+export async function readSavedSchedulerInput(since: number, until: number): Promise<ScheduleInput | undefined> {
   const directory = join(dirname(socketPath()), SCHEDULER_INPUT_DIRECTORY);
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return [];

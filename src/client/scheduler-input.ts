@@ -3,14 +3,13 @@ import { withSecretValues } from "../core/cib/secret-values.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import type { ScheduleInput } from "../core/scheduler/input.js";
-import { snapshotToInput } from "../core/scheduler/snapshot.js";
 
 /** `now` is wall-clock time in milliseconds since 1970. */
 export function buildSchedulerInput(state: ClusterState, now: number): ScheduleInput {
   const { revision, dc } = state;
-  return snapshotToInput({
+  return {
     ...extractSchedulerInput(state, now),
     configuration: withSecretValues(revision),
     ...(dc ? { dc } : {}),
-  });
+  };
 }

@@ -6,7 +6,6 @@ import { hasExpired } from "../core/cib/constraint-expiry.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { compareNames } from "../core/model/names.js";
 import { expandLocation } from "../core/scheduler/compile/locations.js";
-import { snapshotToInput } from "../core/scheduler/snapshot.js";
 import type { DisplayOptions } from "./display-options.js";
 import type { StatusModel } from "./model.js";
 
@@ -36,6 +35,6 @@ export function negativeConstraints(model: StatusModel): LocationConstraint[] {
 function ruleLocations({ state, now, view }: StatusModel): LocationConstraint[] {
   const constraints = state.revision.configuration.constraints.filter((each) => each.kind === "location-rule");
   if (constraints.length === 0) return [];
-  const context = { ...view, input: snapshotToInput(extractSchedulerInput(state, now)) };
+  const context = { ...view, input: extractSchedulerInput(state, now) };
   return constraints.flatMap((constraint) => expandLocation(context, constraint));
 }

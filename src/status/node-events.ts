@@ -26,9 +26,9 @@ export function hasQuorumAfter(state: ClusterState, { up = [], down = [], fail =
 /** Returns `input`, which was built from `state`, as it would be after the events. */
 export function applyNodeEvents(input: ScheduleInput, state: ClusterState, events: NodeEvents): ScheduleInput {
   const editor = new StatusEditor(input);
-  for (const node of events.up ?? []) editor.setMembership(node, "up");
-  for (const node of events.down ?? []) editor.setMembership(node, "down");
-  for (const node of events.fail ?? []) editor.setMembership(node, "lost");
+  for (const node of events.up ?? []) editor.setState(node, "member");
+  for (const node of events.down ?? []) editor.setState(node, "left");
+  for (const node of events.fail ?? []) editor.setState(node, "lost");
   // A CIB file does not contain the votes or the quorum options.
-  return { ...editor.result(), quorate: state.recorded ? input.quorate : hasQuorumAfter(state, events) };
+  return { ...editor.result(), quorate: state.status.imported ? input.quorate : hasQuorumAfter(state, events) };
 }

@@ -3,9 +3,8 @@
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import type { ResourceId } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
-import type { ScheduleInput } from "../core/scheduler/input.js";
+import { type ScheduleInput, withStatus } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
-import { snapshotToInput } from "../core/scheduler/snapshot.js";
 import type { StatusModel } from "./model.js";
 import { missingTickets } from "./tickets.js";
 
@@ -32,10 +31,12 @@ function comparePlacements({ state, view, now }: StatusModel): PassiveResources 
   const missing = missingTickets(state);
   if (missing.length === 0 || view.resources.length === 0) return NONE;
   try {
-    const input = snapshotToInput(extractSchedulerInput(state, now));
+    const input = extractSchedulerInput(state, now);
     const granted = missing.map(({ name }) => [name, { granted: true, standby: false, attributes: {} }]);
     const actual = placedResources(input);
-    const wanted = placedResources({ ...input, tickets: { ...input.tickets, ...Object.fromEntries(granted) } });
+    const wanted = placedResources(
+      withStatus(input, { tickets: { ...input.status.tickets, ...Object.fromEntries(granted) } }),
+    );
     return {
       stopped: new Set([...wanted.started].filter((id) => !actual.started.has(id))),
       unpromoted: new Set([...wanted.promoted].filter((id) => !actual.promoted.has(id))),

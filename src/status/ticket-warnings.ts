@@ -3,7 +3,6 @@
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { tryView } from "../core/scheduler/checked-view.js";
-import { snapshotToInput } from "../core/scheduler/snapshot.js";
 import { findUnprotected } from "../core/tickets/dependents.js";
 import type { TicketView } from "./tickets.js";
 
@@ -23,9 +22,9 @@ export function ticketWarnings(state: ClusterState, { name, arbitration }: Ticke
 export function constraintWarnings(state: ClusterState, ticket: string, now: number): string[] {
   if (!state.revision.configuration.constraints.some((each) => each.kind === "ticket" && each.ticket === ticket))
     return ["no resource depends on the ticket, so it stops nothing at this site: add an rsc_ticket constraint"];
-  const snapshot = extractSchedulerInput(state, now);
-  const view = tryView(snapshot);
-  const unprotected = view ? findUnprotected({ ...view, input: snapshotToInput(snapshot) }, ticket) : [];
+  const input = extractSchedulerInput(state, now);
+  const view = tryView(input);
+  const unprotected = view ? findUnprotected({ ...view, input }, ticket) : [];
   return unprotected.map(
     (id) => `${id} is only colocated with a dependent, so no other site waits for its stop: give it an rsc_ticket`,
   );

@@ -22,9 +22,9 @@ export function twoNodeWarnings(model: StatusModel): string[] {
 }
 
 /** Two nodes without a third vote cannot fail over, although nothing looks wrong while both are up. */
-function quorumWarnings({ state: { membership: config, recorded }, view }: StatusModel): string[] {
+function quorumWarnings({ state: { membership: config, status }, view }: StatusModel): string[] {
   // A CIB file does not have the quorum options.
-  if (recorded) return [];
+  if (status.imported) return [];
   const nodes = Object.keys(config.nodes);
   if (nodes.length !== 2 || view.settings.options["no-quorum-policy"] === "ignore") return [];
   const witnessVotes = maxWitnessVotes(config);

@@ -14,7 +14,6 @@ import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { renderStatus } from "../../src/cli/operations/render-status.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
-import { snapshotToInput } from "../../src/core/scheduler/snapshot.js";
 import { printSchedulerInput } from "../../src/formats/cib-xml/print-status.js";
 import {
   API,
@@ -165,7 +164,7 @@ function printStateAsCib(state: ClusterState): string {
     quorate,
     now: NOW,
   };
-  const input = { ...snapshotToInput(snapshot), ...(dc === undefined ? {} : { dc }) };
+  const input = { ...snapshot, ...(dc === undefined ? {} : { dc }) };
   // Use the schema and feature set of Debian's Pacemaker.
   const version = { epoch: "4", num_updates: "0", admin_epoch: "0" };
   return printSchedulerInput(input, { "validate-with": "pacemaker-3.9", crm_feature_set: "3.16.2", ...version });

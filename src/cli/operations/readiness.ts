@@ -1,9 +1,11 @@
 /** Refuses planned work that would hand a running service to a node that is not ready for it. */
+
 import { formatReadiness, preventsStart, readinessAttribute } from "../../core/cib/readiness.js";
 import type { OneShotRequest } from "../../core/cib/status.js";
 import type { NodeName } from "../../core/model/names.js";
+import { mapValues } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import type { ScheduleInput } from "../../core/scheduler/input.js";
+import { type ScheduleInput, withStatus } from "../../core/scheduler/input.js";
 import type { TakeoverProblem } from "../../status/readiness.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
@@ -47,14 +49,14 @@ function hasProblem(attributes: object): boolean {
 
 async function findObstacles(state: ClusterState, work: PlannedWork): Promise<string[]> {
   // Loaded on demand, so that other commands start faster.
-  const [{ runScheduler }, { inputView }, { buildSchedulerInput }, readiness] = await Promise.all([
+  const [{ runScheduler }, { currentView }, { buildSchedulerInput }, readiness] = await Promise.all([
     import("../../core/scheduler/pipeline.js"),
     import("../../core/scheduler/current.js"),
     import("../../client/scheduler-input.js"),
     import("../../status/readiness.js"),
   ]);
   const input = buildSchedulerInput(state, Date.now());
-  const problems = readiness.takeoverProblems(inputView(input)).filter((problem) => preventsStart(problem));
+  const problems = readiness.takeoverProblems(currentView(input)).filter((problem) => preventsStart(problem));
   const { observation, solution } = runScheduler(withWork(input, work, problems));
   const isObstacle = ({ node, resource }: TakeoverProblem) =>
     (observation.instancesOf.get(resource) ?? []).some(({ index, active }) => {
@@ -67,12 +69,12 @@ async function findObstacles(state: ClusterState, work: PlannedWork): Promise<st
 
 /** Blocks are lifted, so that the scheduler shows which node a resource would need instead of stopping it. */
 function withWork(input: ScheduleInput, { move, evacuate }: PlannedWork, problems: TakeoverProblem[]): ScheduleInput {
-  const states = input.states.map((state) => {
+  const nodes = mapValues(input.status.nodes, (status, name) => {
     const unblocked = problems
-      .filter(({ node }) => node === state.name)
+      .filter(({ node }) => node === name)
       .map((problem) => [readinessAttribute(problem.resource), formatReadiness({ ...problem, state: "unready" })]);
-    const standby = evacuate?.includes(state.name) ? { standby: "on" } : {};
-    return { ...state, attributes: { ...state.attributes, ...Object.fromEntries(unblocked), ...standby } };
+    const standby = evacuate?.includes(name) ? { standby: "on" } : {};
+    return { ...status, attributes: { ...status.attributes, ...Object.fromEntries(unblocked), ...standby } };
   });
-  return { ...input, states, oneShotRequests: move ? [...input.oneShotRequests, move] : input.oneShotRequests };
+  return withStatus(input, { nodes, oneShotRequests: [...input.status.oneShotRequests, ...(move ? [move] : [])] });
 }

@@ -5,8 +5,9 @@
 
 import { buildSchedulerInput } from "../../client/scheduler-input.js";
 import { formatAgent } from "../../core/cib/configuration.js";
+import { ExecutionStatus } from "../../core/cib/status.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
-import { ExecutionStatus, type OperationHistory } from "../../core/scheduler/input.js";
+import { nodeReports, type OperationHistory } from "../../core/scheduler/node-reports.js";
 import type { ObservedInstance, ObservedNode } from "../../core/scheduler/observe/observation.js";
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { buildStatusModel } from "../../status/model.js";
@@ -23,7 +24,7 @@ export interface OperationQuery {
 
 export function listOperations(state: ClusterState, { resource, node, all }: OperationQuery): CommandOutput {
   const { observation } = buildStatusModel(state, Date.now()).view;
-  const { states } = buildSchedulerInput(state, Date.now());
+  const reports = nodeReports(buildSchedulerInput(state, Date.now()));
   const resourceId = resource === undefined ? undefined : requireResource(state, resource);
   const nodeName = node === undefined ? undefined : requireNode(state, node);
   const instances = observation.instances.filter(
@@ -32,7 +33,7 @@ export function listOperations(state: ClusterState, { resource, node, all }: Ope
   const operations = observation.nodes
     .filter(({ name }) => nodeName === undefined || name === nodeName)
     .flatMap((observedNode) => {
-      const histories = states.find(({ name }) => name === observedNode.name)?.histories ?? [];
+      const histories = reports.get(observedNode.name)?.histories ?? [];
       const records = new Map(histories.map((history) => [history.resource, history.operations]));
       return instances
         .filter((instance) => (instance.node ?? observedNode.index) === observedNode.index)
@@ -67,31 +68,35 @@ function operationsOn(
 
 function formatOperation({ instance, node, operation }: ListedOperation): string {
   const { historyId, resource, active } = instance;
-  const { id, callId, rc, lastRcChange, execMs } = operation;
+  const { callId, rc, lastRcChange, execMs } = operation;
   const details = [
     `node=${node.name}`,
     `call=${callId}`,
     `rc=${rc}`,
-    ...(lastRcChange === undefined ? [] : [`last-rc-change='${formatDate(lastRcChange * 1000)}'`]),
-    ...(execMs === undefined ? [] : [`exec=${execMs}ms`]),
+    ...(lastRcChange === 0 ? [] : [`last-rc-change='${formatDate(lastRcChange)}'`]),
+    `exec=${execMs}ms`,
   ];
   const summary = `${historyId}\t(${formatAgent(resource.agent)}):\t ${active[0]?.role ?? "Stopped"}`;
-  return `${summary}: ${id} (${details.join(", ")}): ${statusName(operation)}`;
+  return `${summary}: ${recordId(operation)} (${details.join(", ")}): ${statusName(operation)}`;
 }
 
 function operationElement({ instance, node, operation }: ListedOperation): XmlElement {
-  const { id, callId, rc, lastRcChange, execMs } = operation;
+  const { callId, rc, lastRcChange, execMs } = operation;
   return element("operation", {
-    op: id,
+    op: recordId(operation),
     node: node.name,
     call: String(callId),
     rc: String(rc),
     status: statusName(operation),
     rsc: instance.historyId,
     agent: formatAgent(instance.resource.agent),
-    ...(lastRcChange === undefined ? {} : { "last-rc-change": formatDate(lastRcChange * 1000) }),
-    ...(execMs === undefined ? {} : { "exec-time": String(execMs) }),
+    ...(lastRcChange === 0 ? {} : { "last-rc-change": formatDate(lastRcChange) }),
+    "exec-time": String(execMs),
   });
+}
+
+function recordId({ id, imported }: OperationHistory): string {
+  return imported?.xml.id ?? id;
 }
 
 function statusName({ status }: OperationHistory): string {

@@ -91,7 +91,7 @@ async function checkText(text: string, file: string): Promise<VerificationResult
     import("../../formats/cib-xml/reader.js"),
     import("../../formats/cib-xml/parser.js"),
   ]);
-  const { nodes } = readCib(text, file);
+  const { nodes } = readCib(text, file).status.imported;
   const result = parseCibXml(text, file, {
     nodeIds: Object.fromEntries(nodes.map(({ name, id }) => [name, Number(id)])),
   });

@@ -7,12 +7,11 @@
 import type { Alert, AlertRecipient, AlertSubject, Values } from "../cib/configuration.js";
 import { readOption } from "../cib/options/option.js";
 import { ALERT_META } from "../cib/options/registry.js";
-import type { FencingRecord, OperationRecord } from "../cib/status.js";
+import { executionStatus, type FencingRecord, type OperationRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import { describeExitCode } from "../model/ocf.js";
-import { executionStatus } from "../scheduler/snapshot.js";
 
 export type AlertEvent =
   | {

@@ -8,9 +8,10 @@
 
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
-import type { ExitCode } from "../model/ocf.js";
+import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { ViewId } from "../model/view-id.js";
 import type { AgentName, Values } from "./configuration.js";
+import type { ImportedCluster, ImportedNode, ImportedOperation } from "./imported-status.js";
 import type { Tickets } from "./tickets.js";
 
 export interface ClusterStatus {
@@ -30,6 +31,8 @@ export interface ClusterStatus {
   readonly tickets?: Tickets;
   /** Why the last scheduler run failed. A failed verification affects some resources; an exception affects all. */
   readonly schedulerError?: string;
+  /** Present if the status was read from a CIB file. */
+  readonly imported?: ImportedCluster;
 }
 
 /** Whether leased addresses may be reassigned to another node (core/lease/lease.ts). */
@@ -87,6 +90,7 @@ export interface NodeStatus {
    * cleaned up, so that it can be shown after the recovery replaced it.
    */
   readonly operations: Readonly<Record<string, OperationRecord>>;
+  readonly imported?: ImportedNode;
 }
 
 /** The grace period for an exited daemon to restart, in milliseconds since 1970 by the DC's clock. */
@@ -105,7 +109,7 @@ export interface OperationRecord {
   readonly operation: string;
   /** 0 for an operation that does not recur. */
   readonly interval: Millis;
-  /** Increases with each call on a node. */
+  /** Increases with each call on a node. In a CIB file, -1 if the node has not executed the operation. */
   readonly callId: number;
   readonly outcome: OperationOutcome;
   /** The agent's exit code. Meaningless while the operation is pending. */
@@ -127,6 +131,32 @@ export interface OperationRecord {
   readonly migrateTarget?: NodeName;
   /** The operation failed for want of a precondition (cib/readiness.ts), so it causes no fail count and no ban. */
   readonly notReady?: boolean;
+  readonly imported?: ImportedOperation;
+}
+
+/** The numbers of a CIB's `op-status`, which alert agents receive too. */
+export const ExecutionStatus = {
+  pending: -1,
+  done: 0,
+  cancelled: 1,
+  timedOut: 2,
+  notSupported: 3,
+  error: 4,
+  hardError: 5,
+  fatalError: 6,
+  notInstalled: 7,
+} as const;
+
+const STATUS_BY_OUTCOME: Readonly<Record<OperationOutcome, number>> = {
+  pending: ExecutionStatus.pending,
+  complete: ExecutionStatus.done,
+  "timed-out": ExecutionStatus.timedOut,
+  "not-run": ExecutionStatus.error,
+};
+
+export function executionStatus({ outcome, rc, imported }: OperationRecord): number {
+  if (imported) return imported.status;
+  return outcome === "not-run" && rc === OcfRc.notInstalled ? ExecutionStatus.notInstalled : STATUS_BY_OUTCOME[outcome];
 }
 
 export type FencingAction = "reboot" | "off" | "on";
@@ -178,6 +208,21 @@ export function operationKey(resource: ResourceId, operation: string, interval: 
 
 export function lastFailureKey(resource: ResourceId): string {
   return operationKey(resource, "last_failure", 0);
+}
+
+export function isLastFailureKey(key: string): boolean {
+  return key.endsWith("_last_failure_0");
+}
+
+/** Whether the node is known to run nothing. */
+export function isDown(node: Pick<NodeStatus, "state"> | undefined): boolean {
+  return node?.state === "fenced" || node?.state === "left";
+}
+
+/** The status of a cluster in which these nodes are members and nothing has run yet. */
+export function idleStatus(members: readonly NodeName[]): ClusterStatus {
+  const member: NodeStatus = { ...NEW_NODE_STATUS, state: "member", wasQuorate: true };
+  return { nodes: Object.fromEntries(members.map((name) => [name, member])), fencing: [], oneShotRequests: [] };
 }
 
 export const NEW_NODE_STATUS: NodeStatus = {

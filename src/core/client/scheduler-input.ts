@@ -2,15 +2,13 @@
 
 import { nodeIdsByName } from "../cib/membership-config.js";
 import type { ClusterState } from "../protocol/client-api.js";
-import { type ClusterSnapshot, leaseInput } from "../scheduler/snapshot.js";
+import { leaseInput, type ScheduleInput } from "../scheduler/input.js";
 
 /** The result does not contain the values of secrets. `now` is in milliseconds since 1970. */
 export function extractSchedulerInput(
-  { revision, status, membership, quorate, recorded }: ClusterState,
+  { revision, status, membership, quorate }: ClusterState,
   now: number,
-): ClusterSnapshot {
+): ScheduleInput {
   const { configuration } = revision;
-  // A file does not say whether leases can be relied on.
-  const details = recorded ? { recorded } : leaseInput(status, membership);
-  return { configuration, status, nodeIds: nodeIdsByName(membership), quorate, ...details, now };
+  return { configuration, status, nodeIds: nodeIdsByName(membership), quorate, ...leaseInput(status, membership), now };
 }

@@ -6,7 +6,7 @@ import { retryCountAttribute } from "../cib/failure-attributes.js";
 import { isRecordedInStatus, migrationEndpoints } from "../cib/operation-result.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { Action, FenceAction, ResourceAction, TransitionGraph } from "../scheduler/graph.js";
-import type { ScheduleInput } from "../scheduler/input.js";
+import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { GraphProgress } from "../transition/progress.js";
 import { unfencedAttributes } from "../transition/unfencing.js";
 import { StatusEditor } from "./status-editor.js";
@@ -52,17 +52,17 @@ export function applyGraph(input: ScheduleInput, graph: TransitionGraph, options
     for (const position of progress.end(action.id, !unexpected)) queue.push(position);
   }
   const fenced = executed.flatMap((action) => (action.kind === "fence" && action.action !== "on" ? action.node : []));
-  const oneShotRequests = input.oneShotRequests.filter(
+  const oneShotRequests = input.status.oneShotRequests.filter(
     (request) => request.kind !== "fence" || !fenced.includes(request.node),
   );
-  return { input: { ...status.result(), oneShotRequests }, executed, abortedBy };
+  return { input: withStatus(status.result(), { oneShotRequests }), executed, abortedBy };
 }
 
 function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitCode): void {
   const { node, resource, agent, operation, interval, expectedRc, digest, shutdownLock } = action;
   if (operation === "cancel") status.cancel(node, resource, interval);
   else if (isRecordedInStatus(action)) {
-    const details = { ...migrationEndpoints(action), ...(digest === "" ? {} : { digest }) };
+    const details = { ...migrationEndpoints(action), digest };
     status.record({ node, resource, agent, operation, interval, rc, expectedRc, ...details });
     // A lock lasts until the resource starts again (Pacemaker Explained, "Cluster Options", `shutdown-lock`).
     if (operation === "start") status.setShutdownLock(node, resource, undefined);
@@ -72,5 +72,5 @@ function recordOperation(status: StatusEditor, action: ResourceAction, rc: ExitC
 
 function recordFencing(status: StatusEditor, action: FenceAction, now: number): void {
   if (action.action === "on") status.setAttributes(action.node, unfencedAttributes(action, now));
-  else status.setMembership(action.node, "down");
+  else status.setState(action.node, "fenced");
 }

@@ -9,21 +9,20 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
 import { assertWithinLimits } from "../scheduler/checked-view.js";
-import { activeNodeNames, inputView } from "../scheduler/current.js";
+import { activeNodeNames, currentView } from "../scheduler/current.js";
 import { placementReasons } from "../scheduler/explain/explain.js";
-import type { ScheduleInput } from "../scheduler/input.js";
+import { type ScheduleInput, withStatus } from "../scheduler/input.js";
 import { runScheduler } from "../scheduler/pipeline.js";
 import { type Schedule, schedule, verificationError } from "../scheduler/schedule.js";
-import { type ClusterSnapshot, snapshotToInput } from "../scheduler/snapshot.js";
 import { applyGraph } from "./apply-graph.js";
 
 export type OneShotMove = Extract<OneShotRequest, { kind: "move" }>;
 
 export type SchedulerJob =
   /** Compute the next transition. */
-  | { readonly kind: "decide"; readonly input: ClusterSnapshot }
+  | { readonly kind: "decide"; readonly input: ScheduleInput }
   /** Check that a move request would succeed and would not be undone by the next run. */
-  | { readonly kind: "check-move"; readonly input: ClusterSnapshot; readonly move: OneShotMove };
+  | { readonly kind: "check-move"; readonly input: ScheduleInput; readonly move: OneShotMove };
 
 export type SchedulerResult =
   /** The scheduler threw, timed out or ran out of memory. */
@@ -42,7 +41,7 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
       return { kind: "decided", decision };
     }
     case "check-move": {
-      const refusal = checkMove(snapshotToInput(job.input), job.move);
+      const refusal = checkMove(job.input, job.move);
       return { kind: "move-checked", ...(refusal ? { refusal } : {}) };
     }
     default:
@@ -54,11 +53,13 @@ export function runSchedulerJob(job: SchedulerJob): SchedulerResult {
 function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined {
   const id = move.resource;
   // As in `addOneShotRequest`, the request replaces an earlier move of the resource.
-  const oneShotRequests = input.oneShotRequests.filter((other) => other.kind !== "move" || other.resource !== id);
-  let run = runScheduler({ ...input, oneShotRequests: [...oneShotRequests, move] });
+  const oneShotRequests = input.status.oneShotRequests.filter(
+    (other) => other.kind !== "move" || other.resource !== id,
+  );
+  let run = runScheduler(withStatus(input, { oneShotRequests: [...oneShotRequests, move] }));
   if (run.model.instances.some(({ fixed }) => fixed?.kind === "draining"))
     run = runScheduler(applyGraph(run.input, run.graph).input);
-  const movedInput = { ...applyGraph(run.input, run.graph).input, oneShotRequests };
+  const movedInput = withStatus(applyGraph(run.input, run.graph).input, { oneShotRequests });
   const nodesAfterMove = activeNodes(movedInput, id);
   if (
     move.to !== undefined
@@ -81,6 +82,6 @@ function checkMove(input: ScheduleInput, move: OneShotMove): Refusal | undefined
 }
 
 function activeNodes(input: ScheduleInput, id: ResourceId): NodeName[] {
-  const view = inputView(input).resources.find((resource) => resource.id === id);
+  const view = currentView(input).resources.find((resource) => resource.id === id);
   return view ? activeNodeNames(view) : [];
 }

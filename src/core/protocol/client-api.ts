@@ -23,7 +23,6 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
-import type { RecordedStatus } from "../scheduler/input.js";
 
 export type Request = RequestBody & { readonly attempt?: RequestAttempt };
 
@@ -259,8 +258,6 @@ export interface ClusterState {
   readonly quorumNote: string;
   readonly revision: Revision;
   readonly status: ClusterStatus;
-  /** Present if a client read this state from a CIB file. A daemon never sends it. */
-  readonly recorded?: RecordedStatus;
   /** The DC's current activity, such as `transition 7: start vip on lb2`. Empty when idle, and on other nodes. */
   readonly activity: string;
   /** This node's links to its peers, sorted by peer and link number. */

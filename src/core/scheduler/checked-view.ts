@@ -7,12 +7,12 @@
 import type { Configuration } from "../cib/configuration.js";
 import { limitIssues } from "../cib/validation/limits.js";
 import { type ClusterView, currentView } from "./current.js";
-import type { ClusterSnapshot } from "./snapshot.js";
+import type { ScheduleInput } from "./input.js";
 
 const withinLimits = new WeakSet<Configuration>();
 
 /** Throws a RangeError if the configuration exceeds a size limit. */
-export function assertWithinLimits({ configuration }: ClusterSnapshot): void {
+export function assertWithinLimits({ configuration }: ScheduleInput): void {
   if (withinLimits.has(configuration)) return;
   // Counted for one node, so that adding a node cannot make an accepted configuration unusable.
   const [issue] = limitIssues(configuration, 1);
@@ -21,13 +21,13 @@ export function assertWithinLimits({ configuration }: ClusterSnapshot): void {
 }
 
 /** Throws if the configuration exceeds a limit or the scheduler fails. */
-export function checkedView(snapshot: ClusterSnapshot): ClusterView {
+export function checkedView(snapshot: ScheduleInput): ClusterView {
   assertWithinLimits(snapshot);
   return currentView(snapshot);
 }
 
 /** Like `checkedView`, but returns undefined on error. The DC's scheduler run hits the same error and reports it. */
-export function tryView(snapshot: ClusterSnapshot): ClusterView | undefined {
+export function tryView(snapshot: ScheduleInput): ClusterView | undefined {
   try {
     return checkedView(snapshot);
   } catch {

@@ -1,5 +1,5 @@
 /** Builds the view of the current cluster state from the first two stages of the scheduler. */
-import type { NodeState, NodeStatus } from "../cib/status.js";
+import type { NodeStatus } from "../cib/status.js";
 import { at } from "../model/collections.js";
 import { compareNames, type NodeName, sortedNames } from "../model/names.js";
 import { parseRole } from "../model/role.js";
@@ -9,7 +9,6 @@ import type { Activity, Observation, ObservedInstance, ObservedNode } from "./ob
 import { observe } from "./observe/observe.js";
 import { resolve } from "./resolve/resolve.js";
 import { type CloneSettings, type GroupSettings, type PrimitiveSettings, primitivesIn } from "./resolve/settings.js";
-import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 import type {
   ActiveView,
   CloneView,
@@ -24,25 +23,21 @@ import type {
 export type * from "./view.js";
 
 type ObservedCluster = Pick<ClusterView, "settings" | "observation">;
-type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 
-/** The view of a live cluster. */
-export function currentView(snapshot: ClusterSnapshot): ClusterView {
-  return inputView(snapshotToInput(snapshot), snapshot.status.nodes);
-}
-
-/** The view of a scheduler input, such as a saved or simulated one. */
-export function inputView(input: ScheduleInput, statuses: NodeStatuses = {}): ClusterView {
+export function currentView(input: ScheduleInput): ClusterView {
   const settings = resolve(input);
-  return observedView({ settings, observation: observe(input, settings) }, statuses);
+  return observedView({ input, settings, observation: observe(input, settings) });
 }
 
-/** `statuses` supply the details that only a live cluster has. */
-export function observedView({ settings, observation }: ObservedCluster, statuses: NodeStatuses = {}): ClusterView {
+export function observedView({
+  input,
+  settings,
+  observation,
+}: ObservedCluster & { input: ScheduleInput }): ClusterView {
   const observed = { settings, observation };
   const nodesWithResources = new Set(observation.instances.flatMap(({ active }) => active.map(({ node }) => node)));
   const nodes = observation.nodes.map((node) =>
-    nodeView(node, nodesWithResources.has(node.index), statuses[node.name]),
+    nodeView(node, nodesWithResources.has(node.index), input.status.nodes[node.name]),
   );
   const orphans = observation.instances.filter(({ kind }) => kind === "orphan");
   const resources = settings.resources.map((resource) =>
@@ -88,7 +83,7 @@ function nodeView(node: ObservedNode, active: boolean, status: NodeStatus | unde
   const unclean = presence === "awaited" ? ({ kind: "daemon-lost" } as const) : node.unclean;
   return {
     name,
-    state: status?.state ?? inferState(node),
+    state: status?.state ?? "unseen",
     online: presence === "online",
     pending: presence === "pending",
     ...(presence === "awaited" && status?.awaited ? { awaited: status.awaited } : {}),
@@ -100,12 +95,6 @@ function nodeView(node: ObservedNode, active: boolean, status: NodeStatus | unde
     statusText: statusText(node, active),
     active,
   };
-}
-
-function inferState(node: ObservedNode): NodeState {
-  if (node.presence === "online" || node.presence === "pending") return "member";
-  if (node.unclean?.kind === "unseen") return "unseen";
-  return isLost(node) ? "lost" : "left";
 }
 
 function isLost({ presence, unclean }: ObservedNode): boolean {

@@ -1,35 +1,31 @@
 /**
  * The scheduler's input: the configuration, the status and the time. It is plain data, so it can be sent to a worker,
- * saved and replayed. Both a snapshot of a live cluster (snapshot.ts) and a Pacemaker CIB are converted to this form.
+ * saved and replayed. The DC saves it as JSON, so the field names are a stored format.
  */
 
-import type { AgentName, Configuration, Values } from "../cib/configuration.js";
-import type { OneShotRequest } from "../cib/status.js";
-import type { TicketState } from "../cib/tickets.js";
-import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
-import type { ExitCode } from "../model/ocf.js";
+import type { Configuration } from "../cib/configuration.js";
+import type { ImportedCluster } from "../cib/imported-status.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
+import { usesWatchdogFencing } from "../cib/options/registry.js";
+import type { ClusterStatus } from "../cib/status.js";
+import { findTicket, schedulingState, type TicketState } from "../cib/tickets.js";
+import { parseBoolean } from "../model/boolean.js";
+import { type NodeName, sortedKeys } from "../model/names.js";
+import { getOwn, memoize } from "../model/records.js";
 
 /** The state of the address leases that unreachable nodes may hold. `none`: there is no such node. */
 export type LeaseExpiry = "none" | "running" | "over";
 
 export interface ScheduleInput {
   readonly configuration: Configuration;
-  /** In configuration order. */
-  readonly nodes: readonly { readonly name: NodeName; readonly id: string }[];
-  /** A node without an entry has never been seen. */
-  readonly states: readonly NodeStateInput[];
-  readonly tickets: Readonly<Record<string, TicketState>>;
-  /** Unfinished moves, restarts and fencing that an operator requested. */
-  readonly oneShotRequests: readonly OneShotRequest[];
+  readonly status: ClusterStatus;
+  /** The numeric ids of the cluster's nodes. A status from a CIB file has its own list. */
+  readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly quorate: boolean;
-  /** The default for `NodeStateInput.hadQuorum`. */
-  readonly hadQuorum?: boolean;
+  /** Not needed for a view of the current state. */
   readonly dc?: NodeName;
-  /** Whether watchdog fencing is available. */
-  readonly haveWatchdog: boolean;
-  /** Call ids come from one cluster-wide sequence. Otherwise only clocks can order the records of different nodes. */
-  readonly globalCallIds?: boolean;
+  /** Makes a simulation assume that watchdog fencing is available, or that it is not. */
+  readonly assumeWatchdog?: boolean;
   /** Absent if leases cannot be relied on (core/lease/lease.ts). Then `requires=lease` means `fencing`. */
   readonly leases?: LeaseExpiry;
   /** Whether the quorum option `two_node` is on, without which `two-node-mode` has no effect. */
@@ -38,109 +34,45 @@ export interface ScheduleInput {
   readonly now: number;
 }
 
-/** The status section of a CIB file. It has details that a `ClusterStatus` cannot hold, so the scheduler prefers it. */
-export type RecordedStatus = Pick<ScheduleInput, "nodes" | "states" | "tickets" | "haveWatchdog" | "hadQuorum">;
-
-/** Pacemaker Explained, "Node State". An absent field was never reported. */
-export interface NodeStateInput {
-  readonly name: NodeName;
-  readonly id: string;
-  /** The state of a remote or guest node, which the scheduler refuses. */
-  readonly remote?: true;
-  /** Whether the node is in the membership, or since when (seconds since the epoch; 0 means false). */
-  readonly inCluster?: boolean | number;
-  /** Whether its daemon responds, in the same form. */
-  readonly peerOnline?: boolean | number;
-  readonly join?: "down" | "pending" | "member" | "banned";
-  readonly expected?: "down" | "member";
-  /** The node's daemon exited and may return. Meanwhile the node is not fenced and its resources are not recovered. */
-  readonly awaited?: boolean;
-  /**
-   * Whether the node has had quorum since it joined. If not, `suicide` does not fence it and `freeze` moves nothing to
-   * it.
-   */
-  readonly hadQuorum?: boolean;
-  /** Transient attributes. */
-  readonly attributes: Values;
-  /** Transient capacities, which override the configured ones. */
-  readonly utilization?: Values;
-  readonly histories: readonly ResourceHistory[];
+/**
+ * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
+ * quorum. A CIB file does not say whether they can be relied on.
+ */
+export function leaseInput(
+  { leases, imported }: ClusterStatus,
+  { quorum }: MembershipConfig,
+): Pick<ScheduleInput, "leases" | "twoNode"> {
+  if (imported) return {};
+  if (quorum.twoNode) return { twoNode: true };
+  return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
 }
 
-/** A member on which nothing has run yet. */
-export function onlineNodeState({ name, id }: ScheduleInput["nodes"][number]): NodeStateInput {
-  return {
-    name,
-    id,
-    inCluster: true,
-    peerOnline: true,
-    join: "member",
-    expected: "member",
-    attributes: {},
-    histories: [],
-  };
+export function withStatus(input: ScheduleInput, change: Partial<ClusterStatus>): ScheduleInput {
+  return { ...input, status: { ...input.status, ...change } };
 }
 
-/** The recorded operations of one resource on one node, in any order. */
-export interface ResourceHistory {
-  /** The instances of an anonymous clone share the id of the primitive. */
-  readonly resource: ResourceId;
-  readonly agent: AgentName;
-  /** When (seconds since the epoch) a clean shutdown locked the resource to this node. */
-  readonly shutdownLock?: number;
-  readonly operations: readonly OperationHistory[];
+/** All nodes, in the order that breaks ties between them. */
+export const clusterNodes = memoize(
+  ({ status, nodeIds }: ScheduleInput): ImportedCluster["nodes"] =>
+    status.imported?.nodes ??
+    sortedKeys({ ...nodeIds, ...status.nodes }).map((name) => ({ name, id: String(getOwn(nodeIds, name) ?? name) })),
+);
+
+/** Setting `stonith-watchdog-timeout` enables watchdog fencing. Imported configurations may have `have-watchdog`. */
+export function hasWatchdog({ assumeWatchdog, status, configuration }: ScheduleInput): boolean {
+  return (
+    assumeWatchdog ??
+    status.imported?.haveWatchdog ??
+    (usesWatchdogFencing(configuration) || (parseBoolean(configuration.properties["have-watchdog"] ?? "") ?? false))
+  );
 }
 
-/** The execution status of an operation, independent of its exit code. The numbers are those of a CIB's `op-status`. */
-export const ExecutionStatus = {
-  pending: -1,
-  done: 0,
-  cancelled: 1,
-  timedOut: 2,
-  notSupported: 3,
-  error: 4,
-  hardError: 5,
-  fatalError: 6,
-  notInstalled: 7,
-} as const;
+/** Whether call ids come from one cluster-wide sequence. Otherwise only clocks can order the records of two nodes. */
+export function hasGlobalCallIds({ status }: ScheduleInput): boolean {
+  return status.imported === undefined;
+}
 
-/** Pacemaker Explained, "Action History". */
-export interface OperationHistory {
-  /** `vip_monitor_10000`, or `vip_last_failure_0` for the saved copy of the last failure. */
-  readonly id: string;
-  /** `vip_monitor_10000` in both cases. */
-  readonly key: string;
-  readonly operation: string;
-  readonly interval: Millis;
-  /** Increases with each operation on a node. -1 if the node has not executed the operation. */
-  readonly callId: number;
-  readonly rc: ExitCode;
-  /** See `ExecutionStatus`. */
-  readonly status: number;
-  readonly expectedRc?: ExitCode;
-  /** The transition that requested the operation, the action within it, and the DC that ran it. */
-  readonly transitionId?: number;
-  readonly actionId?: number;
-  readonly transitionOwner?: string;
-  readonly exitReason: string;
-  /** Seconds since the epoch, by the clock of the node. */
-  readonly lastRcChange?: number;
-  readonly lastRun?: number;
-  readonly execMs?: Millis;
-  readonly queueMs?: Millis;
-  readonly migrateSource?: NodeName;
-  readonly migrateTarget?: NodeName;
-  /** See `OperationRecord.notReady`. */
-  readonly notReady?: boolean;
-  /** The digest of all parameters. */
-  readonly digest?: string;
-  /** The digest of the parameters in `restartNames`, which cannot be reloaded. */
-  readonly restartDigest?: string;
-  readonly restartNames?: readonly string[];
-  /** The digest of the parameters other than the sensitive ones in `secureNames`. */
-  readonly secureDigest?: string;
-  readonly secureNames?: readonly string[];
-  /** Such as `3.19.0`. Only records from a CIB have it. */
-  readonly featureSet?: string;
-  readonly onNode?: NodeName;
+export function ticketState({ status }: ScheduleInput, name: string): TicketState | undefined {
+  const ticket = findTicket(status.tickets, name);
+  return ticket && schedulingState(ticket);
 }

@@ -1,10 +1,11 @@
 /** The order in which nodes reload a resource, so that a failure shows first where no client notices it. */
+
 import type { NodeName, ResourceId } from "../model/names.js";
 import { assertWithinLimits } from "./checked-view.js";
 import { compile } from "./compile/compile.js";
+import type { ScheduleInput } from "./input.js";
 import { observe } from "./observe/observe.js";
 import { resolve } from "./resolve/resolve.js";
-import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 import { directDependencies } from "./takeover.js";
 
 interface ReloadStep {
@@ -18,12 +19,11 @@ interface ReloadStep {
  * instance is promoted, or is tied by a constraint or group to an uncloned resource there, such as a virtual address.
  */
 export function standbysFirst(
-  snapshot: ClusterSnapshot,
+  input: ScheduleInput,
   resources: readonly ResourceId[],
   nodes: readonly NodeName[],
 ): readonly ReloadStep[] {
-  assertWithinLimits(snapshot);
-  const input = snapshotToInput(snapshot);
+  assertWithinLimits(input);
   const settings = resolve(input);
   const observation = observe(input, settings);
   const dependencies = [...directDependencies(compile(input, settings, observation))];

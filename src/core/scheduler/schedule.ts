@@ -1,12 +1,13 @@
 /** The DC's entry point to the scheduler. Input and result are plain data, so both can cross a thread boundary. */
+
 import { at } from "../model/collections.js";
 import { errorSummary } from "../model/invariant.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { instanceLabel } from "./diff/numbers.js";
 import { summarize } from "./explain/summary.js";
 import type { ExplainedLine, TransitionGraph } from "./graph.js";
+import type { ScheduleInput } from "./input.js";
 import { runScheduler, type SchedulerRun } from "./pipeline.js";
-import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 
 export interface Schedule {
   readonly graph: TransitionGraph;
@@ -39,8 +40,8 @@ export interface Placement {
   readonly node?: NodeName;
 }
 
-export function schedule(snapshot: ClusterSnapshot): Schedule {
-  return toSchedule(runScheduler(snapshotToInput(snapshot)));
+export function schedule(snapshot: ScheduleInput): Schedule {
+  return toSchedule(runScheduler(snapshot));
 }
 
 export function toSchedule(run: SchedulerRun): Schedule {

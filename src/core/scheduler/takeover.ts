@@ -1,4 +1,5 @@
 /** Lists the resources that the configuration allows on one node, which are those that the node may have to take over. */
+
 import type { OperationSpec } from "../cib/operation-spec.js";
 import { append, at } from "../model/collections.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -6,11 +7,11 @@ import { INFINITY } from "../model/score.js";
 import { assertWithinLimits } from "./checked-view.js";
 import { compile } from "./compile/compile.js";
 import type { Model, Source } from "./compile/model.js";
+import type { ScheduleInput } from "./input.js";
 import { observe } from "./observe/observe.js";
 import { resolve } from "./resolve/resolve.js";
 import type { NodeSettings, PrimitiveSettings } from "./resolve/settings.js";
 import { agentEnvironment } from "./sequence/agent-environment.js";
-import { type ClusterSnapshot, snapshotToInput } from "./snapshot.js";
 
 interface TakeoverTarget {
   /** The `ready` operation. For a unique clone it names the first instance. */
@@ -34,9 +35,8 @@ const LOCATION_BANS: readonly Source["kind"][] = ["constraint", "opt-in", "exclu
 export type TakeoverScope = "now" | "eventually";
 
 /** Omits fence devices. Throws if the scheduler cannot read the input. */
-export function planTakeover(snapshot: ClusterSnapshot, name: NodeName, scope: TakeoverScope = "now"): TakeoverPlan {
-  assertWithinLimits(snapshot);
-  const input = snapshotToInput(snapshot);
+export function planTakeover(input: ScheduleInput, name: NodeName, scope: TakeoverScope = "now"): TakeoverPlan {
+  assertWithinLimits(input);
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
   const expiresAt = settings.nextRuleChange ?? Infinity;

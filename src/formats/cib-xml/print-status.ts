@@ -2,8 +2,17 @@
 
 import type { Values } from "../../core/cib/configuration.js";
 import { isPrivateAttribute } from "../../core/cib/private-attributes.js";
-import { type TicketState, ticketAttributes } from "../../core/cib/tickets.js";
-import type { NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "../../core/scheduler/input.js";
+import { lockAttributes } from "../../core/cib/shutdown-locks.js";
+import { type NodeState, operationKey } from "../../core/cib/status.js";
+import { schedulingState, type TicketState, ticketAttributes } from "../../core/cib/tickets.js";
+import type { NodeName } from "../../core/model/names.js";
+import { clusterNodes, type ScheduleInput } from "../../core/scheduler/input.js";
+import {
+  type NodeReport,
+  nodeReports,
+  type OperationHistory,
+  type ResourceHistory,
+} from "../../core/scheduler/node-reports.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { printXml } from "../xml/printer.js";
@@ -16,8 +25,8 @@ export function printSchedulerInput(input: ScheduleInput, attributes: Values): s
 
 /** `attributes` are added to the `<cib>` element. */
 export function schedulerInputElement(input: ScheduleInput, attributes: Values): XmlElement {
-  const { configuration, nodes, states, tickets, quorate, dc } = input;
-  const nodeIds = Object.fromEntries(nodes.map(({ name, id }) => [name, id]));
+  const { configuration, quorate, dc } = input;
+  const nodeIds = Object.fromEntries(clusterNodes(input).map(({ name, id }) => [name, id]));
   const section = applyNotes(configurationElement(configuration, { nodeIds }), configuration.xmlNotes ?? []);
   const cibAttributes = {
     "validate-with": CIB_SCHEMA,
@@ -25,52 +34,56 @@ export function schedulerInputElement(input: ScheduleInput, attributes: Values):
     "have-quorum": quorate ? "1" : "0",
     ...(dc === undefined ? {} : { "dc-uuid": nodeIds[dc] ?? dc }),
   };
-  return element("cib", cibAttributes, [section, statusElement(states, tickets)]);
+  return element("cib", cibAttributes, [section, statusElement(input, nodeIds)]);
 }
 
-function statusElement(states: readonly NodeStateInput[], tickets: ScheduleInput["tickets"]): XmlElement {
-  const ticketElements = Object.entries(tickets).map(([name, ticket]) => printTicket(name, ticket));
-  return element("status", {}, [
-    ...states.map(printNodeState),
-    ...(ticketElements.length > 0 ? [element("tickets", {}, ticketElements)] : []),
-  ]);
+function statusElement(input: ScheduleInput, nodeIds: Values): XmlElement {
+  const nodes = [...nodeReports(input)].map(([name, report]) => printNodeState(name, nodeIds[name] ?? name, report));
+  const tickets = Object.entries(input.status.tickets ?? {}).map(([name, ticket]) =>
+    printTicket(name, schedulingState(ticket)),
+  );
+  return element("status", {}, [...nodes, ...(tickets.length > 0 ? [element("tickets", {}, tickets)] : [])]);
 }
 
 export function printTicket(id: string, ticket: TicketState): XmlElement {
   return element("ticket_state", { id, ...ticketAttributes(ticket) });
 }
 
-function printNodeState(state: NodeStateInput): XmlElement {
-  const { id, name, inCluster, peerOnline, join, expected } = state;
-  const crmd = typeof peerOnline === "boolean" ? (peerOnline ? "online" : "offline") : peerOnline?.toString();
-  const attributes = {
-    id,
-    uname: name,
-    ...defined({
-      in_ccm: inCluster?.toString(),
-      crmd,
-      join,
-      expected,
-    }),
-  };
-  return element("node_state", attributes, [...printTransientAttributes(state), ...printHistories(state)]);
+const DOWN = { in_ccm: "false", crmd: "offline", join: "down", expected: "down" };
+
+/** Pacemaker Explained, "Node State". */
+const MEMBERSHIP_ATTRIBUTES: Readonly<Record<NodeState, Values>> = {
+  unseen: {},
+  member: { in_ccm: "true", crmd: "online", join: "member", expected: "member" },
+  lost: { ...DOWN, expected: "member" },
+  fenced: DOWN,
+  left: DOWN,
+};
+
+function printNodeState(
+  name: NodeName,
+  id: string,
+  { state, attributes, histories, imported }: NodeReport,
+): XmlElement {
+  const resources = histories.map((history) => printHistory(name, history));
+  return element("node_state", { id, uname: name, ...(imported?.xml ?? MEMBERSHIP_ATTRIBUTES[state]) }, [
+    ...printTransientAttributes(id, attributes),
+    ...(resources.length > 0 ? [element("lrm", { id }, [element("lrm_resources", {}, resources)])] : []),
+  ]);
 }
 
-function printTransientAttributes({ id, attributes }: NodeStateInput): XmlElement[] {
+/** Shutdown locks are printed with the histories. */
+function printTransientAttributes(id: string, attributes: Values): XmlElement[] {
+  const locks = lockAttributes(attributes);
   const pairs = Object.entries(attributes)
-    .filter(([name]) => !isPrivateAttribute(name))
+    .filter(([name]) => !isPrivateAttribute(name) && !Object.hasOwn(locks, name))
     .map(([name, value]) => element("nvpair", { id: `status-${id}-${name.replace(/[^\w.-]/g, ".")}`, name, value }));
   if (pairs.length === 0) return [];
   const set = element("instance_attributes", { id: `status-${id}` }, pairs);
   return [element("transient_attributes", { id }, [set])];
 }
 
-function printHistories({ id, histories }: NodeStateInput): XmlElement[] {
-  if (histories.length === 0) return [];
-  return [element("lrm", { id }, [element("lrm_resources", {}, histories.map(printHistory))])];
-}
-
-function printHistory({ resource, agent, shutdownLock, operations }: ResourceHistory): XmlElement {
+function printHistory(node: NodeName, { resource, agent, shutdownLock, operations }: ResourceHistory): XmlElement {
   const attributes = {
     id: resource,
     class: agent.class,
@@ -78,60 +91,43 @@ function printHistory({ resource, agent, shutdownLock, operations }: ResourceHis
     type: agent.type,
     ...defined({ "shutdown-lock": shutdownLock?.toString() }),
   };
-  return element("lrm_resource", attributes, operations.map(printOperation));
+  return element(
+    "lrm_resource",
+    attributes,
+    operations.map((record) => printOperation(node, record)),
+  );
 }
 
-function printOperation(operation: OperationHistory): XmlElement {
-  const { id, key, rc, status, callId, interval, exitReason } = operation;
-  const transitionKey = formatTransitionKey(operation);
-  const transitionMagic = transitionKey === undefined ? undefined : `${status}:${rc};${transitionKey}`;
+/** A transition key is valid only with an owner (the DC's UUID), so it gets a placeholder. */
+const UNKNOWN_OWNER = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+
+function printOperation(node: NodeName, record: OperationHistory): XmlElement {
+  const { resource, operation, interval, rc, status, exitReason, restartNames, imported } = record;
+  // A simulated reload changes the digest of older records.
+  const digest = defined({ "op-digest": record.digest || undefined });
+  if (imported) return element("lrm_rsc_op", { ...imported.xml, ...digest });
+  const transitionKey = `-1:-1:${record.expectedRc}:${UNKNOWN_OWNER}`;
   return element("lrm_rsc_op", {
-    id,
-    operation_key: key,
-    operation: operation.operation,
-    ...defined({
-      crm_feature_set: operation.featureSet,
-      "transition-key": transitionKey,
-      "transition-magic": transitionMagic,
-    }),
+    id: record.id,
+    operation_key: operationKey(resource, operation, interval),
+    operation,
+    "transition-key": transitionKey,
+    "transition-magic": `${status}:${rc};${transitionKey}`,
     ...(exitReason === "" ? {} : { "exit-reason": exitReason }),
-    ...defined({ on_node: operation.onNode }),
-    "call-id": String(callId),
+    on_node: node,
+    "call-id": String(record.callId),
     "rc-code": String(rc),
     "op-status": String(status),
     interval: String(interval),
+    "last-rc-change": String(record.changedAt),
+    "exec-time": String(record.execMs),
+    "queue-time": String(record.queueMs),
     ...defined({
-      "last-rc-change": operation.lastRcChange?.toString(),
-      "last-run": operation.lastRun?.toString(),
-      "exec-time": operation.execMs?.toString(),
-      "queue-time": operation.queueMs?.toString(),
-      migrate_source: operation.migrateSource,
-      migrate_target: operation.migrateTarget,
-      "op-digest": operation.digest,
-      "op-restart-digest": operation.restartDigest,
-      "op-force-restart": formatNameList(operation.restartNames),
-      "op-secure-digest": operation.secureDigest,
-      "op-secure-params": formatNameList(operation.secureNames),
+      migrate_source: record.migrateSource,
+      migrate_target: record.migrateTarget,
+      ...digest,
+      "op-restart-digest": record.restartDigest,
+      "op-force-restart": restartNames && ` ${restartNames.join(" ")} `,
     }),
   });
-}
-
-/**
- * Unknown action and transition ids are printed as -1. A key is valid only with an owner (the DC's UUID), so a
- * placeholder is printed if that is unknown.
- */
-function formatTransitionKey({
-  actionId,
-  transitionId,
-  expectedRc,
-  transitionOwner,
-}: OperationHistory): string | undefined {
-  if (actionId === undefined && transitionId === undefined && expectedRc === undefined) return undefined;
-  return `${actionId ?? -1}:${transitionId ?? -1}:${expectedRc ?? 0}:${transitionOwner ?? UNKNOWN_OWNER}`;
-}
-
-const UNKNOWN_OWNER = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
-
-function formatNameList(names: readonly string[] | undefined): string | undefined {
-  return names && ` ${names.join(" ")} `;
 }

@@ -6,12 +6,13 @@
  */
 
 import type { Configuration, Values } from "../../core/cib/configuration.js";
-import type { TicketState } from "../../core/cib/tickets.js";
+import type { ImportedCluster } from "../../core/cib/imported-status.js";
+import { type ClusterStatus, idleStatus, NEW_NODE_STATUS } from "../../core/cib/status.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseBoolean } from "../../core/model/boolean.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import type { NodeName } from "../../core/model/names.js";
-import type { NodeStateInput, ScheduleInput } from "../../core/scheduler/input.js";
+import type { ScheduleInput } from "../../core/scheduler/input.js";
 import type { Problem, ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
@@ -24,7 +25,7 @@ import { configurationElement } from "./printer.js";
 import { CibProblems } from "./problems.js";
 import { checkStructure } from "./schema.js";
 import { recordPositions } from "./source-positions.js";
-import { type HistoriesByElement, historyCollector, readNodeStates, readTickets } from "./status.js";
+import { type HistoriesByElement, historyCollector, readNodeStatuses, readTickets } from "./status.js";
 import { upgradeCib } from "./upgrade.js";
 import { computeNotes } from "./xml-notes.js";
 
@@ -37,13 +38,9 @@ export interface CibDocument {
   /** The attributes of `<cib>`, such as `validate-with`, `epoch` and `crm_feature_set`. */
   readonly attributes: Values;
   readonly configuration: Configuration;
-  /** Cluster nodes in document order, without Pacemaker Remote nodes. */
-  readonly nodes: ScheduleInput["nodes"];
-  readonly states: readonly NodeStateInput[];
-  readonly tickets: Readonly<Record<string, TicketState>>;
+  readonly status: ClusterStatus & { readonly imported: ImportedCluster };
   readonly quorate: boolean;
   readonly dc?: NodeName;
-  readonly haveWatchdog: boolean;
   /** The time at which a saved scheduler input was recorded, in milliseconds since the Unix epoch. */
   readonly executionDate?: number;
 }
@@ -85,20 +82,8 @@ export function readCib(
 }
 
 /** `now` is the time at which rules are evaluated, in milliseconds since the Unix epoch. */
-export function toSchedulerInput(document: CibDocument, now: number): ScheduleInput {
-  const { attributes, configuration, nodes, states, tickets, quorate, dc, haveWatchdog } = document;
-  return {
-    configuration,
-    nodes,
-    states,
-    tickets,
-    oneShotRequests: [],
-    quorate,
-    hadQuorum: parseBoolean(attributes["no-quorum-panic"] ?? "") ?? false,
-    haveWatchdog,
-    ...(dc === undefined ? {} : { dc }),
-    now,
-  };
+export function toSchedulerInput({ configuration, status, quorate, dc }: CibDocument, now: number): ScheduleInput {
+  return { configuration, status, nodeIds: {}, quorate, ...(dc === undefined ? {} : { dc }), now };
 }
 
 export const EMPTY_DOCUMENT: CibDocument = {
@@ -114,11 +99,8 @@ export const EMPTY_DOCUMENT: CibDocument = {
     rscDefaults: {},
     opDefaults: {},
   },
-  nodes: [],
-  states: [],
-  tickets: {},
+  status: { ...idleStatus([]), imported: { nodes: [], haveWatchdog: false, hadQuorum: false } },
   quorate: false,
-  haveWatchdog: false,
 };
 
 function readRoot(text: string, histories: HistoriesByElement, problems: CibProblems): XmlElement | undefined {
@@ -160,24 +142,34 @@ function readDocument(
   const status = childOf(cib, "status");
   const nodes = childrenOf(childOf(section, "nodes"), "node");
   const nameById = new Map(nodes.map((node) => [node.attributes.id ?? "", readNodeName(node)]));
-  const states = readNodeStates(status, nameById, histories);
+  const clusterNodes = nodes
+    .filter((node) => ["member", "normal", undefined].includes(node.attributes.type))
+    .map((node) => ({ name: readNodeName(node), id: node.attributes.id ?? "" }));
+  const reported = readNodeStatuses(status, nameById, histories);
+  const unseen = clusterNodes.filter(({ name }) => !Object.hasOwn(reported, name));
+  const tickets = readTickets(childOf(status, "tickets"));
   const xmlNotes =
     withXmlNotes && section
       ? computeNotes(section, configurationElement(configuration, {}), (element) => resolveIdRef(element, byId))
       : [];
-  const dc = findDc(cib, nameById, states);
+  const dc = findDc(cib, nameById, reported);
   const executionDate = parseEpochMs(cib.attributes["execution-date"]);
   return {
     ...EMPTY_DOCUMENT,
     attributes: cib.attributes,
     configuration: xmlNotes.length > 0 ? { ...configuration, xmlNotes } : configuration,
-    nodes: nodes
-      .filter((node) => ["member", "normal", undefined].includes(node.attributes.type))
-      .map((node) => ({ name: readNodeName(node), id: node.attributes.id ?? "" })),
-    states,
-    tickets: readTickets(childOf(status, "tickets")),
+    status: {
+      nodes: { ...reported, ...Object.fromEntries(unseen.map(({ name }) => [name, NEW_NODE_STATUS])) },
+      fencing: [],
+      oneShotRequests: [],
+      ...(Object.keys(tickets).length > 0 && { tickets }),
+      imported: {
+        nodes: clusterNodes,
+        haveWatchdog: parseBoolean(findProperty(configuration, "have-watchdog") ?? "") ?? false,
+        hadQuorum: parseBoolean(cib.attributes["no-quorum-panic"] ?? "") ?? false,
+      },
+    },
     quorate: parseBoolean(cib.attributes["have-quorum"] ?? "") ?? false,
-    haveWatchdog: parseBoolean(findProperty(configuration, "have-watchdog") ?? "") ?? false,
     ...(dc === undefined ? {} : { dc }),
     ...(executionDate === undefined ? {} : { executionDate }),
   };
@@ -186,11 +178,11 @@ function readDocument(
 function findDc(
   cib: XmlElement,
   nameById: ReadonlyMap<string, NodeName>,
-  states: readonly NodeStateInput[],
+  nodes: ClusterStatus["nodes"],
 ): NodeName | undefined {
   const id = cib.attributes["dc-uuid"];
   if (id === undefined) return undefined;
-  return nameById.get(id) ?? states.find((state) => state.id === id)?.name;
+  return nameById.get(id) ?? Object.keys(nodes).find((name) => nodes[name]?.imported?.xml?.id === id);
 }
 
 function findProperty(configuration: Configuration, name: string): string | undefined {

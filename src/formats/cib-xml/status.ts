@@ -1,56 +1,106 @@
 /** Parses the status section of a CIB (Pacemaker Explained, "Status"): node states, operation history and tickets. */
 
-import type { AgentClass, Values } from "../../core/cib/configuration.js";
+import type { AgentClass, AgentName, Values } from "../../core/cib/configuration.js";
+import type { ImportedNode } from "../../core/cib/imported-status.js";
+import { withoutDegraded } from "../../core/cib/operation-result.js";
+import { lockAttribute } from "../../core/cib/shutdown-locks.js";
+import {
+  type ClusterStatus,
+  ExecutionStatus,
+  isLastFailureKey,
+  lastFailureKey,
+  NEW_NODE_STATUS,
+  type NodeStatus,
+  type OperationOutcome,
+  type OperationRecord,
+  operationKey,
+} from "../../core/cib/status.js";
 import { parseTicket, type TicketState } from "../../core/cib/tickets.js";
 import { parseBoolean } from "../../core/model/boolean.js";
-import { append } from "../../core/model/collections.js";
-import type { NodeName } from "../../core/model/names.js";
-import type { NodeStateInput, OperationHistory, ResourceHistory } from "../../core/scheduler/input.js";
-import { defined } from "../common/defined.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { OcfRc } from "../../core/model/ocf.js";
+import { isAttributeSet } from "../../core/scheduler/observe/nodes.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { ElementConsumer } from "../xml/reader.js";
 import { optionalInteger } from "./attribute-values.js";
 
-/** Resource histories by the `<lrm_resources>` element that contained them. */
-export type HistoriesByElement = Map<XmlElement | undefined, ResourceHistory[]>;
+/** What the `<lrm_resource>` elements of one node contain. */
+interface NodeHistory {
+  readonly operations: Record<string, OperationRecord>;
+  /** Shutdown locks, as transient attributes. */
+  readonly locks: Record<string, string>;
+}
+
+/** By the `<lrm_resources>` element that contained them. */
+export type HistoriesByElement = Map<XmlElement | undefined, NodeHistory>;
 
 /** Converts histories during parsing. They are most of a CIB, and their elements are not needed again. */
 export function historyCollector(histories: HistoriesByElement): ElementConsumer {
   return (element, ancestors) => {
     if (element.tag !== "lrm_resource" || ancestors[1]?.tag !== "status") return false;
-    append(histories, ancestors.at(-1), readResourceHistory(element));
+    const history = histories.get(ancestors.at(-1)) ?? { operations: {}, locks: {} };
+    histories.set(ancestors.at(-1), history);
+    addResourceHistory(history, element);
     return true;
   };
 }
 
-export function readNodeStates(
+/** Has an entry for each `<node_state>`, even if its node is not configured. */
+export function readNodeStatuses(
   status: XmlElement | undefined,
   nameById: ReadonlyMap<string, NodeName>,
   histories: HistoriesByElement,
-): readonly NodeStateInput[] {
-  return childrenOf(status, "node_state").map((state) => readNodeState(state, nameById, histories));
+): ClusterStatus["nodes"] {
+  return Object.fromEntries(
+    childrenOf(status, "node_state").map((element) => {
+      const { id = "", uname } = element.attributes;
+      return [uname || nameById.get(id) || id, readNodeStatus(element, histories)];
+    }),
+  );
 }
 
-function readNodeState(
-  element: XmlElement,
-  nameById: ReadonlyMap<string, NodeName>,
-  histories: HistoriesByElement,
-): NodeStateInput {
-  const { id = "", uname, in_ccm, crmd, join, expected } = element.attributes;
+/** Whether the CIB that this status was read from has a `<node_state>`. */
+export function hasNodeStates({ nodes }: ClusterStatus): boolean {
+  return Object.values(nodes).some(({ imported }) => imported);
+}
+
+function readNodeStatus(element: XmlElement, histories: HistoriesByElement): NodeStatus {
+  const history = histories.get(childOf(childOf(element, "lrm"), "lrm_resources"));
+  const attributes = { ...transientValues(element, "instance_attributes"), ...history?.locks };
+  const { state, ...membership } = readMembership(element.attributes, isAttributeSet(attributes.shutdown));
   return {
-    name: uname || nameById.get(id) || id,
-    id: id || (uname ?? ""),
-    ...defined({
-      remote: parseBoolean(element.attributes.remote_node ?? "") || undefined,
-      inCluster: parseFlagOrTime(in_ccm),
-      peerOnline: crmd === "online" ? true : crmd === "offline" ? false : parseFlagOrTime(crmd),
-      join: (["down", "pending", "member", "banned"] as const).find((candidate) => candidate === join),
-      expected: (["down", "member"] as const).find((candidate) => candidate === expected),
-    }),
-    attributes: transientValues(element, "instance_attributes"),
-    utilization: transientValues(element, "utilization"),
-    histories: histories.get(childOf(childOf(element, "lrm"), "lrm_resources")) ?? [],
+    ...NEW_NODE_STATUS,
+    state,
+    // See `ImportedCluster.hadQuorum`.
+    wasQuorate: true,
+    attributes,
+    operations: history?.operations ?? {},
+    imported: {
+      xml: element.attributes,
+      remote: parseBoolean(element.attributes.remote_node ?? "") ?? false,
+      ...membership,
+      utilization: transientValues(element, "utilization"),
+    },
   };
+}
+
+/** Pacemaker Explained, "Node State". */
+function readMembership(
+  { in_ccm, crmd, join, expected }: Values,
+  isShuttingDown: boolean,
+): Pick<NodeStatus, "state"> & Pick<ImportedNode, "joined" | "partial"> {
+  const inMembership = parseFlagOrTime(in_ccm);
+  if (inMembership === undefined) return { state: "unseen", joined: false };
+  const responds = crmd === "online" || Boolean(parseFlagOrTime(crmd));
+  const joined = Boolean(inMembership) && responds && join === "member";
+  if (isShuttingDown) return { state: responds ? "member" : "left", joined };
+  const isExpected = expected === "member";
+  const state = inMembership && responds ? "member" : isExpected ? "lost" : "left";
+  if (join === "banned") return { state, joined, partial: { kind: "rejected", inMembership: Boolean(inMembership) } };
+  if (!inMembership || (joined && isExpected)) return { state, joined };
+  if (isExpected && !responds) return { state, joined, partial: { kind: "daemon-lost" } };
+  const waiting = !responds && inMembership !== true && { waitingSince: inMembership * 1000 };
+  return { state, joined, partial: { kind: "joining", ...waiting } };
 }
 
 /** The value is a boolean or, in newer CIBs, the Unix time in seconds since which it has been true (0 for false). */
@@ -74,47 +124,63 @@ function readPairs(sets: readonly XmlElement[]): Values {
   return values;
 }
 
-function readResourceHistory(element: XmlElement): ResourceHistory {
-  const { id = "", provider, type = "" } = element.attributes;
+function addResourceHistory({ operations, locks }: NodeHistory, element: XmlElement): void {
+  const { id: resource = "", provider, type = "" } = element.attributes;
   const agentClass = (element.attributes.class ?? "") as AgentClass;
-  return {
-    resource: id,
-    agent: provider === undefined ? { class: agentClass, type } : { class: agentClass, provider, type },
-    shutdownLock: optionalInteger(element.attributes["shutdown-lock"]),
-    operations: childrenOf(element, "lrm_rsc_op").map(readOperation),
-  };
+  const agent = provider === undefined ? { class: agentClass, type } : { class: agentClass, provider, type };
+  const lockedSince = optionalInteger(element.attributes["shutdown-lock"]);
+  if (lockedSince) locks[lockAttribute(resource)] = String(lockedSince);
+  for (const { attributes } of childrenOf(element, "lrm_rsc_op")) {
+    const record = readOperation(resource, agent, attributes);
+    let key = isLastFailureKey(attributes.id ?? "")
+      ? lastFailureKey(resource)
+      : operationKey(resource, record.operation, record.interval);
+    // A CIB can have several records of one operation, such as a finished and a pending one.
+    while (key in operations) key = `+${key}`;
+    operations[key] = record;
+  }
 }
 
+const OUTCOME_BY_STATUS: Readonly<Record<number, OperationOutcome>> = {
+  [ExecutionStatus.pending]: "pending",
+  [ExecutionStatus.done]: "complete",
+  [ExecutionStatus.cancelled]: "complete",
+  [ExecutionStatus.timedOut]: "timed-out",
+};
+
 /** Runs for every record of a large history. For speed, every result has all fields; absent values are undefined. */
-function readOperation({ attributes }: XmlElement): OperationHistory {
+function readOperation(resource: ResourceId, agent: AgentName, attributes: Values): OperationRecord {
   const transitionKey = TRANSITION_KEY.exec(attributes["transition-key"] ?? parseTransitionMagic(attributes).key ?? "");
-  const { id = "" } = attributes;
+  const interval = optionalInteger(attributes.interval) ?? 0;
+  const rc = optionalInteger(attributes["rc-code"]) ?? parseTransitionMagic(attributes).rc ?? 0;
+  const status = optionalInteger(attributes["op-status"]) ?? parseTransitionMagic(attributes).status ?? 0;
+  const usualRc = interval > 0 && withoutDegraded(rc) === OcfRc.promoted ? OcfRc.promoted : OcfRc.ok;
   return {
-    id,
-    key: attributes.operation_key ?? id,
+    resource,
+    agent,
     operation: attributes.operation ?? "",
-    interval: optionalInteger(attributes.interval) ?? 0,
+    interval,
     callId: optionalInteger(attributes["call-id"]) ?? 0,
-    rc: optionalInteger(attributes["rc-code"]) ?? parseTransitionMagic(attributes).rc ?? 0,
-    status: optionalInteger(attributes["op-status"]) ?? parseTransitionMagic(attributes).status ?? 0,
+    outcome: OUTCOME_BY_STATUS[status] ?? "not-run",
+    rc,
+    expectedRc: transitionKey ? Number(transitionKey[3]) : usualRc,
     exitReason: attributes["exit-reason"] ?? "",
-    actionId: transitionKey ? Number(transitionKey[1]) : undefined,
-    transitionId: transitionKey ? Number(transitionKey[2]) : undefined,
-    expectedRc: transitionKey ? Number(transitionKey[3]) : undefined,
-    transitionOwner: transitionKey?.[4],
-    lastRcChange: optionalInteger(attributes["last-rc-change"]),
-    lastRun: optionalInteger(attributes["last-run"]),
-    execMs: optionalInteger(attributes["exec-time"]),
-    queueMs: optionalInteger(attributes["queue-time"]),
+    lastRcChange: (optionalInteger(attributes["last-rc-change"]) ?? 0) * 1000,
+    execMs: optionalInteger(attributes["exec-time"]) ?? 0,
+    queueMs: optionalInteger(attributes["queue-time"]) ?? 0,
     migrateSource: attributes.migrate_source,
     migrateTarget: attributes.migrate_target,
-    digest: attributes["op-digest"],
+    digest: attributes["op-digest"] ?? "",
     restartDigest: attributes["op-restart-digest"],
     restartNames: splitWords(attributes["op-force-restart"]),
-    secureDigest: attributes["op-secure-digest"],
-    secureNames: splitWords(attributes["op-secure-params"]),
-    featureSet: attributes.crm_feature_set,
-    onNode: attributes.on_node,
+    imported: {
+      xml: attributes,
+      status,
+      transitionId: transitionKey ? Number(transitionKey[2]) : undefined,
+      transitionOwner: transitionKey?.[4],
+      secureDigest: attributes["op-secure-digest"],
+      secureNames: splitWords(attributes["op-secure-params"]),
+    },
   };
 }
 

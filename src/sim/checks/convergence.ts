@@ -4,6 +4,7 @@
  * Given the DC's configuration and status, the scheduler must find nothing to do. A resource that it places on a node
  * must really be active there, and one that it places nowhere must be active on no member.
  */
+
 import { buildHistory } from "../../core/cib/history.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
 import { formatVersion, type Revision } from "../../core/cib/revision.js";
@@ -15,8 +16,8 @@ import { type NodeName, sortedNames } from "../../core/model/names.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import type { Action } from "../../core/scheduler/graph.js";
+import { leaseInput } from "../../core/scheduler/input.js";
 import { type Placement, schedule } from "../../core/scheduler/schedule.js";
-import { leaseInput } from "../../core/scheduler/snapshot.js";
 import type { World } from "../world/world.js";
 
 /** Describes how the quorate partitions differ from the scheduler's placement. Empty if they have converged. */

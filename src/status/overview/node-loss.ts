@@ -1,12 +1,12 @@
 /** Predicts what the loss of each node would do, by running the scheduler on the state that would follow. */
+
 import { preventsStart, readinessProblem } from "../../core/cib/readiness.js";
-import { NEW_NODE_STATUS } from "../../core/cib/status.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { StatusEditor } from "../../core/planner/status-editor.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
 import { needsFencing, type PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
-import { snapshotToInput } from "../../core/scheduler/snapshot.js";
 import { assessNodeFencing } from "../fencing-readiness.js";
 import { failureBans } from "../history.js";
 import type { StatusModel } from "../model.js";
@@ -59,12 +59,11 @@ function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeo
 
 /** Returns a function that lists the nodes of a primitive after the loss, or undefined if the scheduler throws. */
 function placeWithout(lost: NodeName, quorate: boolean, { state, now }: StatusModel) {
-  const { recorded: _, ...snapshot } = extractSchedulerInput(state, now);
-  const { awaited: __, ...node } = state.status.nodes[lost] ?? NEW_NODE_STATUS;
-  const status = { ...state.status, nodes: { ...state.status.nodes, [lost]: { ...node, state: "lost" as const } } };
+  const editor = new StatusEditor(extractSchedulerInput(state, now));
+  editor.setState(lost, "lost");
+  const input = editor.result();
   try {
-    const input = snapshotToInput({ ...snapshot, status, quorate, ...(snapshot.leases && { leases: "over" }) });
-    const { observation, solution } = runScheduler(input);
+    const { observation, solution } = runScheduler({ ...input, quorate, ...(input.leases && { leases: "over" }) });
     return (id: ResourceId): NodeName[] =>
       (observation.instancesOf.get(id) ?? []).flatMap(({ index }) => {
         const target = observation.nodes[solution.placement[index]?.node ?? -1];

@@ -19,7 +19,7 @@ import { clusterStatus } from "./status.js";
 
 const faultReports = list(record<FaultReport>({ node: text, message: text }));
 
-export const clusterState = record<Omit<ClusterState, "recorded">>({
+export const clusterState = record<ClusterState>({
   cluster: text,
   self: text,
   version: text,

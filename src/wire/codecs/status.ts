@@ -13,6 +13,7 @@ import type {
 } from "../../core/cib/status.js";
 import type { TicketArbitration, TicketStatus } from "../../core/cib/tickets.js";
 import {
+  type Codec,
   count,
   dictionary,
   enumeration,
@@ -28,9 +29,12 @@ import {
 import { nameList, stringMap, viewId } from "./common.js";
 import { agentName } from "./resources.js";
 
+/** A daemon has none of the details that only a CIB file holds. */
+type Live<T> = Omit<T, "imported">;
+
 export const operationOutcome = enumeration(enums.OperationOutcome, ["pending", "complete", "timed-out", "not-run"]);
 
-export const operationRecord = record<OperationRecord>({
+export const operationRecord: Codec<OperationRecord> = record<Live<OperationRecord>>({
   resource: text,
   agent: agentName,
   operation: text,
@@ -51,7 +55,7 @@ export const operationRecord = record<OperationRecord>({
   notReady: optional(flag),
 });
 
-export const nodeStatus = record<NodeStatus>({
+export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({
   state: enumeration(enums.NodeState, ["unseen", "member", "lost", "fenced", "left"]),
   incarnation: count,
   epoch: count,
@@ -118,7 +122,7 @@ export const ticketStatus = record<TicketStatus>({
   ),
 });
 
-export const clusterStatus = record<ClusterStatus>({
+export const clusterStatus: Codec<ClusterStatus> = record<Live<ClusterStatus>>({
   nodes: dictionary(nodeStatus),
   fencing: list(fencingRecord),
   oneShotRequests: list(oneShotRequest),

@@ -1,6 +1,8 @@
 /** Lets `import`, `verify FILE` and `plan FILE` run without a daemon, so that users can try them before they migrate. */
+
 import { mentionedNodes } from "../../../core/cib/mentioned-nodes.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { detectFormat, readText } from "../../operations/configuration-text.js";
@@ -43,9 +45,9 @@ async function readOffline(session: Session, text: string, options: ReadOptions)
     import("../../../formats/cib-xml/reader.js"),
   ]);
   const document = detectFormat(text) === "xml" ? readCib(text, "") : undefined;
-  const cibNodes = document?.nodes.map(({ name }) => name) ?? [];
+  const cibNodes = document?.status.imported.nodes.map(({ name }) => name) ?? [];
   const parsed = await readConfiguration(text, idleState(cibNodes), options);
-  if (document && document.states.length > 0) {
+  if (document && hasNodeStates(document.status)) {
     session.info("no daemon answers; using the nodes and the status in the file");
     return { ...parsed, state: documentState(document) };
   }

@@ -64,18 +64,18 @@ export async function readStatusFile(path: string): Promise<ScheduleInput> {
 export async function plan({ args, session }: Invocation): Promise<number> {
   const [file] = args;
   const { state, before, after } = await readPlan(session, file);
-  if (state.recorded) requireLoadable(after, state);
+  if (state.status.imported) requireLoadable(after, state);
   const changes = formatChanges(withoutEmptyNodes(before), withoutEmptyNodes(after));
   const version = formatVersion(state.revision.version);
   if (changes.length > 0)
     session.print([`Changes to the configuration (${version}):`, ...changes.map((line) => `  ${line}`), ""]);
-  else if (!state.recorded) {
+  else if (!state.status.imported) {
     session.print([`The configuration (${version}) is already up to date; nothing would change.`]);
     return ExitCode.ok;
   }
   // Another cluster manager may have produced a file's status, so Quorate may act even without a change.
   session.print(formatImpact({ ...state, revision: { ...state.revision, configuration: after } }));
-  if (file !== undefined && file !== "-" && !state.recorded)
+  if (file !== undefined && file !== "-" && !state.status.imported)
     session.print(["", `To apply these changes, run: crm configure apply ${file} --base ${version}`]);
   return ExitCode.ok;
 }

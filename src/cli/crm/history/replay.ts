@@ -4,7 +4,6 @@
  */
 import { readSavedSchedulerInput } from "../../../client/saved-scheduler-input.js";
 import type { ScheduleInput } from "../../../core/scheduler/input.js";
-import { snapshotToInput } from "../../../core/scheduler/snapshot.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
@@ -51,7 +50,7 @@ async function loadSchedulerInput(reference: string, { session }: Invocation): P
       throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
     },
   );
-  if (savedInput) return snapshotToInput(savedInput);
+  if (savedInput) return savedInput;
   const { self } = await session.liveState();
   const remedy =
     entry.node === self ? "only the last 100 are kept" : `run this command on ${entry.node}, which was the DC`;

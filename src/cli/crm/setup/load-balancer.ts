@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { activeNodeNames, inputView } from "../../../core/scheduler/current.js";
+import { activeNodeNames, currentView } from "../../../core/scheduler/current.js";
 import { problemText } from "../../../formats/common/problem.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -64,7 +64,7 @@ function formatPlan(state: ClusterState, { configuration }: LoadBalancer): strin
 
 /** Throws CommandError unless all addresses are active. */
 function reportResult(session: Session, state: ClusterState, { vips, proxy }: LoadBalancer, mode: Mode): void {
-  const { resources } = inputView(buildSchedulerInput(state, Date.now()));
+  const { resources } = currentView(buildSchedulerInput(state, Date.now()));
   const nodesOf = (id: string): NodeName[] => resources.filter((each) => each.id === id).flatMap(activeNodeNames);
   const clone = state.revision.configuration.resources.find(
     (each) => each.kind === "clone" && each.child.id === proxy.id,

@@ -37,10 +37,10 @@ export function withConfiguration(cib: XmlElement, document: CibDocument, config
 }
 
 /** The status refers to nodes by id, so they keep it even if the configuration came with another document's notes. */
-function withNodeIds(section: XmlElement, { nodes }: CibDocument): XmlElement {
+function withNodeIds(section: XmlElement, { status }: CibDocument): XmlElement {
   if (section.tag !== "nodes") return section;
   const children = section.children.map((node) => {
-    const id = nodes.find(({ name }) => name === node.attributes.uname)?.id;
+    const id = status.imported.nodes.find(({ name }) => name === node.attributes.uname)?.id;
     return id === undefined ? node : { ...node, attributes: { ...node.attributes, id } };
   });
   return { ...section, children };
@@ -49,10 +49,10 @@ function withNodeIds(section: XmlElement, { nodes }: CibDocument): XmlElement {
 /** Changes a node's transient attributes. Like Pacemaker, adds the node's `<node_state>` if there is none. */
 export function withTransientAttributes(
   cib: XmlElement,
-  { nodes }: CibDocument,
+  { status }: CibDocument,
   { node, set, remove }: Extract<Request, { kind: "set-status-attributes" }>,
 ): XmlElement {
-  const id = nodes.find(({ name }) => name === node)?.id;
+  const id = status.imported.nodes.find(({ name }) => name === node)?.id;
   if (id === undefined) throw noSuchObject(`the CIB has no node "${node}"`);
   const changePairs = (pairs: XmlElement) =>
     Object.entries(set).reduce(
@@ -78,7 +78,8 @@ export function withTransientAttributes(
 }
 
 /** Changes a `<ticket_state>`. `now` is in milliseconds since 1970. */
-export function withTicket(cib: XmlElement, { tickets }: CibDocument, change: TicketChange, now: number): XmlElement {
+export function withTicket(cib: XmlElement, { status }: CibDocument, change: TicketChange, now: number): XmlElement {
+  const { tickets = {} } = status;
   const error = ticketChangeError(tickets, change);
   if (error) throw new CommandError(ExitCode.invalidConfiguration, error);
   const before = findTicket(tickets, change.ticket);

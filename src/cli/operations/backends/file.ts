@@ -63,7 +63,7 @@ export class CibFile implements CibBackend {
           return withConfiguration(cib, parse(), request.configuration);
         case "edit": {
           const document = parse();
-          const nodes = document.nodes.map(({ name }) => name);
+          const nodes = document.status.imported.nodes.map(({ name }) => name);
           const edited = applyEdit(document.configuration, request.edit, nodes);
           if (edited.kind === "refused") throw new CommandError(refusalExitCode(edited.code), edited.message);
           message = edited.message;

@@ -5,12 +5,14 @@
  * A shadow differs from another CIB file in two ways. It keeps the version from which it was copied, so that a commit
  * cannot overwrite later changes. And unless it was saved with a status, it shows the status of the live cluster.
  */
+
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import { hasNodeStates } from "../../../formats/cib-xml/status.js";
 import { element, type XmlElement } from "../../../formats/xml/element.js";
 import { printXml } from "../../../formats/xml/printer.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
@@ -100,8 +102,8 @@ export class ShadowCib extends CibFile {
   }
 }
 
-function hasStatus({ recorded }: ClusterState): boolean {
-  return recorded !== undefined && recorded.states.length > 0;
+function hasStatus({ status }: ClusterState): boolean {
+  return status.imported !== undefined && hasNodeStates(status);
 }
 
 function shadowDirectory(): string {

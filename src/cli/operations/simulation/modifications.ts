@@ -1,14 +1,11 @@
 /** Applies the events that `crm_simulate` is asked to assume before it runs the scheduler. */
+import { NEW_NODE_STATUS } from "../../../core/cib/status.js";
 import type { TicketState } from "../../../core/cib/tickets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import type { NodeName } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
-import {
-  type SimulatedMembership,
-  type SimulatedOperation,
-  StatusEditor,
-} from "../../../core/planner/status-editor.js";
-import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import { type SimulatedOperation, StatusEditor } from "../../../core/planner/status-editor.js";
+import { clusterNodes, type ScheduleInput, ticketState, withStatus } from "../../../core/scheduler/input.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import type { OperationSettings } from "../../../core/scheduler/resolve/settings.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -25,10 +22,10 @@ type InputModifier = (input: ScheduleInput, value: string) => ScheduleInput;
 /** The option, its description with `%` for the value, and its effect, in the order of application. */
 const MODIFIERS: readonly (readonly [Exclude<keyof Modifications, "inject">, string, InputModifier])[] = [
   ["quorum", "Setting quorum: %", (input, value) => ({ ...input, quorate: readBoolean("quorum", value) })],
-  ["watchdog", "Setting watchdog: %", (input, value) => ({ ...input, haveWatchdog: readBoolean("watchdog", value) })],
-  ["up", "Bringing node % online", (input, node) => withMembership(withNode(input, node), node, "up")],
-  ["down", "Taking node % offline", (input, node) => withMembership(input, node, "down")],
-  ["fail", "Failing node %", (input, node) => withMembership(input, node, "lost")],
+  ["watchdog", "Setting watchdog: %", (input, value) => ({ ...input, assumeWatchdog: readBoolean("watchdog", value) })],
+  ["up", "Bringing node % online", (input, node) => withState(withNode(input, node), node, "member")],
+  ["down", "Taking node % offline", (input, node) => withState(input, node, "left")],
+  ["fail", "Failing node %", (input, node) => withState(input, node, "lost")],
   [
     "grant",
     "Granting ticket %",
@@ -86,24 +83,28 @@ function readBoolean(option: string, text: string): boolean {
   return value;
 }
 
-function checkNode({ nodes }: ScheduleInput, node: NodeName): void {
-  const names = nodes.map(({ name }) => name);
+function checkNode(input: ScheduleInput, node: NodeName): void {
+  const names = clusterNodes(input).map(({ name }) => name);
   if (!names.includes(node)) throw noSuchObject(`there is no node '${node}'; the nodes are: ${names.join(", ")}`);
 }
 
 function withNode(input: ScheduleInput, name: NodeName): ScheduleInput {
-  if (input.nodes.some((node) => node.name === name)) return input;
-  return { ...input, nodes: [...input.nodes, { name, id: name }] };
+  if (clusterNodes(input).some((node) => node.name === name)) return input;
+  const { nodes, imported } = input.status;
+  return withStatus(input, {
+    nodes: { [name]: NEW_NODE_STATUS, ...nodes },
+    ...(imported && { imported: { ...imported, nodes: [...imported.nodes, { name, id: name }] } }),
+  });
 }
 
-function withMembership(input: ScheduleInput, node: NodeName, membership: SimulatedMembership): ScheduleInput {
+function withState(input: ScheduleInput, node: NodeName, state: "member" | "left" | "lost"): ScheduleInput {
   checkNode(input, node);
   const status = new StatusEditor(input);
-  status.setMembership(node, membership);
+  status.setState(node, state);
   return status.result();
 }
 
 function withTicket(input: ScheduleInput, id: string, change: Partial<TicketState>): ScheduleInput {
-  const ticket = { granted: false, standby: false, attributes: {}, ...input.tickets[id], ...change };
-  return { ...input, tickets: { ...input.tickets, [id]: ticket } };
+  const ticket = { granted: false, standby: false, attributes: {}, ...ticketState(input, id), ...change };
+  return withStatus(input, { tickets: { ...input.status.tickets, [id]: ticket } });
 }

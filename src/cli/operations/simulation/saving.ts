@@ -1,7 +1,7 @@
 /** Saves the input, the result and the transition graph of a simulation. */
 import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../../core/cib/configuration.js";
-import type { ScheduleInput } from "../../../core/scheduler/input.js";
+import { hasWatchdog, type ScheduleInput } from "../../../core/scheduler/input.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -48,7 +48,7 @@ function sourcePath(source: SimulationSource): string | undefined {
 
 async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promise<string> {
   const { printSchedulerInput } = await import("../../../formats/cib-xml/print-status.js");
-  const configuration = withWatchdog(input.configuration, input.haveWatchdog);
+  const configuration = withWatchdog(input.configuration, hasWatchdog(input));
   return printSchedulerInput({ ...input, configuration }, document?.attributes ?? {});
 }
 

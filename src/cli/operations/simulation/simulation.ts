@@ -2,7 +2,7 @@
  * Runs `crm_simulate`: reads the cluster, modifies it, schedules, simulates the transition and saves the results.
  */
 import { type AppliedGraph, applyGraph } from "../../../core/planner/apply-graph.js";
-import { inputView, observedView } from "../../../core/scheduler/current.js";
+import { currentView, observedView } from "../../../core/scheduler/current.js";
 import { outageLines } from "../../../core/scheduler/explain/outages.js";
 import { transitionSummary } from "../../../core/scheduler/explain/summary.js";
 import type { Action } from "../../../core/scheduler/graph.js";
@@ -40,15 +40,15 @@ export async function simulateCluster(options: SimulateOptions, loaded?: LoadedC
 
   const placement = run ? placementSection(run, options) : undefined;
   if (options.quiet) return { lines: placement?.lines ?? [], ...diagnostics(run) };
-  const currentView = run && input === original ? observedView(run) : inputView(original);
+  const view = run && input === original ? observedView(run) : currentView(original);
   const sections = [
-    [...notice, "Current cluster status:", ...statusLines(currentView, options)],
+    [...notice, "Current cluster status:", ...statusLines(view, options)],
     modifications.length > 0 && ["", "Performing Requested Modifications:", ...modifications.map(bullet)],
     placement && ["", placement.heading, ...placement.lines.map(bullet)],
     run && ["", "Transition Summary:", ...transitionSummary(run, options)],
     run && options.why && outageLines(run),
     applied && ["", "Executing Cluster Transition:", ...executionLines(applied)],
-    applied && ["", "Revised Cluster Status:", ...statusLines(inputView(applied.input), options)],
+    applied && ["", "Revised Cluster Status:", ...statusLines(currentView(applied.input), options)],
   ];
   return { lines: sections.flatMap((section) => section || []), ...diagnostics(run) };
 }

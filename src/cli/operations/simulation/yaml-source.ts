@@ -2,12 +2,13 @@
  * Builds a scheduler input from a YAML configuration. The nodes come from `quorate.yaml` in the same directory, or else
  * from the configuration itself. All nodes are online, no resource is running, and the cluster has quorum.
  */
+
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
+import { idleStatus } from "../../../core/cib/status.js";
 import type { NodeName } from "../../../core/model/names.js";
-import { onlineNodeState, type ScheduleInput } from "../../../core/scheduler/input.js";
-import { leaseInput } from "../../../core/scheduler/snapshot.js";
+import { leaseInput, type ScheduleInput } from "../../../core/scheduler/input.js";
 import { parseClusterYaml } from "../../../formats/cluster-yaml/parser.js";
 import { createProblemList, type Problem } from "../../../formats/common/problem.js";
 import { readMapping, readYaml } from "../../../formats/common/yaml-item.js";
@@ -23,18 +24,13 @@ export function readYamlCluster(text: string, file: string, now: number): YamlCl
   if (nodes.kind === "problems") return nodes;
   const result = parseClusterYaml(text, file, { nodeIds: nodes.nodeIds, simulationOnly: true });
   if (result.kind === "problems") return result;
-  const nodeList = Object.entries(nodes.nodeIds).map(([name, id]) => ({ name, id: String(id) }));
+  const status = idleStatus(Object.keys(nodes.nodeIds));
   const input: ScheduleInput = {
     configuration: result.configuration,
-    nodes: nodeList,
-    states: nodeList.map(onlineNodeState),
-    tickets: {},
-    oneShotRequests: [],
+    status,
+    nodeIds: nodes.nodeIds,
     quorate: true,
-    haveWatchdog: false,
-    ...(nodes.membership
-      ? leaseInput({ nodes: {}, fencing: [], oneShotRequests: [] }, nodes.membership)
-      : { leases: "none" }),
+    ...(nodes.membership ? leaseInput(status, nodes.membership) : { leases: "none" }),
     now,
   };
   return { kind: "ok", input };

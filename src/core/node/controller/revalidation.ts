@@ -11,7 +11,7 @@
 import type { ClusterStatus } from "../../cib/status.js";
 import type { Cause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
-import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import type { StepContext } from "../context/step-context.js";
 import { setTransitionTrigger } from "../journal/dc-events.js";
 import { lastEntryId } from "../journal/replication.js";
@@ -44,7 +44,7 @@ export function startRevalidation(context: StepContext): void {
   });
 }
 
-function withCurrentAttributes(input: ClusterSnapshot, { nodes }: ClusterStatus): ClusterSnapshot {
+function withCurrentAttributes(input: ScheduleInput, { nodes }: ClusterStatus): ScheduleInput {
   const entries = Object.entries(input.status.nodes).map(([name, nodeStatus]) => {
     return [name, { ...nodeStatus, attributes: nodes[name]?.attributes ?? nodeStatus.attributes }];
   });

@@ -5,7 +5,7 @@ import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { DEFAULT_CLAIM_ATTRIBUTE, isAvailabilityMode } from "../../cib/two-node.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import { type ClusterSnapshot, leaseInput } from "../../scheduler/snapshot.js";
+import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { strandedByShutdowns } from "../quorum/departures.js";
@@ -13,7 +13,7 @@ import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 
 const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
-export function currentSchedulerInput(context: StepContext): ClusterSnapshot {
+export function currentSchedulerInput(context: StepContext): ScheduleInput {
   return {
     configuration: withSecretValues(context.dc.replication.revision),
     status: withDefaultClaim(context, withImpliedStandby(context)),

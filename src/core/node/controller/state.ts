@@ -6,7 +6,7 @@ import type { NodeName } from "../../model/names.js";
 import type { Now } from "../../model/step.js";
 import type { Cause } from "../../model/trace.js";
 import type { ResourceAction } from "../../scheduler/graph.js";
-import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import type { Transition } from "../../transition/transition.js";
 
 export interface ControllerDcSlice {
@@ -25,7 +25,7 @@ export interface ControllerDcSlice {
   /** The scheduler run whose result is outstanding. */
   readonly schedulerRun: { readonly correlationId: number; readonly reason: string } | undefined;
   /** The input of the last scheduler run. */
-  readonly lastSchedulerInput: ClusterSnapshot | undefined;
+  readonly lastSchedulerInput: ScheduleInput | undefined;
   readonly revalidation: Revalidation | undefined;
   /** The IDs of the transition's running actions, by `callKey`. */
   readonly calls: Readonly<Record<string, number>>;

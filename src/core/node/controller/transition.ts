@@ -21,8 +21,8 @@ import { cause, storedText, traceCause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { type ChangeKind, changeCode, describeAction, type SummaryLine } from "../../scheduler/graph.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
-import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
 import {
   anyReady,
   beginTransition,
@@ -230,7 +230,7 @@ function logNewWarnings(context: StepContext, { warnings }: TransitionPlan): voi
  * Returns the remaining dc-deadtime in ms, or at most 0 if there is no need to wait. After a full cluster start, slow
  * nodes get this long to join before they are fenced and resources that they might be running are started elsewhere.
  */
-function remainingDeadtimeMs(context: StepContext, input: ClusterSnapshot): number {
+function remainingDeadtimeMs(context: StepContext, input: ScheduleInput): number {
   const { configuration, status, quorate, now } = input;
   if (isDeadtimePointless(context, configuration)) return 0;
   const hasUnseenNodes = Object.values(status.nodes).some((node) => node.state === "unseen");

@@ -18,7 +18,7 @@ import { assertNever } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { Action, FenceAction } from "../../scheduler/graph.js";
-import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import { runningActions } from "../../transition/transition.js";
 import { unfencedAttributes } from "../../transition/unfencing.js";
 import type { StepContext } from "../context/step-context.js";
@@ -28,7 +28,7 @@ import { changeStatus } from "../replication/broadcast.js";
 import { fenceDelays } from "./race-delay.js";
 import { setFencerState } from "./writer.js";
 
-export function dispatchFenceAction(context: StepContext, action: FenceAction, schedulerInput: ClusterSnapshot): void {
+export function dispatchFenceAction(context: StepContext, action: FenceAction, schedulerInput: ScheduleInput): void {
   if (action.node === context.self && isLastUnfencedMember(context)) {
     context.trace(
       "warn",

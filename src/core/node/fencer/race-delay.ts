@@ -2,6 +2,7 @@
  * Computes the delays before a fence action: priority-fencing-delay from the scheduler, and the automatic delay that
  * picks a winner when two nodes can fence each other.
  */
+
 import type { Configuration } from "../../cib/configuration.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { FencingRecord } from "../../cib/status.js";
@@ -15,7 +16,7 @@ import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
 import { nodePriority } from "../../scheduler/diff/fencing.js";
 import type { FenceAction } from "../../scheduler/graph.js";
-import type { ClusterSnapshot } from "../../scheduler/snapshot.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import type { ClusterView } from "../../scheduler/view.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -26,7 +27,7 @@ const DURATION_SAMPLES = 10;
 export function fenceDelays(
   context: StepContext,
   { node: target, action, delayMs = 0 }: FenceAction,
-  schedulerInput: ClusterSnapshot,
+  schedulerInput: ScheduleInput,
 ): readonly FencingDelay[] {
   const priorityDelays =
     delayMs > 0 ? [{ ms: delayMs, code: "priority-fencing-delay", reason: "priority-fencing-delay" }] : [];
@@ -43,7 +44,7 @@ function canFenceEachOther(context: StepContext, target: NodeName): boolean {
   return membershipConfig.quorum.twoNode || noQuorumPolicy === "ignore";
 }
 
-function raceDelays(context: StepContext, target: NodeName, schedulerInput: ClusterSnapshot): readonly FencingDelay[] {
+function raceDelays(context: StepContext, target: NodeName, schedulerInput: ScheduleInput): readonly FencingDelay[] {
   const { configuration } = context.dc.replication.revision;
   const view = tryView(schedulerInput);
   return raceDelay({

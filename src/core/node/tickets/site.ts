@@ -8,7 +8,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { viewKey } from "../../model/view-id.js";
 import { tryView } from "../../scheduler/checked-view.js";
-import { type ClusterSnapshot, leaseInput, snapshotToInput } from "../../scheduler/snapshot.js";
+import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { type DependentsReport, examineDependents } from "../../tickets/dependents.js";
 import type { Guarantee } from "../../tickets/records.js";
 import type { Dependents, Site } from "../../tickets/state.js";
@@ -38,14 +38,14 @@ export function examine(context: StepContext, ticket: string, configuration?: Co
   const snapshot = { ...current, ...(configuration && { configuration }) };
   const view = tryView(snapshot);
   if (!view) return SCHEDULER_FAILS;
-  return examineDependents({ ...view, input: snapshotToInput(snapshot) }, ticket, {
+  return examineDependents({ ...view, input: snapshot }, ticket, {
     tokenMs: Math.max(timing.maxMs, clusterProperty(snapshot.configuration, "timing") ?? fileTokenMs),
     watchdogMs: Math.max(0, ...Object.values(status.nodes).map(({ watchdogMs = 0 }) => watchdogMs)),
   });
 }
 
 /** The cluster as this node last saw it. */
-function replicaSnapshot({ state, self, now }: StepContext): ClusterSnapshot {
+function replicaSnapshot({ state, self, now }: StepContext): ScheduleInput {
   const { status, nodeIds, membershipConfig } = state;
   const { configuration } = newestRevision(state);
   const quorate = isQuorate(state);

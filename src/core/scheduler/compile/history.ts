@@ -1,13 +1,14 @@
 /** Looks up when the cluster itself last started an instance, as opposed to finding it active with a probe. */
+
 import { memoize } from "../../model/records.js";
-import type { NodeStateInput } from "../input.js";
+import { type NodeReport, nodeReports } from "../node-reports.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { CompileContext } from "./context.js";
 
-const historiesById = memoize((state: NodeStateInput) => new Map(state.histories.map((each) => [each.resource, each])));
+const historiesById = memoize((state: NodeReport) => new Map(state.histories.map((each) => [each.resource, each])));
 
-export function findNodeState({ input, settings }: CompileContext, node: number): NodeStateInput | undefined {
-  return input.states.find(({ name }) => name === settings.nodes[node]?.name);
+export function findNodeState({ input, settings }: CompileContext, node: number): NodeReport | undefined {
+  return nodeReports(input).get(settings.nodes[node]?.name ?? "");
 }
 
 /** The call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is none. */

@@ -116,7 +116,7 @@ function ticketBan({ source, effect }: TicketRestriction): Preference {
 /** Quorate rule: a requested move acts as a location constraint and suspends stickiness until it is done. */
 function requestedMoves({ input, settings }: CompileContext, instance: ObservedInstance): Preference[] {
   const moves: Preference[] = [];
-  for (const request of input.oneShotRequests) {
+  for (const request of input.status.oneShotRequests) {
     if (request.kind !== "move" || !belongsTo(instance, request.resource)) continue;
     const source: Source = { kind: "move", resource: request.resource };
     if (request.to !== undefined) moves.push(preferNode(source, settings.nodesByName.get(request.to)?.index, INFINITY));

@@ -86,7 +86,7 @@ export function multipleActivePolicy(
 /** Why the instance must restart even if it stays where it is: `multiple-active=stop_start`, or a restart request. */
 export function findRestartReason(context: CompileContext, instance: ObservedInstance): InstancePolicy["restart"] {
   if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
-  for (const request of context.input.oneShotRequests) {
+  for (const request of context.input.status.oneShotRequests) {
     if (request.kind !== "restart" || !belongsTo(instance, request.resource)) continue;
     for (const { node } of instance.active) {
       const callIdAtRequest = request.after[context.settings.nodes[node]?.name ?? ""];

@@ -30,7 +30,7 @@ export function quorumRestriction(context: CompileContext, instance: ObservedIns
   if (policy === "ignore") return UNRESTRICTED;
   if (!ownedByPartition(context, instance)) return keepOnly;
   // Quorate rule: the majority assumes that a node which never had quorum runs nothing, and will not fence it.
-  const neverQuorate = (node: number) => isInactiveOn(node) && findNodeState(context, node)?.hadQuorum === false;
+  const neverQuorate = (node: number) => isInactiveOn(node) && !findNodeState(context, node)?.wasQuorate;
   return { bans: [ban(source, neverQuorate), ...noNewPromotion] };
 }
 

@@ -5,6 +5,7 @@
 
 import type { TicketConstraint } from "../../cib/configuration.js";
 import { append } from "../../model/collections.js";
+import { ticketState } from "../input.js";
 import { canFence } from "../observe/nodes.js";
 import type { Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { type CompileContext, cloneOf, expandSets, instancesIn, isActiveOn, isPromoted } from "./context.js";
@@ -25,7 +26,7 @@ export function compileTickets(context: CompileContext): TicketRestrictions {
     const { id, ticket, lossPolicy: configured = "stop" } = constraint;
     // Quorate rule: if fencing is disabled, the resources are stopped instead.
     const lossPolicy = configured === "fence" && !context.settings.options["stonith-enabled"] ? "stop" : configured;
-    const state = context.input.tickets[ticket];
+    const state = ticketState(context.input, ticket);
     if (state?.granted && !state.standby) continue;
     for (const { instances, promotedOnly } of dependentsOf(context, constraint)) {
       const usesTicket = promotedOnly ? isPromoted : (instance: ObservedInstance) => instance.active.length > 0;

@@ -2,9 +2,11 @@
  * Which nodes are fenced or unfenced, and what an unreachable node means for a step: it is implied, it waits for
  * fencing, or it is blocked. See `requires` in Pacemaker Explained, "Resource Meta-Attributes".
  */
+import { isDown } from "../../cib/status.js";
 import { at } from "../../model/collections.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
+import { nodeReports } from "../node-reports.js";
 import { isStarting } from "../observe/lost-nodes.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
@@ -72,7 +74,7 @@ export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
 /** Quorate rule: an agent that is still starting an address can add it after the lease has expired. */
 function mayOutliveLease({ input, observation }: Model, instance: ObservedInstance, node: number): boolean {
   if (instance.resource.requires !== "lease") return false;
-  const state = input.states.find(({ name }) => name === at(observation.nodes, node).name);
+  const state = nodeReports(input).get(at(observation.nodes, node).name);
   return state?.histories.some((history) => history.resource === instance.historyId && isStarting(history)) ?? false;
 }
 
@@ -90,10 +92,9 @@ interface SuspectNode {
 
 const findSuspectNodes = memoize((model: Model): SuspectNode[] =>
   model.observation.nodes.flatMap((node) => {
-    const state = model.input.states.find(({ name }) => name === node.name);
-
-    const isDown = node.presence === "offline" && state?.expected === "down";
-    if (!node.unclean && (node.presence === "online" || isDown)) return [];
+    const state = nodeReports(model.input).get(node.name);
+    const isOff = node.presence === "offline" && isDown(state);
+    if (!node.unclean && (node.presence === "online" || isOff)) return [];
     return [{ node, reported: new Set(state?.histories.map(({ resource }) => resource)) }];
   }),
 );

@@ -1,8 +1,10 @@
 /** Estimates how long a transition interrupts each service, from the last measured duration of each operation. */
+
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Action } from "../graph.js";
 import type { ScheduleInput } from "../input.js";
+import { nodeReports } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import { ExplainContext, type ExplainedRun } from "./context.js";
 
@@ -92,13 +94,13 @@ function durationKey(resource: ResourceId, operation: string): string {
   return `${resource.replace(/:\d+$/, "")} ${operation}`;
 }
 
-/** The longest successful run of each operation in the history of any node. */
-function measuredDurations({ states }: ScheduleInput): Map<string, Millis> {
+/** The longest successful run of each operation in the history of any node. Simulated records have no duration. */
+function measuredDurations(input: ScheduleInput): Map<string, Millis> {
   const durations = new Map<string, Millis>();
-  for (const { resource, operations } of states.flatMap(({ histories }) => histories)) {
+  for (const { resource, operations } of [...nodeReports(input).values()].flatMap(({ histories }) => histories)) {
     for (const { operation, rc, execMs } of operations) {
       const key = durationKey(resource, operation);
-      if (rc === 0 && execMs !== undefined) durations.set(key, Math.max(execMs, durations.get(key) ?? 0));
+      if (rc === 0 && execMs > 0) durations.set(key, Math.max(execMs, durations.get(key) ?? 0));
     }
   }
   return durations;

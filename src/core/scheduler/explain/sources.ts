@@ -7,7 +7,8 @@ import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
-import type { OperationHistory } from "../input.js";
+import { ticketState } from "../input.js";
+import { nodeReports, type OperationHistory } from "../node-reports.js";
 import { describeUnclean } from "../observe/nodes.js";
 import { classifyResult as classify } from "../observe/results.js";
 import { type Assignment, type ExplainContext, type ExplanationPoint, formatList } from "./context.js";
@@ -137,7 +138,7 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
   const { active, resource, node } = context.observed(instance);
   switch (source.kind) {
     case "ticket": {
-      const standby = context.model.input.tickets[source.ticket]?.standby;
+      const standby = ticketState(context.model.input, source.ticket)?.standby;
       const state = standby ? "in standby" : "not granted";
       return { text: `${name} needs ticket ${source.ticket} (constraint ${source.id}), which is ${state}` };
     }
@@ -360,14 +361,12 @@ function describeFailedMigration(
   const failedActivity = active.find(({ failure }) => failure && failure.record.operation !== "migrate_to");
   if (failedActivity) return describeFailure(context, instance, failedActivity.node);
   // Once the target has been stopped, only its history tells that migrate_from failed.
-  const histories = context.model.input.states.find(({ name }) => name === target)?.histories;
+  const histories = nodeReports(context.model.input).get(target ?? "")?.histories;
   const arrival = histories
     ?.find(({ resource }) => resource === historyId)
     ?.operations.find(
       (each) =>
-        each.operation === "migrate_from" &&
-        classify(each) === "failure" &&
-        (each.lastRcChange ?? 0) >= (departure.lastRcChange ?? 0),
+        each.operation === "migrate_from" && classify(each) === "failure" && each.changedAt >= departure.changedAt,
     );
   if (arrival && target !== undefined) return describeFailedOperation(context, instance, target, arrival);
   return {

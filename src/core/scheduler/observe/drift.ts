@@ -2,10 +2,12 @@
  * Detects that a resource's definition has changed since an operation ran (Pacemaker Explained, "Reloading an Agent
  * After a Definition Change" and "Action History").
  */
+
 import type { Values } from "../../cib/configuration.js";
 import { OBSCURED } from "../../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../../cib/secret-values.js";
-import { ExecutionStatus, type OperationHistory } from "../input.js";
+import { ExecutionStatus } from "../../cib/status.js";
+import type { OperationHistory } from "../node-reports.js";
 import { computeDigest, computeNamedDigest, operationDigest } from "../resolve/digest.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import type { Activity } from "./observation.js";
@@ -21,12 +23,13 @@ export function detectDrift(
   resource: PrimitiveSettings,
   node: NodeSettings,
 ): Activity["drift"] {
-  if (record.digest === undefined || resource.orphan) return undefined;
+  if (record.digest === "" || resource.orphan) return undefined;
   const operation = resource.operation(record.operation, record.interval);
   if (operationDigest(operation, node) === record.digest) return undefined;
   const parameters = operation.parametersOn(node);
   // Only saved CIBs have this digest, and their sensitive values may have been masked.
-  if (record.secureDigest && record.secureDigest === publicDigest(parameters, record.secureNames)) return undefined;
+  const { secureDigest, secureNames } = record.imported ?? {};
+  if (secureDigest && secureDigest === publicDigest(parameters, secureNames)) return undefined;
   // A resource that has not finished starting cannot be reloaded.
   if (record.status === ExecutionStatus.pending && record.operation === "start") return "restart";
   // Parameters that were added to the operation itself, such as tracing, take effect only if it runs again.

@@ -1,9 +1,10 @@
 /** Fail counts, their expiry, and the bans that failures cause (Pacemaker Explained, "Handling Resource Failure"). */
+
 import type { Values } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { addScores, parseScore, type Score } from "../../model/score.js";
-import type { OperationHistory } from "../input.js";
+import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, FailureBan, NodeIndex } from "./observation.js";
 import { classifyResult, failureSeverity } from "./results.js";
@@ -56,7 +57,7 @@ export function recordExpiry(
   const counted = counters.some(
     ({ operation, interval }) => operation === record.operation && interval === record.interval,
   );
-  return expiryAfter(resource, Math.max(record.lastRcChange ?? 0, counted ? latestFailure(counters) : 0));
+  return expiryAfter(resource, Math.max(record.changedAt, counted ? latestFailure(counters) : 0));
 }
 
 /** The time of the latest failure in seconds since the epoch; 0 if unknown. */

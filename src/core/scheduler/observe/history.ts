@@ -1,7 +1,9 @@
 /** Folds the operation history of one resource on one node into its state there. */
+
 import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
+import { ExecutionStatus, isLastFailureKey } from "../../cib/status.js";
 import { OcfRc } from "../../model/ocf.js";
-import { ExecutionStatus, type OperationHistory } from "../input.js";
+import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, Recovery } from "./observation.js";
 import { classifyResult, sortChronologically } from "./results.js";
@@ -94,7 +96,7 @@ function trackOperation(state: LocalState, record: OperationHistory, pending: bo
   if (record.interval > 0) {
     const others = state.monitors.filter((other) => !isSameOperation(other, record));
     // The saved copy of a failure outlives a cancelled monitor, so it cannot arm one.
-    const armed = others.length < state.monitors.length || !record.id.endsWith("_last_failure_0");
+    const armed = others.length < state.monitors.length || !isLastFailureKey(record.id);
     if (armed) state.monitors = [...others, record];
     return;
   }
@@ -151,7 +153,7 @@ function applyFailure(state: LocalState, record: OperationHistory, { resource }:
   if (recovery === "ignore") {
     state.failureIgnored = true;
     // Quorate rule: a failed probe does not show that the resource is stopped, even if the failure is ignored.
-    applySuccess(state, record, isProbe(record) ? OcfRc.ok : (record.expectedRc ?? OcfRc.ok));
+    applySuccess(state, record, isProbe(record) ? OcfRc.ok : record.expectedRc);
   } else if (!resource.managed && record.operation === "monitor" && record.rc === OcfRc.notRunning) {
     // An administrator may stop an unmanaged resource manually.
     enterRole(state, "Stopped");

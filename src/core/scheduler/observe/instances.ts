@@ -1,6 +1,8 @@
 /** Lists the instances of all resources, and attributes every history and fail count in the status to one of them. */
+
 import type { ResourceId } from "../../model/names.js";
-import type { NodeStateInput, OperationHistory, ResourceHistory, ScheduleInput } from "../input.js";
+import type { ScheduleInput } from "../input.js";
+import type { NodeReport, OperationHistory, ResourceHistory } from "../node-reports.js";
 import type { NodeSettings, PrimitiveSettings, Settings } from "../resolve/settings.js";
 import { type FailCounter, readCounters } from "./failures.js";
 import { computeLocalStatus, isNeverStarted, type LocalStatus } from "./local-status.js";
@@ -17,7 +19,7 @@ export interface ReportedInstance extends Omit<InstanceIdentity, "index"> {
 export interface ReportingNode {
   readonly node: ObservedNode;
   readonly nodeSettings: NodeSettings;
-  readonly state: NodeStateInput | undefined;
+  readonly state: NodeReport | undefined;
 }
 
 const NUMBERED_ID = /^(.+):(\d+)$/;

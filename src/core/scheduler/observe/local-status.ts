@@ -1,8 +1,10 @@
 /** Combines one node's history and fail counts of a resource with the resource's current definition. */
+
 import { type AgentName, isSameAgent } from "../../cib/configuration.js";
 import { isProbe } from "../../cib/operation-result.js";
+import { ExecutionStatus } from "../../cib/status.js";
 import { OcfRc } from "../../model/ocf.js";
-import { ExecutionStatus, type OperationHistory, type ResourceHistory } from "../input.js";
+import type { OperationHistory, ResourceHistory } from "../node-reports.js";
 import type { NodeSettings, PrimitiveSettings } from "../resolve/settings.js";
 import { detectDrift, hasHiddenValues } from "./drift.js";
 import {
@@ -173,6 +175,6 @@ export function retryableFailure(
     operation !== "stop" && ["restart", "demote", "ignore"].includes(resource.operation(operation, interval).onFail);
   if (![...counters, ...records].every(permitsRetry)) return undefined;
   // Fail counts and failed probes are timed by the DC's clock, but other records by the node's.
-  const failedAt = latestFailure(counters) || Math.max(0, ...records.map(({ lastRcChange = 0 }) => lastRcChange));
+  const failedAt = latestFailure(counters) || Math.max(0, ...records.map(({ changedAt }) => changedAt));
   return { node: node.index, failedAt };
 }

@@ -5,7 +5,9 @@
  * Nothing here changes the status. The node stays `lost`, so it is unclean again as soon as the configuration has a
  * fence device, or a resource that needs fencing and could be active there.
  */
-import { ExecutionStatus, type NodeStateInput, type ResourceHistory, type ScheduleInput } from "../input.js";
+import { ExecutionStatus } from "../../cib/status.js";
+import { hasGlobalCallIds, type ScheduleInput } from "../input.js";
+import { type NodeReport, nodeReports, type ResourceHistory } from "../node-reports.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
 
 const ACTIVATIONS = ["start", "migrate_from"];
@@ -36,19 +38,21 @@ export function isStarting({ operations }: ResourceHistory): boolean {
 }
 
 /** The loss of a second node makes the leases run again, but does not bring back an address that has moved on. */
-function wasTakenOver({ states, globalCallIds }: ScheduleInput, { resource, operations }: ResourceHistory): boolean {
+function wasTakenOver(input: ScheduleInput, { resource, operations }: ResourceHistory): boolean {
   const lastCallId = Math.max(...operations.map(({ callId }) => callId));
   const startedLater = (other: ResourceHistory) =>
     other.resource === resource &&
     other.operations.some(({ operation, callId }) => operation === "start" && callId > lastCallId);
-  return globalCallIds === true && states.some(({ histories }) => histories.some(startedLater));
+  return (
+    hasGlobalCallIds(input) && [...nodeReports(input).values()].some(({ histories }) => histories.some(startedLater))
+  );
 }
 
 /**
  * Whether a lost or unseen node counts as cleanly offline: it cannot be fenced, and it has reported the state of every
  * resource that needs fencing. If one of those is active there, observe.ts makes the node unclean after all.
  */
-export function isExemptFromFencing(settings: Settings, state: NodeStateInput | undefined): boolean {
+export function isExemptFromFencing(settings: Settings, state: NodeReport | undefined): boolean {
   if (!settings.leasesReplaceFencing) return false;
   const reported = new Set(state?.histories.map(({ resource }) => resource.replace(/:\d+$/, "")));
   return settings.primitives.every((primitive) => !needsFencing(primitive) || reported.has(primitive.id));

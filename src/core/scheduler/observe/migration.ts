@@ -8,8 +8,9 @@
  * The last step can take long, because a proxy drains its connections, and meanwhile either node can lose its history
  * to a daemon restart. So the records of one node must suffice to show that only the cleanup remains (`isCleaningUp`).
  */
+
 import { isProbe } from "../../cib/operation-result.js";
-import type { OperationHistory } from "../input.js";
+import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { LocalStatus } from "./local-status.js";
 import type { Activity, ObservedInstance } from "./observation.js";
@@ -95,7 +96,7 @@ function migrationProgress(
 /** Compares records of different nodes. In doubt, a probe is the node's initial one and anything else is recovery. */
 function happenedAfter(record: OperationHistory, departure: OperationHistory, globalCallIds: boolean): boolean {
   if (globalCallIds) return record.callId > departure.callId;
-  const elapsed = record.lastRcChange && departure.lastRcChange ? record.lastRcChange - departure.lastRcChange : 0;
+  const elapsed = record.changedAt && departure.changedAt ? record.changedAt - departure.changedAt : 0;
   return elapsed === 0 ? !isProbe(record) : elapsed > 0;
 }
 

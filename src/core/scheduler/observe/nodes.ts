@@ -1,6 +1,8 @@
 /** The state of each node, and whether it must and can be fenced (Pacemaker Explained, "Node State"). */
+import type { PartialMembership } from "../../cib/imported-status.js";
 import { parseBoolean } from "../../model/boolean.js";
-import type { NodeStateInput, ScheduleInput } from "../input.js";
+import type { ScheduleInput } from "../input.js";
+import type { NodeReport } from "../node-reports.js";
 import type { NodeSettings, Settings } from "../resolve/settings.js";
 import { isExemptFromFencing } from "./lost-nodes.js";
 import type { ObservedNode, Presence, UncleanCause } from "./observation.js";
@@ -15,12 +17,12 @@ export function observeNode(
   input: ScheduleInput,
   settings: Settings,
   { index, name, attributes }: NodeSettings,
-  state: NodeStateInput | undefined,
+  state: NodeReport | undefined,
 ): ObservedNode {
   const shutdown = isAttributeSet(attributes.shutdown);
   const maintenance = isAttributeSet(attributes.maintenance);
   const fencing = settings.options["stonith-enabled"];
-  const membership = fencing ? membershipWithFencing(settings, state, shutdown) : membershipWithoutFencing(state);
+  const membership = fencing ? membershipWithFencing(settings, state) : membershipWithoutFencing(state);
   let { presence, unclean } = membership;
   if ((unclean?.kind === "lost" || unclean?.kind === "unseen") && isExemptFromFencing(settings, state))
     unclean = undefined;
@@ -54,47 +56,58 @@ export function isAttributeSet(value: string | undefined): boolean {
   return value !== undefined && (parseBoolean(value) ?? Boolean(Number.parseInt(value, 10)));
 }
 
-function membershipWithFencing(settings: Settings, state: NodeStateInput | undefined, shutdown: boolean): Membership {
-  if (state?.inCluster === undefined) {
-    return { presence: "offline", unclean: settings.options["startup-fencing"] ? { kind: "unseen" } : undefined };
+function membershipWithFencing(settings: Settings, report: NodeReport | undefined): Membership {
+  const partial = report?.imported?.partial;
+  if (partial) return partialMembership(settings, partial);
+  switch (report?.state) {
+    case undefined:
+    case "unseen":
+      return { presence: "offline", unclean: settings.options["startup-fencing"] ? { kind: "unseen" } : undefined };
+    case "member":
+      return { presence: "online" };
+    case "lost":
+      return report.awaited ? { presence: "awaited" } : { presence: "offline", unclean: { kind: "lost" } };
+    case "fenced":
+    case "left":
+      return { presence: "offline" };
   }
-  const { inCluster, peerOnline, join } = state;
-  if (state.awaited) return { presence: "awaited" };
-  if (shutdown) return { presence: peerOnline ? "online" : "offline" };
-  if (join === "banned") return { presence: inCluster ? "pending" : "offline", unclean: { kind: "rejected" } };
-  const expected = state.expected === "member";
-  if (!inCluster) return { presence: "offline", unclean: expected ? { kind: "lost" } : undefined };
-  if (peerOnline) return { presence: expected && join === "member" ? "online" : "pending" };
-  if (expected) return { presence: "pending", unclean: { kind: "daemon-lost" } };
-  const timedOut = joinDeadline(settings, state) <= settings.now;
+}
+
+function partialMembership(settings: Settings, partial: PartialMembership): Membership {
+  if (partial.kind === "daemon-lost") return { presence: "pending", unclean: { kind: "daemon-lost" } };
+  if (partial.kind === "rejected")
+    return { presence: partial.inMembership ? "pending" : "offline", unclean: { kind: "rejected" } };
+  const timedOut = joinDeadline(settings, partial) <= settings.now;
   return { presence: "pending", unclean: timedOut ? { kind: "pending-timeout" } : undefined };
 }
 
 /**
  * Pacemaker Explained, "Cluster Options" (`stonith-enabled`): a node that does not respond counts as running nothing.
  */
-function membershipWithoutFencing(state: NodeStateInput | undefined): Membership {
-  if (state?.awaited) return { presence: "awaited" };
-  return { presence: state?.inCluster && state.peerOnline && state.join === "member" ? "online" : "offline" };
+function membershipWithoutFencing(report: NodeReport | undefined): Membership {
+  if (report?.state === "lost" && report.awaited) return { presence: "awaited" };
+  return { presence: (report?.imported?.joined ?? report?.state === "member") ? "online" : "offline" };
 }
 
 /** When (ms) `node-pending-timeout` ends for a member whose daemon has not appeared. Infinity if it does not apply. */
-export function joinDeadline({ options }: Settings, { inCluster, peerOnline }: NodeStateInput): number {
+export function joinDeadline({ options }: Settings, partial: PartialMembership | undefined): number {
   const timeoutMs = options["node-pending-timeout"];
-  const waiting = typeof inCluster === "number" && inCluster > 0 && !peerOnline;
-  return waiting && timeoutMs > 0 ? inCluster * 1000 + timeoutMs : Infinity;
+  return partial?.kind === "joining" && partial.waitingSince && timeoutMs > 0
+    ? partial.waitingSince + timeoutMs
+    : Infinity;
 }
 
 /**
  * Quorate rule: a node that never had quorum has started nothing, and fencing it would keep the cluster from forming.
  */
-function fencesOnQuorumLoss(input: ScheduleInput, { options }: Settings, state: NodeStateInput | undefined): boolean {
+function fencesOnQuorumLoss(input: ScheduleInput, { options }: Settings, state: NodeReport | undefined): boolean {
   if (input.quorate || !options["stonith-enabled"] || options["maintenance-mode"]) return false;
-  return ["fence", "suicide"].includes(options["no-quorum-policy"]) && (state?.hadQuorum ?? input.hadQuorum ?? false);
+  const hadQuorum = input.status.imported?.hadQuorum ?? state?.wasQuorate ?? false;
+  return hadQuorum && ["fence", "suicide"].includes(options["no-quorum-policy"]);
 }
 
-function isFencingRequested({ oneShotRequests }: ScheduleInput, name: string): boolean {
-  return oneShotRequests.some((request) => request.kind === "fence" && request.node === name);
+function isFencingRequested({ status }: ScheduleInput, name: string): boolean {
+  return status.oneShotRequests.some((request) => request.kind === "fence" && request.node === name);
 }
 
 /** Whether this partition may fence a node now (Pacemaker Explained, "Fencing and Quorum"). */

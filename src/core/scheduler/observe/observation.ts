@@ -2,12 +2,13 @@
  * The result of the observe stage: the current state of every node and resource instance, and the recovery that their
  * failures require. From here on, nodes and instances are referred to by their index in these arrays.
  */
+
 import type { AgentName } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { Role } from "../../model/role.js";
 import type { Score } from "../../model/score.js";
-import type { OperationHistory } from "../input.js";
+import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 
 export type NodeIndex = number;

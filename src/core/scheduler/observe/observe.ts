@@ -4,8 +4,10 @@
  * Membership gives each node's state (nodes.ts). Each history is attributed to an instance (instances.ts) and folded on
  * its own (history.ts, local-status.ts). This file combines the results across nodes and across resources.
  */
+
 import type { ResourceId } from "../../model/names.js";
-import type { ScheduleInput } from "../input.js";
+import { hasGlobalCallIds, type ScheduleInput } from "../input.js";
+import { nodeReports } from "../node-reports.js";
 import type { Settings } from "../resolve/settings.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
 import { computeLocalStatus, type LocalStatus, retryableFailure } from "./local-status.js";
@@ -25,7 +27,7 @@ import { findShutdownLock } from "./shutdown-lock.js";
 import { observeUnfencing } from "./unfencing.js";
 
 export function observe(input: ScheduleInput, settings: Settings): Observation {
-  const states = new Map(input.states.map((state) => [state.name, state]));
+  const states = nodeReports(input);
   const reporting = settings.nodes.map((nodeSettings) => {
     const state = states.get(nodeSettings.name);
     return { node: observeNode(input, settings, nodeSettings, state), nodeSettings, state };
@@ -133,7 +135,7 @@ function isStoppedOrphan({ kind, statuses }: ReportedInstance): boolean {
 function observeInstance(context: ObserveContext, instance: ReportedInstance, index: number): ObservedInstance {
   const { input, settings, nodes, cloneBans } = context;
   const { kind, resource, number, node, statuses } = instance;
-  const { active, migration, danglingSources } = locateInstance(resource, statuses, input.globalCallIds ?? false);
+  const { active, migration, danglingSources } = locateInstance(resource, statuses, hasGlobalCallIds(input));
   const { unprobed, probing, monitors } = observeMonitoring(instance, context);
   const failed = statuses.filter(({ penalties }) => penalties);
   const bans = failed.flatMap(({ penalties }) => penalties?.bans ?? []);
@@ -208,7 +210,7 @@ function nextTimeout({ input, settings }: ObserveContext, instances: readonly Re
   const consider = (time = Infinity) => {
     if (time > settings.now) earliest = Math.min(earliest, time);
   };
-  for (const state of input.states) consider(joinDeadline(settings, state));
+  for (const { imported } of nodeReports(input).values()) consider(joinDeadline(settings, imported?.partial));
   for (const instance of instances) {
     consider(findShutdownLock(settings, instance)?.expiresAt);
     for (const { penalties } of instance.statuses) if (penalties) consider(penalties.expiresAt);

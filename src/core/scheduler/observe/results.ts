@@ -1,7 +1,9 @@
 /** Interprets single operation records, and sorts records chronologically. */
+
 import { isProbe, withoutDegraded } from "../../cib/operation-result.js";
+import { ExecutionStatus } from "../../cib/status.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
-import { ExecutionStatus, type OperationHistory } from "../input.js";
+import type { OperationHistory } from "../node-reports.js";
 
 /** `unusable`: a probe showed that the resource cannot run on this node, so it is not running there either. */
 export type ResultClass = "pending" | "success" | "failure" | "unusable" | "irrelevant";
@@ -34,8 +36,7 @@ export function classifyResult(record: OperationHistory): ResultClass {
     return exited && STATE_CODES.has(rc) ? "success" : "failure";
   }
   if (!exited) return "failure";
-  const expected = record.expectedRc ?? (interval > 0 && rc === OcfRc.promoted ? rc : OcfRc.ok);
-  return rc === expected ? "success" : "failure";
+  return rc === record.expectedRc ? "success" : "failure";
 }
 
 /** Whether a failure rules out its node (`hard`), all nodes (`fatal`) or none (`soft`). */
@@ -59,17 +60,15 @@ export function sortChronologically(records: readonly OperationHistory[]): reado
   if (records.length < 2) return records;
   const failed = (record: OperationHistory) => Number(classifyResult(record) === "failure");
   const position = (record: OperationHistory) => (record.callId < 0 ? estimateCallId(record, records) : record.callId);
-  return [...records].sort(
-    (a, b) => position(a) - position(b) || (a.lastRcChange ?? 0) - (b.lastRcChange ?? 0) || failed(a) - failed(b),
-  );
+  return [...records].sort((a, b) => position(a) - position(b) || a.changedAt - b.changedAt || failed(a) - failed(b));
 }
 
 /** A record without a call id belongs just before the first operation that a later transition requested. */
 function estimateCallId(record: OperationHistory, records: readonly OperationHistory[]): number {
   const isLater = (other: OperationHistory) =>
-    other.transitionOwner === record.transitionOwner
-      ? (other.transitionId ?? 0) > (record.transitionId ?? 0)
-      : (other.lastRcChange ?? 0) > (record.lastRcChange ?? Infinity);
+    other.imported?.transitionOwner === record.imported?.transitionOwner
+      ? (other.imported?.transitionId ?? 0) > (record.imported?.transitionId ?? 0)
+      : other.changedAt > (record.changedAt || Infinity);
   const later = records.filter((other) => other.callId >= 0 && isLater(other));
   return Math.min(Number.MAX_SAFE_INTEGER, ...later.map(({ callId }) => callId - 0.5));
 }

@@ -1,7 +1,9 @@
 /** Node attributes, capacities and health scores. */
+
 import type { Values } from "../../cib/configuration.js";
 import { addScores, INFINITY, type Score } from "../../model/score.js";
-import type { ScheduleInput } from "../input.js";
+import { clusterNodes, type ScheduleInput } from "../input.js";
+import { nodeReports } from "../node-reports.js";
 import { evaluateSets, toAttributeSets } from "./attribute-sets.js";
 import type { ClusterOptions, NodeSettings } from "./settings.js";
 import { lenientScore, readUtilization } from "./typed-values.js";
@@ -9,8 +11,8 @@ import { lenientScore, readUtilization } from "./typed-values.js";
 /** Quorate rule: a transient value overrides a permanent one of the same name, because it is the more recent. */
 export function resolveNodes(input: ScheduleInput, options: ClusterOptions): readonly NodeSettings[] {
   const { configuration, now, dc } = input;
-  const states = new Map(input.states.map((state) => [state.name, state]));
-  return input.nodes.map(({ name, id }, index) => {
+  const states = nodeReports(input);
+  return clusterNodes(input).map(({ name, id }, index) => {
     const [config, state] = [configuration.nodes[name], states.get(name)];
     const permanent = evaluateSets(toAttributeSets(config?.attributes, config?.attributeSets), { now });
     const capacity = evaluateSets(toAttributeSets(config?.utilization, config?.utilizationSets), { now });
@@ -24,7 +26,7 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
       name,
       id,
       attributes,
-      capacity: readUtilization({ ...capacity, ...state?.utilization }),
+      capacity: readUtilization({ ...capacity, ...state?.imported?.utilization }),
       health: healthScore(attributes, options),
       attributeScore: (attribute) =>
         attributes[attribute] ? healthValueScore(attributes[attribute], options) : undefined,

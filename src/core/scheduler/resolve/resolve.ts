@@ -1,5 +1,5 @@
 /** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
-import type { ScheduleInput } from "../input.js";
+import { hasWatchdog, type ScheduleInput } from "../input.js";
 import { toAttributeSets } from "./attribute-sets.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
@@ -7,7 +7,7 @@ import { optionSplitter } from "./operations.js";
 import { type ClusterScope, resolvePrimitive, resolveResource } from "./resources.js";
 import { nextRuleChange } from "./rule-changes.js";
 import { primitivesIn, type ResourceSettings, type Settings } from "./settings.js";
-import { refuseRemote, refuseRemoteState } from "./unsupported.js";
+import { refuseRemote, refuseRemoteNodes } from "./unsupported.js";
 
 /** An invalid option counts as its default. Throws `UnsupportedConfigurationError` for remote and guest nodes. */
 export function resolve(input: ScheduleInput): Settings {
@@ -25,7 +25,7 @@ export function resolve(input: ScheduleInput): Settings {
     leasesReplaceFencing: false,
   });
   primitives.forEach(refuseRemote);
-  for (const state of input.states) refuseRemoteState(state);
+  refuseRemoteNodes(input.status);
   return {
     now,
     options,
@@ -63,8 +63,8 @@ function resolveResources(scope: ClusterScope): Pick<Settings, "resources" | "pr
   return resolveResources({ ...scope, unfencing, leasesReplaceFencing });
 }
 
-function hasFenceDevice({ haveWatchdog }: ScheduleInput, primitives: Settings["primitives"]): boolean {
-  return haveWatchdog || primitives.some(({ isFenceDevice }) => isFenceDevice);
+function hasFenceDevice(input: ScheduleInput, primitives: Settings["primitives"]): boolean {
+  return hasWatchdog(input) || primitives.some(({ isFenceDevice }) => isFenceDevice);
 }
 
 function hasLeases(primitives: Settings["primitives"]): boolean {

@@ -9,7 +9,7 @@ import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values 
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
-import type { ScheduleInput } from "../input.js";
+import { clusterNodes, type ScheduleInput } from "../input.js";
 import { evaluatePerNode, evaluateSets, NO_VALUES, override, toAttributeSets } from "./attribute-sets.js";
 import { type OptionSplitter, resolveOperations, withTemplateOperations } from "./operations.js";
 import type {
@@ -233,7 +233,7 @@ function resolveClone(config: Clone, scope: ClusterScope): CloneSettings {
       return child;
     },
     unique,
-    cloneMax: typed["clone-max"] ?? scope.input.nodes.length,
+    cloneMax: typed["clone-max"] ?? clusterNodes(scope.input).length,
     cloneNodeMax,
     cloneMin: typed["clone-min"],
     promotable,

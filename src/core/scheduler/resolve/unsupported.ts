@@ -1,7 +1,7 @@
 /**
  * Refuses configurations that need Pacemaker Remote. Validation keeps them out of a live cluster, but not out of files.
  */
-import type { NodeStateInput } from "../input.js";
+import type { ClusterStatus } from "../../cib/status.js";
 import type { PrimitiveSettings } from "./settings.js";
 
 /** A configuration that the scheduler cannot evaluate. The message names the resource. */
@@ -20,6 +20,8 @@ export function refuseRemote({ id, agent, meta }: PrimitiveSettings): void {
 }
 
 /** Throws `UnsupportedConfigurationError` for the status of a remote node, on which resources may still be active. */
-export function refuseRemoteState({ name, remote }: NodeStateInput): void {
-  if (remote) throw new UnsupportedConfigurationError(name, "remote nodes", "remove its <node_state> from the CIB");
+export function refuseRemoteNodes({ nodes }: ClusterStatus): void {
+  for (const [name, { imported }] of Object.entries(nodes))
+    if (imported?.remote)
+      throw new UnsupportedConfigurationError(name, "remote nodes", "remove its <node_state> from the CIB");
 }

@@ -1,7 +1,8 @@
 /** Checks that no instance is ever active twice, and that no clone ever has too many promoted instances. */
+
 import { OcfRc } from "../../model/ocf.js";
 import type { Action } from "../graph.js";
-import type { OperationHistory } from "../input.js";
+import { nodeReports, type OperationHistory } from "../node-reports.js";
 import { isPresumedStopped, nodeName, type Replay, type Timeline } from "./replay.js";
 import { unsafeAction, type Violation } from "./violation.js";
 
@@ -34,7 +35,7 @@ export function* checkSingleActivity(replay: Replay): Iterable<Violation> {
  */
 function recordedAsRunning({ model }: Replay, timelines: readonly Timeline[]): ReadonlyMap<string, readonly number[]> {
   const running = new Map(timelines.map(({ instance }) => [instance.historyId, [] as number[]]));
-  for (const { name, histories } of model.input.states) {
+  for (const [name, { histories }] of nodeReports(model.input)) {
     const node = model.observation.nodes.find((each) => each.name === name);
     if (node?.presence !== "online") continue;
     for (const { resource, operations } of histories) {

@@ -2,6 +2,7 @@
  * Checks that only unclean nodes are fenced, and that starts and promotions wait for what their resource `requires`
  * (Pacemaker Explained, "Resource Meta-Attributes").
  */
+import { isDown } from "../../cib/status.js";
 import type { ObservedNode } from "../observe/observation.js";
 import { needsFencing } from "../resolve/settings.js";
 import { activations, isPresumedStopped, type Replay, type RoleChange, type Timeline } from "./replay.js";
@@ -24,8 +25,7 @@ export function* checkFencing(replay: Replay): Iterable<Violation> {
 
 /** Reads the input, because such a node need not be unclean. */
 function possibleLeaseHolders({ input, observation }: Replay["model"]): ObservedNode[] {
-  const isDown = (node: ObservedNode) => input.states.find(({ name }) => name === node.name)?.expected === "down";
-  return observation.nodes.filter((node) => node.presence === "offline" && !isDown(node));
+  return observation.nodes.filter((node) => node.presence === "offline" && !isDown(input.status.nodes[node.name]));
 }
 
 function unmetRequirement(

@@ -9,7 +9,6 @@ import type { Constraint, Primitive, Resource } from "../../../../src/core/cib/c
 import { at } from "../../../../src/core/model/collections.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
 import type { Placement, Problem, Selector } from "../../../../src/core/scheduler/solve/problem.js";
 import { Random } from "../../../../src/sim/random.js";
 import { type RunningResources, runTransition } from "../../../unit/core/scheduler/run-transitions.js";
@@ -186,8 +185,7 @@ test("a cluster that exhausts the search budget gets a valid placement, and need
     const randomCluster = new RandomCluster(new Random(seed, "hard cluster"), 5, 60, 60);
     for (const standby of [false, true]) {
       randomCluster.setStandby(1, standby);
-      if (runScheduler(snapshotToInput(small.toSnapshot(randomCluster.cluster))).solution.exhausted.length > 0)
-        exhausted++;
+      if (runScheduler(small.toSnapshot(randomCluster.cluster)).solution.exhausted.length > 0) exhausted++;
       assert.ok(isValid(randomCluster.reference, randomCluster.transition(`seed ${seed}`)), `seed ${seed}: invalid`);
     }
   }

@@ -3,11 +3,11 @@ import { test } from "node:test";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { Action, ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
-import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
+import { nodeReports } from "../../../../src/core/scheduler/node-reports.js";
 import { cluster, primitive, toSnapshot, withRequest, withStatusAttributes } from "../scheduler/small-cluster.js";
 
 const CLUSTER = cluster(["n1"], {});
-const EMPTY_INPUT = snapshotToInput(toSnapshot(CLUSTER));
+const EMPTY_INPUT = toSnapshot(CLUSTER);
 
 function action(id: number, operation: string, overrides: Partial<ResourceAction> = {}): ResourceAction {
   const target = { node: "n1", instance: "a", resource: "a", agent: primitive("a").agent };
@@ -15,8 +15,8 @@ function action(id: number, operation: string, overrides: Partial<ResourceAction
   return { kind: "resource", id, after: [], operation, ...target, ...options, ...overrides };
 }
 
-function operationRecords({ states }: ScheduleInput) {
-  return states.flatMap(({ histories }) => histories.flatMap(({ operations }) => operations));
+function operationRecords(input: ScheduleInput) {
+  return [...nodeReports(input).values()].flatMap(({ histories }) => histories.flatMap(({ operations }) => operations));
 }
 
 function ids<Id>(items: readonly { readonly id: Id }[]): Id[] {
@@ -35,15 +35,15 @@ test("a failure is counted and aborts everything but urgent actions", () => {
   const applied = applyGraph(EMPTY_INPUT, { actions }, { execute: () => 1 });
   assert.deepEqual(ids(applied.executed), [1, 3]);
   assert.equal(applied.abortedBy?.action.id, 1);
-  assert.deepEqual(ids(operationRecords(applied.input)), ["a_start_0", "a_last_failure_0"]);
-  assert.equal(applied.input.states[0]?.attributes["fail-count-a#start_0"], "INFINITY");
+  assert.deepEqual(ids(operationRecords(applied.input)), ["a_last_failure_0", "a_start_0"]);
+  assert.equal(applied.input.status.nodes.n1?.attributes["fail-count-a#start_0"], "INFINITY");
 });
 
 test("a probe that finds the resource running aborts the transition but is not a failure", () => {
   const actions = [action(1, "monitor", { expectedRc: 7 }), action(2, "start", { after: [1] })];
   const applied = applyGraph(EMPTY_INPUT, { actions }, { execute: () => 0 });
   assert.deepEqual(ids(operationRecords(applied.input)), ["a_monitor_0"]);
-  assert.deepEqual(applied.input.states[0]?.attributes, {});
+  assert.deepEqual(applied.input.status.nodes.n1?.attributes, {});
 });
 
 test("cancel removes the record of one monitor, and a role change removes all monitor records", () => {
@@ -60,17 +60,18 @@ test("a reload updates the digest of the start", () => {
 });
 
 test("fencing clears the node's history and fulfils the request to fence it", () => {
-  const requested = snapshotToInput(toSnapshot(withRequest(CLUSTER, { kind: "fence", node: "n1" })));
+  const requested = toSnapshot(withRequest(CLUSTER, { kind: "fence", node: "n1" }));
   const fence: Action = { kind: "fence", id: 2, after: [], node: "n1", action: "off", reason: "" };
   const after = applyGraph(requested, { actions: [action(1, "start"), fence] }).input;
-  assert.deepEqual([operationRecords(after), after.oneShotRequests, after.states[0]?.expected], [[], [], "down"]);
+  assert.deepEqual(
+    [operationRecords(after), after.status.oneShotRequests, after.status.nodes.n1?.state],
+    [[], [], "fenced"],
+  );
 });
 
 test("clearing the failures of a unique clone instance keeps those of the others", () => {
   const otherFailCount = { "fail-count-a:11#start_0": "1" };
-  const failed = snapshotToInput(
-    toSnapshot(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...otherFailCount })),
-  );
+  const failed = toSnapshot(withStatusAttributes(CLUSTER, "n1", { "fail-count-a:1#start_0": "1", ...otherFailCount }));
   const clear: Action = { kind: "clear", id: 1, after: [], node: "n1", resource: "a:1", scope: "failures" };
-  assert.deepEqual(applyGraph(failed, { actions: [clear] }).input.states[0]?.attributes, otherFailCount);
+  assert.deepEqual(applyGraph(failed, { actions: [clear] }).input.status.nodes.n1?.attributes, otherFailCount);
 });

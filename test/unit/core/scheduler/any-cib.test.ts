@@ -24,7 +24,7 @@ const anyFault = fc.record({
   failingAction: fc.nat(40),
   rc: fc.constantFrom(undefined, 1, 5, 7),
   node: fc.constantFrom("n1", "n2", "n3"),
-  membership: fc.constantFrom(undefined, "lost", "down", "up"),
+  membership: fc.constantFrom(undefined, "lost", "left", "member"),
 });
 
 type Fault = typeof anyFault extends fc.Arbitrary<infer T> ? T : never;
@@ -59,6 +59,6 @@ function runWithFault(input: ScheduleInput, { failingAction, rc, node, membershi
   const failing = run.graph.actions[failingAction % run.graph.actions.length];
   const applied = applyGraph(input, run.graph, { execute: (action) => (action === failing ? rc : undefined) });
   const status = new StatusEditor(applied.input);
-  if (membership) status.setMembership(node, membership);
+  if (membership) status.setState(node, membership);
   return status.result();
 }

@@ -7,7 +7,6 @@ import { test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
 import { converged } from "./run-transitions.js";
 import {
   type Cluster,
@@ -27,7 +26,7 @@ import {
 const NODES = ["lb1", "lb2"];
 const properties = { "stonith-enabled": "false" };
 const resources = ["db", "app", "vip", "other"].map((id) => primitive(id));
-const runSchedulerOn = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
+const runSchedulerOn = (before: Cluster) => runScheduler(toSnapshot(before));
 
 for (const [purpose, score] of [
   ["follow", INFINITY],

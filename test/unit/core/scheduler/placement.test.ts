@@ -4,7 +4,6 @@ import { describe, test } from "node:test";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { placementReasons } from "../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
 import { converged } from "./run-transitions.js";
 import {
   type Cluster,
@@ -34,7 +33,7 @@ const NODES = ["lb1", "lb2", "lb3"];
 const vip = primitive("vip");
 
 function explainReasons(before: Cluster, instance: string, notOn?: string): string {
-  return placementReasons(runScheduler(snapshotToInput(toSnapshot(before))), instance, notOn).join("\n");
+  return placementReasons(runScheduler(toSnapshot(before)), instance, notOn).join("\n");
 }
 
 describe("location", () => {

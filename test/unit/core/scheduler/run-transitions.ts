@@ -1,11 +1,8 @@
 /** Runs transitions on the small test clusters with `applyGraph`, against a model of what is really running. */
-import type { NodeStatus, OperationRecord } from "../../../../src/core/cib/status.js";
 import { OcfRc } from "../../../../src/core/model/ocf.js";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { Action } from "../../../../src/core/scheduler/graph.js";
-import type { NodeStateInput } from "../../../../src/core/scheduler/input.js";
-import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
-import { actionNames, type Cluster, scheduleFor, toSnapshot, withNode } from "./small-cluster.js";
+import { actionNames, type Cluster, scheduleFor, toSnapshot } from "./small-cluster.js";
 
 /** The resources that really run, as `resource@node`. Probes report this set, and the other actions change it. */
 export type RunningResources = Set<string>;
@@ -22,14 +19,8 @@ export function runTransition(
     watch?.(action);
     return rc;
   };
-  const { states, oneShotRequests } = applyGraph(snapshotToInput(toSnapshot(before)), scheduleFor(before).graph, {
-    execute,
-    pick,
-  }).input;
-  return states.reduce(
-    (after, state) => withNode(after, state.name, toNodeStatus(state, before.status.nodes[state.name])),
-    { ...before, status: { ...before.status, oneShotRequests } },
-  );
+  const { status } = applyGraph(toSnapshot(before), scheduleFor(before).graph, { execute, pick }).input;
+  return { ...before, status };
 }
 
 /** Runs transitions until there is nothing to do. */
@@ -52,19 +43,4 @@ function simulateAction(running: RunningResources, action: Action): number | und
   if (action.operation === "stop" || action.operation === "migrate_to") running.delete(key);
   if (action.operation !== "monitor" || action.interval > 0) return undefined;
   return running.has(key) ? OcfRc.ok : OcfRc.notRunning;
-}
-
-/** The inverse of `snapshotToInput` for one node. */
-function toNodeStatus({ expected, attributes, histories }: NodeStateInput, before?: NodeStatus): Partial<NodeStatus> {
-  const operations: Record<string, OperationRecord> = {};
-  for (const { resource, agent, operations: records } of histories) {
-    for (const { id, key: _key, status: _status, expectedRc = 0, digest = "", lastRcChange = 0, ...rest } of records) {
-      const previous = before?.operations[id];
-      const outcome = previous?.callId === rest.callId ? previous.outcome : "complete";
-      const times = { lastRcChange: lastRcChange * 1000, execMs: 0, queueMs: 0 };
-      operations[id] = { ...rest, ...times, resource, agent, outcome, expectedRc, digest };
-    }
-  }
-  const fenced = expected === "down" && before?.state !== "left";
-  return { attributes, operations, ...(fenced ? { state: "fenced" } : {}) };
 }

@@ -4,6 +4,7 @@
  * Tests get realistic operation histories from `converged` (run-transitions.ts), which runs transitions until the
  * cluster is idle. They then change one thing and check the next transition.
  */
+
 import type {
   Clone,
   Configuration,
@@ -24,8 +25,8 @@ import type {
 import { NEW_NODE_STATUS, operationKey } from "../../../../src/core/cib/status.js";
 import { INFINITY, type Score } from "../../../../src/core/model/score.js";
 import type { Action, SummaryLine } from "../../../../src/core/scheduler/graph.js";
+import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
 import { type Schedule, schedule } from "../../../../src/core/scheduler/schedule.js";
-import type { ClusterSnapshot } from "../../../../src/core/scheduler/snapshot.js";
 
 export const NOW = 1_800_000_000_000;
 
@@ -186,7 +187,7 @@ export function withOperation(
   return withNode(before, node, { operations: { ...operations, [key]: record } });
 }
 
-export function toSnapshot({ configuration, status, quorate, now, dc }: Cluster): ClusterSnapshot {
+export function toSnapshot({ configuration, status, quorate, now, dc }: Cluster): ScheduleInput {
   const nodeIds = Object.fromEntries(Object.keys(status.nodes).map((node, index) => [node, index + 1]));
   return { configuration, status, nodeIds, quorate, dc, now };
 }

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
-import { snapshotToInput } from "../../../../src/core/scheduler/snapshot.js";
 import { examineDependents, findUnprotected } from "../../../../src/core/tickets/dependents.js";
 import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 
@@ -19,7 +18,7 @@ function contextOf(...lines: readonly string[]) {
   const status = { nodes: { a: member, b: member, c: member }, fencing: [], oneShotRequests: [] };
   const configuration = readConfiguration([...base, ...lines], nodeIds);
   const snapshot = { configuration, status, nodeIds, quorate: true, now: 0 };
-  return { ...checkedView(snapshot), input: snapshotToInput(snapshot) };
+  return { ...checkedView(snapshot), input: snapshot };
 }
 
 const examine = (...lines: readonly string[]) =>

@@ -1,6 +1,7 @@
 /** Parsing of valid and invalid CIBs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { readCib, toSchedulerInput } from "../../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 
@@ -161,75 +162,91 @@ test("parses node states, operation history and tickets", () => {
       <tickets><ticket_state id="t1" granted="true" standby="false" last-granted="5" owner="me"/></tickets>`,
     },
   );
-  const { states, ...input } = toSchedulerInput(document, document.executionDate ?? 0);
-  const { configuration: _, ...rest } = input;
-  assert.deepEqual(rest, {
-    nodes: [
-      { name: "n1", id: "1" },
-      { name: "n2", id: "2" },
-    ],
-    tickets: { t1: { granted: true, standby: false, lastGranted: 5, attributes: { owner: "me" } } },
-    oneShotRequests: [],
-    quorate: true,
-    hadQuorum: false,
-    haveWatchdog: false,
-    dc: "n2",
-    now: 1_500_000_000_000,
-  });
-  // The round trip through JSON drops the fields that are undefined.
-  assert.deepEqual(JSON.parse(JSON.stringify(states)), [
-    {
-      name: "n1",
-      id: "1",
-      inCluster: 1_700_000_000,
-      peerOnline: true,
-      join: "member",
-      expected: "member",
-      attributes: { "fail-count-a#monitor_10000": "2" },
-      utilization: {},
-      histories: [
-        {
-          resource: "a",
-          agent: { class: "ocf", provider: "test", type: "Dummy" },
-          operations: [
-            {
-              id: "a_last_failure_0",
-              key: "a_monitor_10000",
-              operation: "monitor",
-              interval: 10_000,
-              callId: 7,
-              rc: 7,
-              status: 0,
-              exitReason: "gone",
-              actionId: 3,
-              transitionId: 12,
-              expectedRc: 0,
-              transitionOwner: "abc",
-              lastRcChange: 1_499_999_999,
-              execMs: 5,
-              digest: "d1",
-              restartDigest: "d2",
-              restartNames: ["x", "y"],
-            },
-            {
-              id: "a_start_0",
-              key: "a_start_0",
-              operation: "start",
-              interval: 0,
-              callId: -1,
-              rc: 193,
-              status: -1,
-              exitReason: "",
-              actionId: 4,
-              transitionId: 13,
-              expectedRc: 0,
-              transitionOwner: "abc",
-            },
-          ],
+  const { status, quorate, dc, now } = toSchedulerInput(document, document.executionDate ?? 0);
+  assert.deepEqual([quorate, dc, now], [true, "n2", 1_500_000_000_000]);
+  // The round trip through JSON drops the fields that are undefined, and the attributes that are kept for printing.
+  const plain = JSON.parse(JSON.stringify(status, (key, value) => (key === "xml" ? undefined : value)));
+  const common = { resource: "a", agent: { class: "ocf", provider: "test", type: "Dummy" }, expectedRc: 0, queueMs: 0 };
+  assert.deepEqual(plain, {
+    nodes: {
+      n1: {
+        ...NEW_NODE_STATUS,
+        state: "member",
+        wasQuorate: true,
+        attributes: { "fail-count-a#monitor_10000": "2" },
+        operations: {
+          a_last_failure_0: {
+            ...common,
+            operation: "monitor",
+            interval: 10_000,
+            callId: 7,
+            outcome: "complete",
+            rc: 7,
+            exitReason: "gone",
+            lastRcChange: 1_499_999_999_000,
+            execMs: 5,
+            digest: "d1",
+            restartDigest: "d2",
+            restartNames: ["x", "y"],
+            imported: { status: 0, transitionId: 12, transitionOwner: "abc" },
+          },
+          a_start_0: {
+            ...common,
+            operation: "start",
+            interval: 0,
+            callId: -1,
+            outcome: "pending",
+            rc: 193,
+            exitReason: "",
+            lastRcChange: 0,
+            execMs: 0,
+            digest: "",
+            imported: { status: -1, transitionId: 13, transitionOwner: "abc" },
+          },
         },
-      ],
+        imported: { remote: false, joined: true, utilization: {} },
+      },
+      n2: NEW_NODE_STATUS,
+      r: {
+        ...NEW_NODE_STATUS,
+        state: "left",
+        wasQuorate: true,
+        imported: { remote: true, joined: false, utilization: {} },
+      },
     },
-    { name: "r", remote: true, id: "r", inCluster: 0, attributes: {}, utilization: {}, histories: [] },
+    fencing: [],
+    oneShotRequests: [],
+    tickets: { t1: { granted: true, standby: false, lastGranted: 5, attributes: { owner: "me" } } },
+    imported: {
+      nodes: [
+        { name: "n1", id: "1" },
+        { name: "n2", id: "2" },
+      ],
+      hadQuorum: false,
+      haveWatchdog: false,
+    },
+  });
+});
+
+test("converts the membership fields of a node to one of the five states", () => {
+  const convert = (attributes: string, content = "") => {
+    const status = `<node_state id="1" uname="n1" ${attributes}>${content}</node_state>`;
+    const { state, imported } = read("", { status }).status.nodes.n1 ?? assert.fail();
+    return imported?.partial ? [state, imported.partial] : state;
+  };
+  const gone = 'in_ccm="false" crmd="offline" join="down"';
+  const shutdown = `<transient_attributes id="1"><instance_attributes id="t">
+    <nvpair id="s" name="shutdown" value="1700000000"/></instance_attributes></transient_attributes>`;
+  assert.equal(convert(""), "unseen");
+  assert.equal(convert(`${gone} expected="member"`), "lost");
+  assert.equal(convert(`${gone} expected="member"`, shutdown), "left");
+  assert.equal(convert(`${gone} expected="down"`), "left");
+  assert.deepEqual(convert('in_ccm="true" crmd="online" join="pending"'), ["member", { kind: "joining" }]);
+  assert.deepEqual(convert('in_ccm="1700" crmd="0"'), ["left", { kind: "joining", waitingSince: 1_700_000 }]);
+  assert.deepEqual(convert('in_ccm="true" crmd="offline" expected="member"'), ["lost", { kind: "daemon-lost" }]);
+  assert.deepEqual(convert('in_ccm="true" crmd="online" join="banned"'), [
+    "member",
+    { kind: "rejected", inMembership: true },
   ]);
 });
 
@@ -237,7 +254,7 @@ test("parses the legacy ticket attributes", () => {
   const status = `<tickets><instance_attributes id="status-tickets">
     <nvpair id="a" name="granted-ticket-A" value="true"/><nvpair id="b" name="last-granted-A" value="12"/>
     </instance_attributes></tickets>`;
-  assert.deepEqual(read("", { status }).tickets, {
+  assert.deepEqual(read("", { status }).status.tickets, {
     A: { granted: true, standby: false, lastGranted: 12, attributes: {} },
   });
 });

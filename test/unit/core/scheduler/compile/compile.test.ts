@@ -2,13 +2,12 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
-import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
+import { type ScheduleInput, withStatus } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { readCrmText } from "../../../../../src/formats/crm/parser.js";
 import { cluster, toSnapshot } from "../small-cluster.js";
 
-const EMPTY_INPUT = snapshotToInput(toSnapshot(cluster(["n1", "n2"], {})));
+const EMPTY_INPUT = toSnapshot(cluster(["n1", "n2"], {}));
 
 /** Replaces the configuration. Statements are separated by semicolons, and `@a` defines the primitive `a`. */
 function withConfigurationText(text: string, before: ScheduleInput = EMPTY_INPUT): ScheduleInput {
@@ -206,7 +205,8 @@ describe("clones", () => {
 });
 
 describe("tickets", () => {
-  const ticket = (granted: boolean, standby = false) => ({ tickets: { t: { granted, standby, attributes: {} } } });
+  const withTicket = (input: ScheduleInput, granted: boolean, standby = false) =>
+    withStatus(input, { tickets: { t: { granted, standby, attributes: {} } } });
   const outcomes = {
     stop: { revoked: "f1", standby: "f1" },
     demote: { revoked: "a1 a2 f1", standby: "a1 a2 f1" },
@@ -216,10 +216,10 @@ describe("tickets", () => {
   for (const [policy, { revoked, standby }] of Object.entries(outcomes)) {
     test(`loss-policy=${policy} for the promoted role`, () => {
       const text = `primitive f stonith:fence_lab; ${WITH_PROMOTION_SCORES}; rsc_ticket r t: m:Promoted loss-policy=${policy}`;
-      const { after, placement } = applyTransition({ ...withConfigurationText(text), ...ticket(true) });
+      const { after, placement } = applyTransition(withTicket(withConfigurationText(text), true));
       assert.equal(placement, "a1 a2* f1");
-      assert.equal(applyTransition({ ...after, ...ticket(false) }).placement, revoked);
-      assert.equal(applyTransition({ ...after, ...ticket(true, true) }).placement, standby);
+      assert.equal(applyTransition(withTicket(after, false)).placement, revoked);
+      assert.equal(applyTransition(withTicket(after, true, true)).placement, standby);
     });
   }
 });

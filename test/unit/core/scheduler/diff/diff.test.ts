@@ -5,7 +5,6 @@ import { INFINITY } from "../../../../../src/core/model/score.js";
 import type { LeaseExpiry } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { schedule } from "../../../../../src/core/scheduler/schedule.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { converged } from "../run-transitions.js";
 import {
   type Cluster,
@@ -30,7 +29,7 @@ const [a, b, c] = [primitive("a"), primitive("b"), primitive("c")];
 
 /** Each step as `stop a`, followed by the kind of its blocker if it has one. */
 function plannedSteps(before: Cluster, leases?: LeaseExpiry): string[] {
-  const { plan, observation, violations } = runScheduler(snapshotToInput({ ...toSnapshot(before), leases }));
+  const { plan, observation, violations } = runScheduler({ ...toSnapshot(before), leases });
   assert.deepEqual(violations, []);
   return plan.steps
     .flat()

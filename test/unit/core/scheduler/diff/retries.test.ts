@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { placementReasons } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { converged } from "../run-transitions.js";
 import {
   type Cluster,
@@ -40,7 +39,7 @@ function proxyDown(firstAgent: string, retries: readonly number[]): Cluster {
 }
 
 function run(before: Cluster, maxDelay: string) {
-  return runScheduler(snapshotToInput(toSnapshot(withProperty(before, { "failure-retry-max-delay": maxDelay }))));
+  return runScheduler(toSnapshot(withProperty(before, { "failure-retry-max-delay": maxDelay })));
 }
 
 function retries(before: Cluster, maxDelay = "20s"): string[] {

@@ -9,7 +9,6 @@ import {
   type Paragraph,
 } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { converged } from "../run-transitions.js";
 import {
   type Cluster,
@@ -56,7 +55,7 @@ const grouped = converged(cluster(NODES, { resources: [power, web], constraints:
 const ordered = converged(cluster(NODES, { resources: [power, db, vip], constraints: [order("db", "vip")] }));
 
 function runSchedulerOn(before: Cluster): SchedulerRun {
-  return runScheduler(snapshotToInput(toSnapshot(before)));
+  return runScheduler(toSnapshot(before));
 }
 
 function withFailure(before: Cluster, node: string, resource: string, name: string, count: string, rc = 7): Cluster {

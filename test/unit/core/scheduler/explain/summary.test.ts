@@ -2,14 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { mapValues } from "../../../../../src/core/model/records.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import { explainPlacement } from "../../../../../src/core/scheduler/explain/explain.js";
 import { outages } from "../../../../../src/core/scheduler/explain/outages.js";
 import { scoreLines } from "../../../../../src/core/scheduler/explain/scores.js";
 import { summarize, transitionSummary } from "../../../../../src/core/scheduler/explain/summary.js";
 import { MAX_EXPLAINED_LINES } from "../../../../../src/core/scheduler/graph.js";
+import { withStatus } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { anyEvent, anyNewCluster } from "../any-cluster.js";
 import { converged } from "../run-transitions.js";
 import {
@@ -31,7 +32,7 @@ import {
 
 const NODES = ["lb1", "lb2"];
 const properties = { "stonith-enabled": "false" };
-const runSchedulerOn = (before: Cluster) => runScheduler(snapshotToInput(toSnapshot(before)));
+const runSchedulerOn = (before: Cluster) => runScheduler(toSnapshot(before));
 const withLb1InStandby = (before: Cluster) => withNodeAttribute(before, "lb1", { standby: "on" });
 const webCluster = converged(
   cluster(NODES, {
@@ -188,23 +189,20 @@ test("scores are listed with their terms", () => {
 });
 
 /** The outages if every recorded operation took `execMs`. */
-function estimateOutages(before: Cluster, execMs: number | undefined) {
-  const base = snapshotToInput(toSnapshot(before));
-  const states = base.states.map((state) => ({
-    ...state,
-    histories: state.histories.map((history) => ({
-      ...history,
-      operations: history.operations.map((operation) => ({ ...operation, execMs })),
-    })),
+function estimateOutages(before: Cluster, execMs: number) {
+  const base = toSnapshot(before);
+  const nodes = mapValues(base.status.nodes, (node) => ({
+    ...node,
+    operations: mapValues(node.operations, (record) => ({ ...record, execMs })),
   }));
-  return outages(runScheduler({ ...base, states }));
+  return outages(runScheduler(withStatus(base, { nodes })));
 }
 
 test("the downtime of a group adds up its members, and a clone with a surviving instance has none", () => {
   assert.deepEqual(estimateOutages(withLb1InStandby(webCluster), 700), [
     { resource: "web", duration: 1400, fencing: [] },
   ]);
-  assert.deepEqual(estimateOutages({ ...withState(webCluster, "lb1", "lost"), dc: "lb2" }, undefined), [
+  assert.deepEqual(estimateOutages({ ...withState(webCluster, "lb1", "lost"), dc: "lb2" }, 0), [
     { resource: "web", duration: "unknown", fencing: ["lb1"] },
   ]);
   assert.deepEqual(estimateOutages(withMeta(webCluster, "cl-api", { "target-role": "Stopped" }), 700), [

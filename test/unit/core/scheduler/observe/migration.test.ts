@@ -4,7 +4,7 @@ import { DOWN, expectAfter, LOST, type Situation } from "./situation.js";
 
 const ORDERINGS: Readonly<Record<string, Situation>> = {
   "ordered by clocks": {},
-  "ordered by call ids": { input: { globalCallIds: true }, record: { lastRcChange: 1 } },
+  "ordered by call ids": { live: true, record: { lastRcChange: 1000 } },
 };
 
 for (const [name, ordering] of Object.entries(ORDERINGS)) {

@@ -4,7 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { inputView } from "../../../../../src/core/scheduler/current.js";
+import type { PartialMembership } from "../../../../../src/core/cib/imported-status.js";
+import { lockAttribute } from "../../../../../src/core/cib/shutdown-locks.js";
+import { currentView } from "../../../../../src/core/scheduler/current.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { computeDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { monitor, operation } from "../small-cluster.js";
@@ -87,7 +89,7 @@ describe("failure-timeout", () => {
 
   test("the next check is due when the latest failure expires", () => {
     const input = buildInput("a:start=1 a:stop", { meta, ...withFailCount("start_0", "1", HISTORY_START + 90) });
-    assert.equal(inputView(input).observation.recheckAt, (HISTORY_START + 150) * 1000);
+    assert.equal(currentView(input).observation.recheckAt, (HISTORY_START + 150) * 1000);
   });
 });
 
@@ -107,7 +109,10 @@ describe("changed definitions", () => {
     params,
     record: { restartDigest: computeDigest({}), restartNames: ["port"] },
   });
-  expectAfter("a:start", "", { params, record: { secureDigest: computeDigest({}), secureNames: ["port"] } });
+  expectAfter("a:start", "", {
+    params,
+    record: { imported: { xml: {}, status: 0, secureDigest: computeDigest({}), secureNames: ["port"] } },
+  });
   expectAfter("a:start=6 a:stop", "a:start", { params, ...withFailCount("start_0") });
   expectAfter("a:start=6 a:stop", "", { params: { password: "lrm://" }, ...withFailCount("start_0") });
   expectAfter("a:start", "a:stop a:start", { historyOnA: { agent: { class: "systemd", type: "r" } } });
@@ -120,9 +125,10 @@ describe("instances recorded under another id", () => {
 });
 
 describe("nodes", () => {
-  const joining = { inCluster: HISTORY_START, peerOnline: 0, expected: "down", histories: [] } as const;
+  const partial = (membership: PartialMembership) => ({ imported: { utilization: {}, partial: membership } });
+  const joining = { ...DOWN, ...partial({ kind: "joining", waitingSince: HISTORY_START * 1000 }), operations: {} };
   expectAfter("a:start", "a:fence b:start", { nodes: { a: DOWN } });
-  expectAfter("a:start", "a:fence b:start", { nodes: { a: { peerOnline: false } } });
+  expectAfter("a:start", "a:fence b:start", { nodes: { a: { ...LOST, ...partial({ kind: "daemon-lost" }) } } });
   expectAfter("a:start", "a:fence b:start", { nodes: { a: { attributes: { terminate: "5" } } } });
   expectAfter("a:start", "", { nodes: { c: joining }, properties: { "node-pending-timeout": "2h" } });
   expectAfter("a:start", "c:fence", { nodes: { c: joining }, properties: { "node-pending-timeout": "60s" } });
@@ -158,7 +164,7 @@ describe("a surplus instance that is already stopping does not count as multiply
 
 describe("shutdown locks", () => {
   const properties = { "shutdown-lock": "true" };
-  const locked = { nodes: { a: DOWN }, historyOnA: { shutdownLock: HISTORY_START } };
+  const locked = { nodes: { a: DOWN }, lockedOnA: true };
   expectAfter("a:start", "a:stop", { properties, nodes: { a: { attributes: { shutdown: String(HISTORY_START) } } } });
   expectAfter("a:stop", "", { ...locked, properties });
   expectAfter("a:stop", "a:start", { ...locked, properties, nodes: {}, prefer: "b" });
@@ -179,6 +185,6 @@ describe("shutdown locks", () => {
 
   test("a start removes the lock", () => {
     const { input } = applyTransition(buildInput("a:stop", { ...locked, properties, nodes: {} }));
-    assert.ok(input.states.every(({ histories }) => histories.every(({ shutdownLock }) => !shutdownLock)));
+    assert.ok(Object.values(input.status.nodes).every(({ attributes }) => !(lockAttribute("r") in attributes)));
   });
 });

@@ -2,13 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { OperationConfig, Values } from "../../../../../src/core/cib/configuration.js";
+import { lockAttribute } from "../../../../../src/core/cib/shutdown-locks.js";
+import { NEW_NODE_STATUS, type NodeStatus, type OperationRecord } from "../../../../../src/core/cib/status.js";
+import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
-import {
-  ExecutionStatus,
-  type NodeStateInput,
-  type OperationHistory,
-  type ScheduleInput,
-} from "../../../../../src/core/scheduler/input.js";
+import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { computeDigest } from "../../../../../src/core/scheduler/resolve/digest.js";
 import { clone, configure, fenceDevice, location, NOW, primitive } from "../small-cluster.js";
@@ -20,45 +18,47 @@ export interface Situation {
   readonly properties?: Values;
   readonly clone?: Values;
   readonly prefer?: string;
-  readonly nodes?: Readonly<Record<string, Partial<NodeStateInput>>>;
+  readonly nodes?: Readonly<Record<string, Partial<NodeStatus>>>;
   readonly input?: Partial<ScheduleInput>;
   /** Overrides for every record, and for the history on node a. */
-  readonly record?: Partial<OperationHistory>;
-  readonly historyOnA?: Partial<NodeStateInput["histories"][number]>;
+  readonly record?: Partial<OperationRecord>;
+  readonly historyOnA?: Partial<OperationRecord>;
+  readonly lockedOnA?: boolean;
+  /** Whether the status is that of a live cluster. By default it is that of a CIB file. */
+  readonly live?: boolean;
 }
 
-export const LOST = { inCluster: false, peerOnline: false, join: "down" } as const;
-export const DOWN = { ...LOST, expected: "down" } as const;
+export const LOST = { state: "lost" } as const;
+export const DOWN = { state: "left" } as const;
 export const NO_FENCING = { "stonith-enabled": "false" };
 /** In seconds. Events happen one second apart from here on. */
 export const HISTORY_START = NOW / 1000 - 100;
 
 const NODES = ["a", "b", "c"];
-const STATUSES: Readonly<Record<string, number>> = {
-  pending: ExecutionStatus.pending,
-  timeout: ExecutionStatus.timedOut,
-  missing: ExecutionStatus.notInstalled,
+const RESULTS: Readonly<Record<string, Pick<OperationRecord, "outcome" | "rc">>> = {
+  pending: { outcome: "pending", rc: 1 },
+  timeout: { outcome: "timed-out", rc: 1 },
+  missing: { outcome: "not-run", rc: OcfRc.notInstalled },
 };
 
 /** An event is `NODE:OPERATION[@SECONDS][=RESULT[/EXPECTED]]`. Migrations go from a to b. */
-function parseEvent(event: string, index: number): OperationHistory {
-  const [, onNode, operation = "", seconds = 0, result = "0", expected = 0] =
-    /^(\w):([\w-]+)(?:@(\d+))?(?:=(\w+))?(?:\/(\d))?$/.exec(event) ?? assert.fail(event);
+function parseEvent(event: string, index: number): OperationRecord {
+  const [, operation = "", seconds = 0, result = "0", expected = 0] =
+    /^\w:([\w-]+)(?:@(\d+))?(?:=(\w+))?(?:\/(\d))?$/.exec(event) ?? assert.fail(event);
   const interval = Number(seconds) * 1000;
-  const key = `r_${operation}_${interval}`;
   return {
-    id: key,
-    key,
-    onNode,
+    resource: "r",
+    agent: primitive("r").agent,
     operation,
     interval,
     callId: index + 1,
-    rc: result in STATUSES ? 1 : Number(result),
+    ...(RESULTS[result] ?? { outcome: "complete", rc: Number(result) }),
     expectedRc: Number(expected),
-    status: STATUSES[result] ?? ExecutionStatus.done,
     exitReason: "",
-    lastRcChange: HISTORY_START + index,
-    digest: interval === 0 ? computeDigest({}) : undefined,
+    lastRcChange: (HISTORY_START + index) * 1000,
+    execMs: 0,
+    queueMs: 0,
+    digest: interval === 0 ? computeDigest({}) : "",
     ...(operation.startsWith("migrate") ? { migrateSource: "a", migrateTarget: "b" } : {}),
   };
 }
@@ -69,14 +69,23 @@ export function buildInput(history: string, situation: Situation = {}): Schedule
   const records = events.map((event, index) => ({ ...parseEvent(event, index), ...situation.record }));
   const r = primitive("r", { meta, params, operations });
   const topLevelResource = situation.clone ? clone("rs", r, situation.clone) : r;
-  const buildNodeState = (name: string): NodeStateInput => {
-    const nodeRecords = records.filter(({ onNode }) => onNode === name);
-    const histories = [
-      { resource: "r", agent: r.agent, operations: nodeRecords, ...(name === "a" && situation.historyOnA) },
-    ];
-    const member = { inCluster: true, peerOnline: true, join: "member", expected: "member" } as const;
-    return { name, id: name, ...member, attributes: { "master-r": "5" }, histories, ...situation.nodes?.[name] };
+  const buildNodeStatus = (name: string): NodeStatus => {
+    const own = records.filter((_, index) => events[index]?.startsWith(name));
+    const keyed = own.map((record) => [
+      `call-${record.callId}`,
+      { ...record, ...(name === "a" && situation.historyOnA) },
+    ]);
+    const lock = name === "a" && situation.lockedOnA && { [lockAttribute("r")]: String(HISTORY_START) };
+    return {
+      ...NEW_NODE_STATUS,
+      state: "member",
+      wasQuorate: true,
+      attributes: { "master-r": "5", ...lock },
+      operations: Object.fromEntries(keyed),
+      ...situation.nodes?.[name],
+    };
   };
+  const imported = { nodes: NODES.map((name) => ({ name, id: name })), haveWatchdog: false, hadQuorum: false };
   return {
     configuration: configure({
       properties,
@@ -85,12 +94,14 @@ export function buildInput(history: string, situation: Situation = {}): Schedule
         location(topLevelResource.id, node, node === prefer ? 100 : 30 - 10 * index),
       ),
     }),
-    nodes: NODES.map((name) => ({ name, id: name })),
-    states: NODES.map(buildNodeState),
-    tickets: {},
-    oneShotRequests: [],
+    status: {
+      nodes: Object.fromEntries(NODES.map((name) => [name, buildNodeStatus(name)])),
+      fencing: [],
+      oneShotRequests: [],
+      ...(!situation.live && { imported }),
+    },
+    nodeIds: {},
     quorate: true,
-    haveWatchdog: false,
     now: NOW,
     ...situation.input,
   };

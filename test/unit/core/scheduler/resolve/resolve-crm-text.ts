@@ -1,5 +1,6 @@
 /** Resolves configurations written in crm syntax, for a cluster with the nodes a and b. */
 import assert from "node:assert/strict";
+import { idleStatus } from "../../../../../src/core/cib/status.js";
 import type { ScheduleInput } from "../../../../../src/core/scheduler/input.js";
 import { resolve } from "../../../../../src/core/scheduler/resolve/resolve.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
@@ -9,9 +10,8 @@ export function resolveCrmText(text: string, input: Partial<ScheduleInput> = {})
   const parsed = parseCrmText(text.replace(/^ +/gm, ""), "test", { nodeIds: { a: 1, b: 2 }, simulationOnly: true });
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
   const { configuration } = parsed;
-  const nodes = ["a", "b"].map((name, index) => ({ name, id: String(index + 1) }));
-  const status = { states: [], tickets: {}, oneShotRequests: [], quorate: true, haveWatchdog: false };
-  const settings = resolve({ configuration, nodes, now: 0, ...status, ...input });
+  const nodeIds = { a: 1, b: 2 };
+  const settings = resolve({ configuration, nodeIds, status: idleStatus([]), quorate: true, now: 0, ...input });
   const [[a, b], [p]] = [settings.nodes, settings.primitives];
   assert.ok(a && b && p);
   return { ...settings, configuration, a, b, p };

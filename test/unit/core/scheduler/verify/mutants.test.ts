@@ -4,15 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { mapValues } from "../../../../../src/core/model/records.js";
 import { compile } from "../../../../../src/core/scheduler/compile/compile.js";
 import type { Model } from "../../../../../src/core/scheduler/compile/model.js";
 import { diff } from "../../../../../src/core/scheduler/diff/diff.js";
 import type { Action } from "../../../../../src/core/scheduler/graph.js";
+import { withStatus } from "../../../../../src/core/scheduler/input.js";
 import { observe } from "../../../../../src/core/scheduler/observe/observe.js";
 import { runScheduler, type Stages } from "../../../../../src/core/scheduler/pipeline.js";
 import { toSchedule } from "../../../../../src/core/scheduler/schedule.js";
 import { sequence } from "../../../../../src/core/scheduler/sequence/sequence.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { solve } from "../../../../../src/core/scheduler/solve/solve.js";
 import { readConfiguration } from "../../../../../src/sim/scenario/configuration-text.js";
 import { converged } from "../run-transitions.js";
@@ -45,12 +46,12 @@ function newCluster(...lines: string[]): Cluster {
 
 const withN2InStandby = (...lines: string[]) =>
   withNodeAttribute(converged(newCluster(...lines)), "n2", { standby: "on" });
-const runWithMutant = (state: Cluster, mutant?: Mutant) => runScheduler(snapshotToInput(toSnapshot(state)), mutant);
+const runWithMutant = (state: Cluster, mutant?: Mutant) => runScheduler(toSnapshot(state), mutant);
 
 const overlooksActivity: Mutant = {
   observe(input, settings) {
-    const states = input.states.map((state) => (state.name === "n2" ? { ...state, histories: [] } : state));
-    return observe({ ...input, states }, settings);
+    const nodes = mapValues(input.status.nodes, (node, name) => (name === "n2" ? { ...node, operations: {} } : node));
+    return observe(withStatus(input, { nodes }), settings);
   },
 };
 const dropsOrders: Mutant = { compile: (...input) => ({ ...compile(...input), orders: [] }) };
@@ -196,7 +197,7 @@ test("an unmanaged resource on a lost node causes no violation for its dependent
 test("without a device, the verifier rejects a start during a lease, and the start of a resource that needs fencing", () => {
   const text = ["primitive vip ocf:quorate:vip meta requires=lease", "primitive db Dummy"];
   const state = withState(cluster(["n1", "n2"], readConfiguration(text, { n1: 1, n2: 2 })), "n2", "lost");
-  const input = { ...snapshotToInput(toSnapshot(state)), leases: "running" as const };
+  const input = { ...toSnapshot(state), leases: "running" as const };
   const violations = (mutant?: Mutant) =>
     runScheduler(input, mutant)
       .violations.map(({ message }) => message)

@@ -1,10 +1,12 @@
 /** Generates random sequences of scheduler runs, with failures, interrupted transitions and configuration changes. */
+
 import type { Configuration } from "../../../../../src/core/cib/configuration.js";
+import type { NodeStatus } from "../../../../../src/core/cib/status.js";
+import { mapValues } from "../../../../../src/core/model/records.js";
 import { applyGraph } from "../../../../../src/core/planner/apply-graph.js";
 import { StatusEditor } from "../../../../../src/core/planner/status-editor.js";
-import { ExecutionStatus, type NodeStateInput, type ScheduleInput } from "../../../../../src/core/scheduler/input.js";
+import { type ScheduleInput, withStatus } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler, type SchedulerRun } from "../../../../../src/core/scheduler/pipeline.js";
-import { snapshotToInput } from "../../../../../src/core/scheduler/snapshot.js";
 import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 import { Random } from "../../../../../src/sim/random.js";
 import { cluster, toSnapshot } from "../small-cluster.js";
@@ -42,7 +44,7 @@ const PROPERTIES = [
 export function* randomHistory(seed: number): Iterable<{ run: SchedulerRun; text: string }> {
   const random = new Random(seed, "verifier");
   let { lines, configuration } = validConfiguration(() => randomLines(random));
-  let current = snapshotToInput(toSnapshot(cluster(NODES, configuration)));
+  let current = toSnapshot(cluster(NODES, configuration));
   for (let count = 0; count < TRANSITIONS; count++) {
     const run = runScheduler({ ...current, configuration });
     yield { run, text: lines.join("\n") };
@@ -117,13 +119,8 @@ function executeRandomly(random: Random, { input: before, graph }: SchedulerRun)
   const last = actions.at(-1);
   if (last?.kind !== "resource" || last.operation === "monitor" || random.chance(0.5)) return partial;
   const id = `${last.resource}_${last.operation}_0`;
-  return editNode(partial, last.node, ({ histories }) => ({
-    histories: histories.map((history) => ({
-      ...history,
-      operations: history.operations.map((each) =>
-        each.id === id ? { ...each, status: ExecutionStatus.pending } : each,
-      ),
-    })),
+  return editNode(partial, last.node, ({ operations }) => ({
+    operations: mapValues(operations, (each, key) => (key === id ? { ...each, outcome: "pending" } : each)),
   }));
 }
 
@@ -132,9 +129,9 @@ function applyRandomEvent(random: Random, { observation }: SchedulerRun, before:
   const node = random.pick(NODES);
   const { historyId: resource, resource: settings } = random.pick(observation.instances);
   const subject = { node, resource, agent: settings.agent, operation: "monitor" };
-  const isUp = before.states.some(({ name, inCluster }) => name === node && inCluster);
+  const isUp = before.status.nodes[node]?.state === "member";
   const events = [
-    () => status.setMembership(node, node === before.dc ? "up" : "lost"),
+    () => status.setState(node, node === before.dc ? "member" : "lost"),
     () => status.setAttributes(node, { standby: random.pick(["on", "off"]) }),
     () => status.setAttributes(node, { maintenance: String(random.chance(0.3)) }),
     () => status.setAttributes(node, { "master-p": random.pick(["-1", "10", "1000"]) }),
@@ -143,18 +140,19 @@ function applyRandomEvent(random: Random, { observation }: SchedulerRun, before:
     () => status.clearHistory({ kind: "clear", id: 0, after: [], node, resource, scope: "history" }),
   ];
   if (isUp) random.pick(events)();
-  else status.setMembership(node, "up");
+  else status.setState(node, "member");
   const after = { ...status.result(), quorate: random.chance(0.88) };
-  return editNode(after, node, ({ inCluster }) => ({ awaited: !inCluster && random.chance(0.3), hadQuorum: true }));
+  return editNode(after, node, ({ state }) => ({
+    awaited: state !== "member" && random.chance(0.3) ? { since: 0, until: before.now } : undefined,
+    wasQuorate: true,
+  }));
 }
 
 function editNode(
   before: ScheduleInput,
   name: string,
-  edit: (state: NodeStateInput) => Partial<NodeStateInput>,
+  edit: (state: NodeStatus) => Partial<NodeStatus>,
 ): ScheduleInput {
-  return {
-    ...before,
-    states: before.states.map((state) => (state.name === name ? { ...state, ...edit(state) } : state)),
-  };
+  const nodes = mapValues(before.status.nodes, (node, each) => (each === name ? { ...node, ...edit(node) } : node));
+  return withStatus(before, { nodes });
 }
