@@ -23,7 +23,7 @@ import { canReadAll, canWriteCib } from "./rules.js";
 type Chain = readonly CibElement[];
 
 /** `action` completes "USER may not ...", and `permission` would allow it. */
-export interface PrivilegedChange {
+interface PrivilegedChange {
   readonly action: string;
   readonly permission: string;
 }
