@@ -34,6 +34,7 @@ const NODE = [
   "etcd",
   "quorum",
   "executor",
+  "leases",
   "fencer",
   "controller",
   "tickets",

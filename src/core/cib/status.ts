@@ -35,7 +35,7 @@ export interface ClusterStatus {
   readonly imported?: ImportedCluster;
 }
 
-/** Whether leased addresses may be reassigned to another node (core/lease/lease.ts). */
+/** Whether leased addresses may be reassigned to another node (core/lease/takeover.ts). */
 export interface LeaseStatus {
   /** True once the address leases of all absent nodes have expired. */
   readonly expired: boolean;

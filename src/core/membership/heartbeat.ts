@@ -61,7 +61,7 @@ export interface PeerInfo {
   readonly etcdProblem?: string;
 }
 
-/** Heartbeat acknowledgements, which renew the membership leases of peers (node/quorum/membership-lease.ts). */
+/** Heartbeat acknowledgements, which renew the membership leases of peers (lease/acks.ts). */
 export interface HeartbeatAcks {
   /** The sender's watchdog is armed, and resets it unless peers keep acknowledging its heartbeats. */
   readonly watchdogArmed: boolean;
@@ -71,7 +71,7 @@ export interface HeartbeatAcks {
   readonly numbers: readonly number[];
   /** If quorum depends on witness votes: the time until they expire. Sent only by the DC. */
   readonly quorateMs?: Millis;
-  /** The sender's leased addresses are silent after this time, unless a later claim is acknowledged (lease/lease.ts). */
+  /** The sender's leased addresses are silent after this time, unless a later claim is acknowledged (lease/timing.ts). */
   readonly claimMs?: Millis;
 }
 

@@ -5,13 +5,12 @@ import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
 import type { StepContext } from "./context/step-context.js";
-import { usesLeases } from "./executor/address-leases.js";
 import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
+import { usesLeases } from "./leases/addresses.js";
+import { buildHeartbeatAcks } from "./leases/membership-lease.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
 import { localPeerInfo } from "./peers/peer-info.js";
-import { currentClaimMs } from "./quorum/claims.js";
-import { buildHeartbeatAcks } from "./quorum/membership-lease.js";
 
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
   if (to.length === 0) return;
@@ -23,17 +22,11 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
     downLinks,
     revision: newestRevision(state).version,
     stall: worstStall(state, context.now.mono),
-    acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, leaseFlags(context)) : undefined,
+    acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, isWatchdogArmed(state)) : undefined,
     faults: faults?.length ? faults : undefined,
     peerInfo: localPeerInfo(context),
   });
   context.emit({ kind: "heartbeat", to, heartbeat });
-}
-
-function leaseFlags({ state, now }: StepContext) {
-  const watchdogArmed = isWatchdogArmed(state);
-  if (!usesLeases(state)) return { watchdogArmed };
-  return { watchdogArmed, claimMs: currentClaimMs(state, now.mono) };
 }
 
 /** Heartbeats are acknowledged only in clusters where a watchdog or an address lease depends on it. */

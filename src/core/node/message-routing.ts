@@ -13,7 +13,6 @@ import { replyToClient } from "./context/reply.js";
 import type { StepContext } from "./context/step-context.js";
 import { handleEarlyResults, handleOperationResult } from "./controller/action-results.js";
 import { sendOperations } from "./controller/dispatch.js";
-import { prepareActivation } from "./executor/address-leases.js";
 import { receiveHandoverData } from "./executor/handover-data.js";
 import { cancelOperation, executeOperation, stopClearedMonitors } from "./executor/operations.js";
 import { runFenceAgent } from "./fencer/agent-runs.js";
@@ -33,6 +32,7 @@ import {
 } from "./join/dc.js";
 import { alertOnAttributes } from "./journal/alerts.js";
 import { fetchJournal, handleJournalMessage } from "./journal/replication.js";
+import { prepareActivation } from "./leases/addresses.js";
 import { rejectRequest, rejectRevision } from "./peers/compatibility.js";
 import { isPermittedSender } from "./peers/senders.js";
 import { onQuorumStatusReceived } from "./quorum/quorum-status.js";

@@ -7,6 +7,7 @@
  * Every step first checks whether the process was stalled, so that its own pause is not mistaken for a peer's silence.
  */
 
+import { holderDeadline } from "../lease/holder.js";
 import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
@@ -20,15 +21,15 @@ import { dampeningDeadline } from "./controller/attribute-dampening.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
 import { controllerDeadline } from "./controller/transition.js";
 import { etcdDeadline } from "./etcd/connection.js";
-import { leaseDeadline, updateLeases } from "./executor/address-leases.js";
 import { executionDeadline } from "./executor/operations.js";
-import { leaseExpiryDeadline } from "./fencer/lease-expiry.js";
 import { graceDeadline, hasPeerExits } from "./fencer/restart-grace.js";
 import { updateWatchdog } from "./fencer/watchdog.js";
 import { updateFiles } from "./files/member.js";
 import { newNodeWaitDeadline } from "./join/new-node-wait.js";
 import { journalLocalChanges } from "./journal/local-events.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
+import { updateLeases } from "./leases/addresses.js";
+import { leaseExpiryDeadline } from "./leases/takeover.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
 import { journalStall, measureStall } from "./peers/pause-detection.js";
 import { isCheckDue, trackAgentRuns } from "./peers/progress.js";
@@ -137,7 +138,7 @@ function computeDeadline(state: NodeState, steppedAt: number): number {
     ticketsDeadline(state),
     witnessDeadline(state, steppedAt),
     executionDeadline(state.executor.execution),
-    leaseDeadline(state, steppedAt),
+    holderDeadline(state.leases.holder, steppedAt),
     readinessDeadline(state),
     state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY,
   );

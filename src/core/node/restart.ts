@@ -14,7 +14,8 @@
 
 import { clusterProperty } from "../cib/options/registry.js";
 import type { NodeStatus } from "../cib/status.js";
-import { EXTENDED_LEASE_MS } from "../lease/lease.js";
+import { heldLeases } from "../lease/state.js";
+import { EXTENDED_LEASE_MS } from "../lease/timing.js";
 import { actingView } from "../membership/membership.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
@@ -24,8 +25,8 @@ import { sameViewId } from "../model/view-id.js";
 import { isAttributeSet } from "../scheduler/observe/nodes.js";
 import { newestRevision } from "./context/queries.js";
 import type { StepContext } from "./context/step-context.js";
-import { unextendedAddresses, usesLeases } from "./executor/address-leases.js";
 import { writeJournal } from "./journal/replication.js";
+import { unextendedAddresses, usesLeases } from "./leases/addresses.js";
 import { strandedBy } from "./quorum/departures.js";
 import { grantedWitnessVotes } from "./quorum/witness-client.js";
 import { changeStatus } from "./replication/broadcast.js";
@@ -94,7 +95,7 @@ function restartTimeoutMs(context: StepContext): Millis {
   const { state, self } = context;
   const { configuration } = newestRevision(state);
   const timeoutMs = clusterProperty(configuration, "daemon-restart-timeout");
-  const holdsLease = Object.keys(state.executor.leases.held).length > 0;
+  const holdsLease = heldLeases(state.leases.holder).length > 0;
   return holdsLease && !isInMaintenance(context, self) ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
 }
 

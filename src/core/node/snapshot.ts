@@ -9,7 +9,7 @@ import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
 import type { NodeState } from "./context/state.js";
 import { etcdStatus, sameEtcdStatus } from "./etcd/status.js";
-import { gateFaultReports } from "./executor/lease-claim.js";
+import { gateFaultReports } from "./leases/addresses.js";
 import { mismatchReports } from "./peers/mismatches.js";
 import { stallReports } from "./peers/pause-detection.js";
 import { peerReports } from "./peers/peer-info.js";
@@ -66,7 +66,7 @@ export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
     a.peers.progress.faults !== b.peers.progress.faults ||
     a.peers.progress.silent !== b.peers.progress.silent ||
     a.peers.peerInfo !== b.peers.peerInfo ||
-    a.executor.leases.gate !== b.executor.leases.gate ||
+    a.leases.holder.gate !== b.leases.holder.gate ||
     a.peers.hints !== b.peers.hints ||
     a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile ||
     !sameWitnessStatus(a, b) ||

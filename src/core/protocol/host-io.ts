@@ -327,10 +327,3 @@ export interface WatchdogSettings {
 
 /** A host includes this in the error of a failed write if a restart might nevertheless find the record on disk. */
 export const WRITE_IN_DOUBT = "the write may have reached the disk";
-
-/**
- * A confirmed gate is closed this long after `gateUntil`. The host accounts for its own delays, and the kernel rounds
- * timeouts down, so this covers only one late tick of the kernel's clock at the lowest rate, 100 Hz.
- * Normally the gate closes up to 20 ms before `gateUntil`.
- */
-export const GATE_MARGIN_MS: Millis = 10;

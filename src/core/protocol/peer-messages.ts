@@ -14,6 +14,7 @@ import type { StatusChange } from "../cib/status-changes.js";
 import type { FenceAgentResult, FenceAgentSpec, PowerCommandOrigin } from "../fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../journal/entry.js";
 import type { JournalSpan } from "../journal/span.js";
+import type { LastSeen } from "../lease/takeover.js";
 import type { MembershipMessage } from "../membership/messages.js";
 import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
@@ -194,12 +195,6 @@ export interface MemberReport {
 
 /** By ticket name (node/tickets/leases.ts). `remainingMs` is negative if the lease has ended. */
 export type RemainingTicketLeases = Readonly<Record<string, { readonly nonce: string; readonly remainingMs: number }>>;
-
-export interface LastSeen {
-  readonly node: NodeName;
-  /** Whole milliseconds until the node's last claim ends (lease/lease.ts). Negative if it has ended. */
-  readonly claimLeftMs: Millis;
-}
 
 export interface PeerExitReport extends Member {
   /** Whole milliseconds before the report was sent. */

@@ -26,7 +26,7 @@ export interface ScheduleInput {
   readonly dc?: NodeName;
   /** Makes a simulation assume that watchdog fencing is available, or that it is not. */
   readonly assumeWatchdog?: boolean;
-  /** Absent if leases cannot be relied on (core/lease/lease.ts). Then `requires=lease` means `fencing`. */
+  /** Absent if leases cannot be relied on (core/lease/timing.ts). Then `requires=lease` means `fencing`. */
   readonly leases?: LeaseExpiry;
   /** Whether the quorum option `two_node` is on, without which `two-node-mode` has no effect. */
   readonly twoNode?: boolean;

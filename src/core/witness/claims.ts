@@ -1,9 +1,9 @@
 /**
- * The witness's record of the claims to leased addresses that it has acknowledged (lease/lease.ts).
+ * The witness's record of the claims to leased addresses that it has acknowledged (lease/timing.ts).
  *
  * Never: a view gets the votes without learning of a running claim of a node outside it.
  */
-import { claimExpiredAt, forgottenClaimsExpiredAt } from "../lease/lease.js";
+import { claimExpiredAt, forgottenClaimsExpiredAt } from "../lease/timing.js";
 import { memberNames } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";

@@ -12,7 +12,7 @@
 
 import { isEtcdWitness, type WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
-import { claimExpiredAt } from "../lease/lease.js";
+import { claimExpiredAt } from "../lease/timing.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
@@ -82,7 +82,7 @@ export interface WitnessClientEnvironment {
   readonly minTokenMs?: Millis;
   /** The view in which this node acts as the DC. */
   readonly view: View | undefined;
-  /** This node's claim to leased addresses (lease/lease.ts), given the time. */
+  /** This node's claim to leased addresses (lease/timing.ts), given the time. */
   readonly claimMs: (now: Millis) => Millis;
 }
 

@@ -31,7 +31,7 @@ export interface WitnessRequest {
   readonly reconfiguring: boolean;
   /** The sender's lease for `view` was still valid when it sent this request. */
   readonly holdsLease: boolean;
-  /** The sender's claim to leased addresses (lease/lease.ts), or 0. */
+  /** The sender's claim to leased addresses (lease/timing.ts), or 0. */
   readonly claimMs: Millis;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Sets the kernel lifetime of leased addresses, so that the kernel removes them unless they are renewed (see
- * core/lease/lease.ts).
+ * core/lease/timing.ts).
  *
  * Commands go to one long-running `ip -batch`, so a renewal costs one line instead of one process. The process starts
  * with the daemon and is restarted on demand. If a command fails, the address expires with its previous lifetime.

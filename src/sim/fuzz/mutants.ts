@@ -195,8 +195,8 @@ function gateClosesLate({ state, effects }: Step, { mono }: Now): Step {
 function ignoresClaims(state: NodeState): NodeState {
   const { dc } = state;
   if (!dc) return state;
-  const claimEndsAt = Object.fromEntries(Object.keys(dc.fencer.claimEndsAt).map((node) => [node, dc.installedAt]));
-  return withDcSlice(state, "fencer", { claimEndsAt });
+  const claimEndsAt = Object.fromEntries(Object.keys(dc.leases.claimEndsAt).map((node) => [node, dc.installedAt]));
+  return withDcSlice(state, "leases", { claimEndsAt });
 }
 
 function trustsGate(input: NodeInput): NodeInput {

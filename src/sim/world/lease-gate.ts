@@ -5,9 +5,10 @@
  * - `broken`: renewals fail. An address keeps its last deadline until the daemon next renews it, and is then not gated.
  * - `flushed`: the rules have been removed, so every address answers.
  */
+
+import { GATE_MARGIN_MS } from "../../core/lease/timing.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { GATE_MARGIN_MS } from "../../core/protocol/host-io.js";
 import type { EventQueue } from "../event-queue.js";
 
 export const GATE_CONDITIONS = ["works", "broken", "flushed"] as const;

@@ -6,9 +6,9 @@ import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { StatusChange } from "../../core/cib/status-changes.js";
 import type { EtcdTest } from "../../core/etcd/connection-test.js";
 import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
+import type { LastSeen } from "../../core/lease/takeover.js";
 import type { ViewId } from "../../core/model/view-id.js";
 import type {
-  LastSeen,
   MemberReport,
   PeerExitReport,
   PeerMessage,

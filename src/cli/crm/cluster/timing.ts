@@ -2,12 +2,11 @@
 
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { watchdogTimeout } from "../../../core/fencing/watchdog.js";
-import { claimExpiredAt, leaseExpiredAt } from "../../../core/lease/lease.js";
+import { claimExpiredAt, GATE_MARGIN_MS, leaseExpiredAt } from "../../../core/lease/timing.js";
 import { HEARTBEATS_PER_TOKEN } from "../../../core/membership/state.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { TIMING_PROFILES } from "../../../core/model/timing.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { GATE_MARGIN_MS } from "../../../core/protocol/host-io.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { currentTiming, describeTimingChange, setTiming } from "../../operations/timing.js";
 import type { Command } from "../command.js";

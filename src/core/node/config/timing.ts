@@ -11,7 +11,7 @@ import { isEtcdWitness } from "../../cib/membership-config.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { compareVersions } from "../../cib/revision.js";
 import { minWatchdogTimeout } from "../../fencing/watchdog.js";
-import { leaseExpiredAt } from "../../lease/lease.js";
+import { leaseExpiredAt } from "../../lease/timing.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";

@@ -32,6 +32,12 @@ import {
   type JournalDcSlice,
   type JournalSlice,
 } from "../journal/state.js";
+import {
+  INITIAL_LEASES_DC_STATE,
+  INITIAL_LEASES_STATE,
+  type LeasesDcSlice,
+  type LeasesSlice,
+} from "../leases/state.js";
 import { initialPeersState, type PeersSlice } from "../peers/state.js";
 import {
   INITIAL_QUORUM_DC_STATE,
@@ -79,6 +85,7 @@ export interface NodeSlices {
   readonly etcd: EtcdSlice;
   readonly quorum: QuorumSlice;
   readonly executor: ExecutorSlice;
+  readonly leases: LeasesSlice;
   readonly fencer: FencerSlice;
   readonly tickets: TicketsSlice;
   readonly readiness: ReadinessSlice;
@@ -92,6 +99,7 @@ export interface DcSlices {
   readonly journal: JournalDcSlice;
   readonly replication: ReplicationDcSlice;
   readonly quorum: QuorumDcSlice;
+  readonly leases: LeasesDcSlice;
   readonly fencer: FencerDcSlice;
   readonly controller: ControllerDcSlice;
   readonly readiness: ReadinessDcSlice;
@@ -203,6 +211,7 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     etcd: INITIAL_ETCD_STATE,
     quorum: INITIAL_QUORUM_STATE,
     executor: INITIAL_EXECUTOR_STATE,
+    leases: INITIAL_LEASES_STATE,
     fencer: initialFencerState(settings),
     tickets: INITIAL_TICKETS_STATE,
     readiness: INITIAL_READINESS_STATE,
@@ -222,6 +231,7 @@ export function initialDcState(view: View, revision: Revision, now: Now): DcStat
     journal: INITIAL_JOURNAL_DC_STATE,
     replication: initialReplicationDcState(revision),
     quorum: INITIAL_QUORUM_DC_STATE,
+    leases: INITIAL_LEASES_DC_STATE,
     fencer: INITIAL_FENCER_DC_STATE,
     controller: initialControllerDcState(now),
     readiness: INITIAL_READINESS_DC_STATE,

@@ -18,7 +18,7 @@ import {
   type Transition,
 } from "../../transition/transition.js";
 import type { StepContext } from "../context/step-context.js";
-import { usesLeases } from "../executor/address-leases.js";
+import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 

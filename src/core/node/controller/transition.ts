@@ -33,11 +33,11 @@ import {
 } from "../../transition/transition.js";
 import type { DcState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { usesLeases } from "../executor/address-leases.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";
 import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
 import { appendEntry } from "../journal/replication.js";
+import { usesLeases } from "../leases/addresses.js";
 import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
@@ -153,7 +153,7 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
  * the lease would not outlast dc-deadtime. The other resources are probed too, because the address may depend on them.
  */
 function executeProbes(context: StepContext, plan: TransitionPlan, reason: string): void {
-  const { leased } = context.state.executor.leases;
+  const { leased } = context.state.leases.holder;
   const actions = plan.graph.actions
     .filter((action) => action.kind === "resource")
     .filter((action) => isProbe(action) && (action.after.length === 0 || leased.includes(action.resource)))

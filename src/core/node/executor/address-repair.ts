@@ -35,7 +35,7 @@ export function repairAddress(context: StepContext, resource: ResourceId, descri
   if (!spec || hasOperationInFlight(context, resource) || isStopPending(context, resource)) return;
   if (isMigratingAway(context, resource)) return;
   // An expired lease is known without a monitor, and nothing else would restore the address.
-  if (!isMonitored(context, resource) && !context.state.executor.leases.leased.includes(resource)) return;
+  if (!isMonitored(context, resource) && !context.state.leases.holder.leased.includes(resource)) return;
   const blocker = findRepairBlocker(context, resource);
   if (blocker === undefined) {
     recordRepair(context, resource);

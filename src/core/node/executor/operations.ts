@@ -12,6 +12,7 @@ import { traceForRun } from "../../cib/options/tracing.js";
 import { secretNames } from "../../cib/secret-values.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
+import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
 import type { ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
@@ -90,8 +91,16 @@ export function highestCallId({ calls, recurring }: ExecutionState): number {
   return [...Object.values(calls), ...monitors].reduce((highest, { callId }) => Math.max(highest, callId), 0);
 }
 
+/** Cancels the monitors of resources that are known to be gone from this node, and no longer counts them as active. */
+export function forgetResources(context: StepContext, resources: readonly ResourceId[]): void {
+  for (const resource of resources) stopMonitors(context, resource);
+  const { execution } = context.state.executor;
+  const kept = Object.entries(execution.active).filter(([resource]) => !resources.includes(resource));
+  setExecutorState(context, { execution: { ...execution, active: Object.fromEntries(kept) } });
+}
+
 /** Cancels the resource's recurring monitors and discards their outstanding results. The DC restarts those it needs. */
-export function stopMonitors(context: StepContext, resource: ResourceId): void {
+function stopMonitors(context: StepContext, resource: ResourceId): void {
   dropRecurring(context, (recurring) => recurring.call.spec.resource === resource);
   const calls = Object.entries(context.state.executor.execution.calls).filter(
     ([, { spec }]) => spec.interval === 0 || spec.resource !== resource,
@@ -173,7 +182,7 @@ export function handleOperationFinished(context: StepContext, correlationId: num
  * result is ignored; the next run shows whether the repair worked.
  */
 function isBeingRestored({ state }: StepContext, resource: ResourceId): boolean {
-  if (state.executor.leases.expired.includes(resource)) return true;
+  if (addressState(state.leases.holder, resource)?.kind === "expired") return true;
   return Object.values(state.executor.execution.calls).some(({ spec, repair }) => repair && spec.resource === resource);
 }
 

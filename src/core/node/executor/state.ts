@@ -1,15 +1,12 @@
 /** State of the resource operations that run on this node. */
 
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import type { Revision } from "../../cib/revision.js";
 import type { ResourceId } from "../../model/names.js";
-import type { ViewId } from "../../model/view-id.js";
 
 export interface ExecutorSlice {
   readonly execution: ExecutionState;
   /** The client request ID of each running forced operation, by correlation ID. */
   readonly forcedOperations: Readonly<Record<number, number>>;
-  readonly leases: LeaseState;
   readonly handoverData: HandoverData;
 }
 
@@ -52,55 +49,11 @@ export interface MonitorFailures {
   readonly timeouts: number;
 }
 
-export interface LeaseState {
-  /** The resources with `requires=lease` in `revision`. */
-  readonly leased: readonly ResourceId[];
-  /** The leased resources that several nodes may hold at once: the clones of routed addresses. */
-  readonly shared: readonly ResourceId[];
-  readonly revision: Revision | undefined;
-  readonly held: Readonly<Record<ResourceId, HeldLease>>;
-  /** Addresses that expired while assigned to this node. They are restored when it regains its membership lease. */
-  readonly expired: readonly ResourceId[];
-  /** The resources whose addresses are behind the gate, each with the monotonic time until which they must stay so. */
-  readonly gated: Readonly<Record<ResourceId, number>>;
-  /** Undefined while no gate is in use. With `problem`, the gate is not confirmed; it is empty until the host reports. */
-  readonly gate: { readonly problem?: string } | undefined;
-  /** The claims that this node has asked for recently, oldest first, each with the monotonic time when it began to. */
-  readonly claims: readonly { readonly since: number; readonly lengthMs: number }[];
-  /** Monotonic time by which the leases taken so far have ended. */
-  readonly silentAt: number;
-  /** An address may still have an extended lease from the previous daemon. */
-  readonly mayHaveInherited: boolean;
-}
-
-/** All times are monotonic. */
-export interface HeldLease {
-  /** The last quorate view in which the lease was running. */
-  readonly view: ViewId | undefined;
-  readonly renewedAt: number;
-  /** When the address stops answering: the gate closes or, without a confirmed gate, the lifetime ends. */
-  readonly endsAt: number;
-  /** Undefined while the address has the lifetime that its agent gave it. */
-  readonly lifetimeEndsAt: number | undefined;
-}
-
 /** The data written by this node's agents, unless another node has published newer data for the resource. */
 type HandoverData = Readonly<Record<ResourceId, string>>;
 
 export const INITIAL_EXECUTOR_STATE: ExecutorSlice = {
   execution: { calls: {}, active: {}, recurring: {}, repairs: {} },
   forcedOperations: {},
-  leases: {
-    leased: [],
-    shared: [],
-    revision: undefined,
-    held: {},
-    expired: [],
-    gated: {},
-    gate: undefined,
-    claims: [],
-    silentAt: Number.NEGATIVE_INFINITY,
-    mayHaveInherited: true,
-  },
   handoverData: {},
 };

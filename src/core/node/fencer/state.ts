@@ -24,8 +24,6 @@ export interface FencerSlice {
 }
 
 export interface FencerDcSlice {
-  /** Monotonic time at which the last claim that any member received from each node ends (lease-expiry.ts). */
-  readonly claimEndsAt: Readonly<Record<NodeName, number>>;
   /** Monotonic time at which the earliest restart grace period ends. */
   readonly graceEndsAt: number;
 }
@@ -41,7 +39,7 @@ export function initialFencerState({ self, incarnation }: NodeSettings): FencerS
   };
 }
 
-export const INITIAL_FENCER_DC_STATE: FencerDcSlice = { claimEndsAt: {}, graceEndsAt: Number.POSITIVE_INFINITY };
+export const INITIAL_FENCER_DC_STATE: FencerDcSlice = { graceEndsAt: Number.POSITIVE_INFINITY };
 
 /** A fence agent run. If the DC repeats its request after a view change, it gets this result and not a second run. */
 export interface FenceRun {

@@ -1,6 +1,6 @@
 /**
  * Arms, feeds and disarms this node's watchdog device. fencing/watchdog.ts has the safety argument. The device is fed
- * only while the node holds its membership lease (quorum/membership-lease.ts).
+ * only while the node holds its membership lease (leases/membership-lease.ts).
  *
  * - The device is opened only once the node holds the lease. So a node that boots alone is not reset, and a restarted
  *   daemon does not feed the device that its predecessor left armed until it has a lease of its own.
@@ -23,7 +23,7 @@ import { isQuorate, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
 import { hasNoRunningOperations } from "../executor/operations.js";
-import { isQuorumConfirmedByDc, membershipLeaseStart } from "../quorum/membership-lease.js";
+import { isQuorumConfirmedByDc, membershipLeaseStart } from "../leases/membership-lease.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import type { WatchdogState } from "./state.js";
@@ -38,12 +38,10 @@ const RESTART_FRACTION = 0.5;
 /** True if heartbeats must carry acknowledgements: watchdog fencing is on, or this node or a peer is still armed. */
 export function watchdogNeedsAcks({
   fencer: { watchdog },
-  quorum: { heartbeatAcks },
-}: Pick<NodeState, "fencer" | "quorum">): boolean {
+  leases: { acks },
+}: Pick<NodeState, "fencer" | "leases">): boolean {
   const { timeoutMs, device } = watchdog;
-  return (
-    timeoutMs > 0 || device === "armed" || Object.values(heartbeatAcks.peers).some(({ watchdogArmed }) => watchdogArmed)
-  );
+  return timeoutMs > 0 || device === "armed" || Object.values(acks.peers).some(({ watchdogArmed }) => watchdogArmed);
 }
 
 /** True if every member acknowledges this node and the view is quorate, or if no other node can rely on its reset. */

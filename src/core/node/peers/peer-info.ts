@@ -19,6 +19,7 @@ const MAX_CLOCK_SKEW_MS: Millis = 1000;
 const MIN_SKEW_DURATION_MS: Millis = 10_000;
 
 export function localPeerInfo({ state, now }: StepContext): PeerInfo {
+  const { gate } = state.leases.holder;
   const { featureLevel, timing } = newestRevision(state);
   return {
     version: state.settings.version,
@@ -28,7 +29,7 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     tokenMs: state.fileTokenMs,
     ...(timing && { timing }),
     ...(state.peers.hasWrongKeyFile && { hasWrongKeyFile: true }),
-    ...(state.executor.leases.gate?.problem ? { gateProblem: state.executor.leases.gate.problem } : {}),
+    ...(gate.kind === "failed" && { gateProblem: gate.problem }),
     ...(state.etcd.problem ? { etcdProblem: state.etcd.problem } : {}),
   };
 }

@@ -15,6 +15,7 @@
 import { includesVersion } from "../../cib/revision.js";
 import { findTicket } from "../../cib/tickets.js";
 import { buildMonitorSpec } from "../../fencing/device.js";
+import { expiredAddresses } from "../../lease/state.js";
 import {
   describeFault,
   type FaultReport,
@@ -184,7 +185,6 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
   const { warned, expired } = advancePendingTasks(context);
   const { progress } = context.state.peers;
   const { membership } = context.state;
-  const { leases } = context.state.executor;
   const { others } = membership.roster;
   const unresponsive = excludeUnresponsive(context, expired);
   const faults: NodeFault[] = [
@@ -196,7 +196,7 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
     ...warned.filter(
       (fault, index) => isLocalFault(fault) && index === warned.findIndex(({ kind }) => kind === fault.kind),
     ),
-    ...makeFaults("lease", leases.expired),
+    ...makeFaults("lease", expiredAddresses(context.state.leases.holder)),
     ...makeFaults(
       "storage",
       includesVersion(context.state.replication.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
@@ -349,7 +349,7 @@ function updateSilentPeers(context: StepContext): void {
 }
 
 function logFaultChanges(context: StepContext, previous: readonly NodeFault[], current: readonly NodeFault[]): void {
-  // Lease and storage faults are logged by executor/address-leases.ts and replication/revision-store.ts.
+  // Lease and storage faults are logged by leases/addresses.ts and replication/revision-store.ts.
   for (const fault of faultsExcept(current, previous)) {
     // Other nodes report the fault without this node's diagnosis.
     traceCause(context, faultCause(context.self, fault, describeFault(context.self, fault)));

@@ -43,14 +43,14 @@ function driveDevice(
   options: EtcdOptions,
   input: EtcdDeviceInput,
 ): WitnessClientInput | undefined {
-  const { etcdDevice, heartbeatAcks } = context.state.quorum;
+  const { etcdDevice } = context.state.quorum;
   const { settings, timing } = context.state;
   const environment = {
     self: context.self,
     directory: quorumDirectory(settings.cluster, options.clusterId),
     minTokenMs: timing.minMs,
     maxTokenMs: timing.maxMs,
-    peers: heartbeatAcks.peers,
+    peers: context.state.leases.acks.peers,
   };
   const { state, effects } = stepEtcdDevice(etcdDevice.state, input, environment, context.now.mono);
   const awaited = { ...etcdDevice.awaited };

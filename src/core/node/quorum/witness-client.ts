@@ -15,6 +15,7 @@ import {
   witnessIdentity,
 } from "../../cib/membership-config.js";
 import type { EtcdResult } from "../../etcd/messages.js";
+import { currentClaimMs } from "../../lease/claims.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
 import type { WitnessStatus } from "../../protocol/client-api.js";
@@ -32,7 +33,6 @@ import {
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
-import { currentClaimMs } from "./claims.js";
 import { askEtcdDevice, continueEtcdDevice } from "./etcd-device.js";
 import { INITIAL_QUORUM_STATE } from "./state.js";
 import { setQuorumState } from "./writer.js";
@@ -178,7 +178,7 @@ function buildEnvironment(state: NodeState): WitnessClientEnvironment {
     minTokenMs: state.timing.minMs,
     nodeIds,
     ...query,
-    claimMs: (now) => currentClaimMs(state, now),
+    claimMs: (now) => currentClaimMs(state.leases.holder, now),
   };
 }
 

@@ -1,6 +1,5 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
-import { dcWriter, nodeWriter, untrackedWriter } from "../context/writer.js";
+import { dcWriter, nodeWriter } from "../context/writer.js";
 
 export const setQuorumState = nodeWriter("quorum");
 export const setQuorumDcState = dcWriter("quorum");
-export const setQuorumStateUntracked = untrackedWriter("quorum");

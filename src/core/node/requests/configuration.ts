@@ -13,12 +13,13 @@ import type { QueuedRequest, Request } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
 import { targetToken, witnessTimingError } from "../config/timing.js";
 import type { StepContext } from "../context/step-context.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
+import { newLeaseError } from "../leases/new-leases.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { prepareTicketsFor } from "../tickets/requests.js";
 import { requestClient } from "./common.js";
-import { newLeaseError } from "./new-leases.js";
 
 export function replaceConfiguration(
   context: StepContext,
@@ -99,7 +100,7 @@ function writeConfiguration(
   const fencingError =
     watchdogConfigError(context, configuration, tokenMs) ??
     panicConfigError(context, configuration) ??
-    newLeaseError(context, configuration);
+    newLeaseError(currentSchedulerInput(context), configuration);
   const error = fencingError ?? witnessTimingError(context.state, tokenMs);
   if (error) return { code: "invalid", message: error };
   const { membership, previousMembership } = context.dc.replication.revision;

@@ -7,7 +7,7 @@
  */
 import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
 import type { EtcdHeader } from "../../etcd/messages.js";
-import { claimExpiredAt, forgottenClaimsExpiredAt } from "../../lease/lease.js";
+import { claimExpiredAt, forgottenClaimsExpiredAt } from "../../lease/timing.js";
 import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";

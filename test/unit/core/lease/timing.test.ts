@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { leaseExpiredAt, leaseMs, lifetimeUntil } from "../../../../src/core/lease/lease.js";
+import { leaseExpiredAt, leaseMs, lifetimeUntil } from "../../../../src/core/lease/timing.js";
 
 const anyTokenMs = fc.integer({ min: 50, max: 10_000 });
 /** The time from sending the acknowledged heartbeat to the renewal, or to the heartbeat's arrival. */

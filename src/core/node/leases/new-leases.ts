@@ -2,13 +2,11 @@
 
 import type { Configuration } from "../../cib/configuration.js";
 import { tryView } from "../../scheduler/checked-view.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
 import { needsFencing } from "../../scheduler/resolve/settings.js";
-import type { StepContext } from "../context/step-context.js";
-import { currentSchedulerInput } from "../controller/scheduler-input.js";
 
 /** A lost node does not learn of the change, so its address would never expire. Returns the error, or undefined. */
-export function newLeaseError(context: StepContext, configuration: Configuration): string | undefined {
-  const input = currentSchedulerInput(context);
+export function newLeaseError(input: ScheduleInput, configuration: Configuration): string | undefined {
   if (!Object.values(input.status.nodes).some(({ state }) => state === "lost")) return undefined;
   const leased = tryView({ ...input, configuration })?.settings.primitives.filter(
     ({ requires }) => requires === "lease",

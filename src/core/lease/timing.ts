@@ -14,6 +14,13 @@ const CLOCK_DRIFT_FACTOR = 1.01;
 /** Covers the delay in setting a lifetime, and in removing the address once it expires (measured: 10 to 50 ms). */
 const MARGIN_MS: Millis = 100;
 
+/**
+ * A confirmed gate is closed this long after `gateUntil`. The host accounts for its own delays, and the kernel rounds
+ * timeouts down, so this covers only one late tick of the kernel's clock at the lowest rate, 100 Hz.
+ * Normally the gate closes up to 20 ms before `gateUntil`.
+ */
+export const GATE_MARGIN_MS: Millis = 10;
+
 /** An acknowledgement of this age must allow a renewal even with a short token: two heartbeats and a round trip. */
 const ACK_AGE_MS: Millis = 200;
 

@@ -1,0 +1,152 @@
+/**
+ * The acknowledgements and claims that peers send in their heartbeats. All times are monotonic.
+ *
+ * Each heartbeat echoes the highest heartbeat number received from each peer. A lease counts from the time at which
+ * this node *sent* the acknowledged heartbeat, on its own clock, so a delayed acknowledgement cannot extend it.
+ */
+import type { Heartbeat } from "../membership/heartbeat.js";
+import type { MembershipState } from "../membership/state.js";
+import { memberNames, type View } from "../membership/view.js";
+import type { Millis } from "../model/duration.js";
+import type { NodeName } from "../model/names.js";
+import type { Timing } from "../model/timing.js";
+import { sameViewId, type ViewId } from "../model/view-id.js";
+import { claimExpiredAt, forgottenClaimsExpiredAt, leaseMs, lifetimeClaimMs } from "./timing.js";
+
+export interface AckState {
+  /** This node's recent heartbeats with their send times, oldest first. */
+  readonly sent: readonly { readonly number: number; readonly at: Millis }[];
+  readonly peers: Readonly<Record<NodeName, PeerAck>>;
+}
+
+/** The content of a peer's latest heartbeat that matters for leases. */
+export interface PeerAck {
+  readonly incarnation: number;
+  /** The highest heartbeat number received from the peer. */
+  readonly number: number;
+  readonly watchdogArmed: boolean;
+  /** The peer's active view, if it has one. */
+  readonly view: ViewId | undefined;
+  readonly quorate: boolean;
+  /** The minimum time for which the peer remains quorate after sending the heartbeat; undefined if unlimited. */
+  readonly quorateMs: Millis | undefined;
+  /** The end and the length of the peer's claim. */
+  readonly claimEndsAt: Millis;
+  readonly claimMs: Millis;
+  /** Send time of our newest claim that this peer has acknowledged. Not advanced while its view excludes us. */
+  readonly claimSentAt: Millis;
+  /** Send time of the heartbeat that the peer's latest heartbeat acknowledges. */
+  readonly acknowledgedSentAt: Millis;
+}
+
+interface AckEnvironment {
+  readonly membership: MembershipState;
+  readonly timing: Timing;
+  readonly startedAt: Millis;
+}
+
+export const NO_ACKS: AckState = { sent: [], peers: {} };
+
+/** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
+const SEND_TIME_RETENTION_TOKENS = 3;
+
+export function recordSent(state: AckState, number: number, tokenMs: Millis, now: Millis): AckState {
+  const kept = state.sent.filter(({ at }) => at >= now - SEND_TIME_RETENTION_TOKENS * tokenMs);
+  return { ...state, sent: [...kept, { number, at: now }] };
+}
+
+/** Returns `state` itself if the heartbeat is older than the peer's latest. */
+export function recordReceived(
+  state: AckState,
+  from: NodeName,
+  heartbeat: Heartbeat,
+  env: AckEnvironment,
+  now: Millis,
+): AckState {
+  const { acks, incarnation, number, reachable } = heartbeat;
+  const previous = state.peers[from];
+  if (previous && (incarnation - previous.incarnation || number - previous.number) <= 0) return state;
+  const own = env.membership.settings;
+  const ownIndex = reachable.findIndex((member) => member.node === own.self && member.incarnation === own.incarnation);
+  const acknowledged = acks?.numbers[ownIndex] ?? 0;
+  const acknowledgedSentAt =
+    state.sent.findLast((sent) => sent.number === acknowledged)?.at ?? Number.NEGATIVE_INFINITY;
+  // A peer that has no leased resource yet sends no claim.
+  const claimMs = acks?.claimMs ?? lifetimeClaimMs(leaseMs(env.timing.maxMs));
+  // A claim replaces the earlier ones, provided that it was sent after this daemon started.
+  const earlierClaimEnd = ownIndex >= 0 ? Number.NEGATIVE_INFINITY : peerClaimEnd(state, from, env);
+  const peer: PeerAck = {
+    incarnation,
+    number,
+    watchdogArmed: acks?.watchdogArmed ?? false,
+    view: heartbeat.inView ? heartbeat.view : undefined,
+    quorate: acks?.quorate ?? false,
+    quorateMs: acks?.quorateMs,
+    claimEndsAt: Math.max(claimExpiredAt(now, claimMs), earlierClaimEnd),
+    claimMs,
+    claimSentAt: Math.max(
+      previous?.claimSentAt ?? Number.NEGATIVE_INFINITY,
+      isInViewWithoutSelf(env.membership, heartbeat) ? Number.NEGATIVE_INFINITY : acknowledgedSentAt,
+    ),
+    acknowledgedSentAt,
+  };
+  return { ...state, peers: { ...state.peers, [from]: peer } };
+}
+
+/**
+ * Whether the peer may have told the DC of its view when this node's claim ends. A peer that is between views reports
+ * what it has acknowledged when it joins the next one.
+ */
+function isInViewWithoutSelf({ view, attempt }: MembershipState, heartbeat: Heartbeat): boolean {
+  if (!heartbeat.inView || sameViewId(heartbeat.view, view?.id)) return false;
+  return attempt.kind === "none" || !sameViewId(heartbeat.view, attempt.view.id);
+}
+
+/** The time at which the peer's claim ends. An earlier daemon on this node may have acknowledged a long one. */
+export function peerClaimEnd({ peers }: AckState, peer: NodeName, { startedAt, timing }: AckEnvironment): Millis {
+  return peers[peer]?.claimEndsAt ?? forgottenClaimsExpiredAt(startedAt, timing.maxMs);
+}
+
+/** Counts the claims of the view's members from now. */
+export function restartClaims(state: AckState, view: View | undefined, now: Millis): AckState {
+  const peers = { ...state.peers };
+  for (const node of memberNames(view)) {
+    const peer = peers[node];
+    if (peer) peers[node] = { ...peer, claimEndsAt: Math.max(peer.claimEndsAt, claimExpiredAt(now, peer.claimMs)) };
+  }
+  return { ...state, peers };
+}
+
+/**
+ * The send time of the newest heartbeat that every member has acknowledged in `view`, or -Infinity. Once a member has
+ * promised to join another view, its acknowledgements no longer count for this one.
+ */
+export function acknowledgedByView({ peers }: AckState, view: View, self: NodeName, now: Millis): Millis {
+  let sentAt = now;
+  for (const { node, incarnation } of view.members) {
+    if (node === self) continue;
+    const peer = peers[node];
+    const isInSameView = peer?.incarnation === incarnation && sameViewId(peer.view, view.id);
+    sentAt = Math.min(sentAt, isInSameView ? peer.acknowledgedSentAt : Number.NEGATIVE_INFINITY);
+  }
+  return sentAt;
+}
+
+/**
+ * The send time of the newest claim that a quorum has acknowledged, or -Infinity. `witnessSentAt` is that of the newest
+ * one that the witness has acknowledged. `isQuorum` decides whether this node has quorum together with these voters.
+ */
+export function acknowledgedByQuorum(
+  state: AckState,
+  witnessSentAt: Millis,
+  isQuorum: (peers: readonly NodeName[], hasWitness: boolean) => boolean,
+  now: Millis,
+): Millis {
+  const peers = Object.entries(state.peers);
+  const peersSince = (sentAt: Millis) => peers.flatMap(([node, peer]) => (peer.claimSentAt >= sentAt ? node : []));
+  const sendTimes = [now, witnessSentAt, ...peers.map(([, peer]) => peer.claimSentAt)].filter(Number.isFinite);
+  const newest = sendTimes
+    .sort((a, b) => b - a)
+    .find((sentAt) => isQuorum(peersSince(sentAt), witnessSentAt >= sentAt));
+  return newest ?? Number.NEGATIVE_INFINITY;
+}

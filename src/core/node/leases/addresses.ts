@@ -1,0 +1,155 @@
+/**
+ * Runs the state machine of this node's leased addresses (lease/holder.ts), and carries out its effects.
+ *
+ * Never: an expired address is reported to a new DC as running.
+ */
+
+import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
+import { type Configuration, primitivesOf } from "../../cib/configuration.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { NodeStatus } from "../../cib/status.js";
+import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
+import { addressState, expiredAddresses, gateProblem, type HolderState, heldLeases } from "../../lease/state.js";
+import { leaseMs } from "../../lease/timing.js";
+import type { FaultReport } from "../../membership/faults.js";
+import { memberNames } from "../../membership/view.js";
+import { assertNever } from "../../model/invariant.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { cause, storedText, traceCause } from "../../model/trace.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import { newestRevision } from "../context/queries.js";
+import type { NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { repairAddress } from "../executor/address-repair.js";
+import { forgetResources } from "../executor/operations.js";
+import { recordLocalEvent } from "../journal/replication.js";
+import { addsAddress, holderEnvironment } from "./environment.js";
+import { setLeasesState } from "./writer.js";
+
+/** The text travels in every heartbeat. */
+const MAX_PROBLEM_LENGTH = 200;
+
+export function usesLeases({ leases }: Pick<NodeState, "leases">): boolean {
+  return leases.holder.leased.length > 0;
+}
+
+/** Renews, releases or restores each leased address. Called after every step. */
+export function updateLeases(context: StepContext): void {
+  refreshLeasedResources(context);
+  driveHolder(context, { kind: "tick" });
+}
+
+/** Puts a leased address behind the gate before the DC's operation adds it. The dispatch begins the lease. */
+export function prepareActivation(context: StepContext, spec: OperationSpec): void {
+  refreshLeasedResources(context);
+  if (addsAddress(spec)) driveHolder(context, { kind: "adding", resource: spec.resource });
+}
+
+export function handleGateReport(context: StepContext, problem: string | undefined): void {
+  driveHolder(context, { kind: "gate", problem: problem?.slice(0, MAX_PROBLEM_LENGTH) });
+}
+
+/** Handles the removal of an address from its interface. `description` names the address and the interface. */
+export function handleAddressLost(context: StepContext, resource: ResourceId, description: string): void {
+  driveHolder(context, { kind: "address-removed", resource });
+  if (addressState(context.state.leases.holder, resource)?.kind === "expired") return;
+  const fields = { resource, cause: storedText(description) };
+  context.trace("warn", "operation.address-lost", fields, `${resource}: ${description}`);
+  repairAddress(context, resource, description);
+}
+
+/** Removes the records of expired addresses from a join report, so that the new DC probes them. */
+export function dropExpiredAddresses(
+  context: StepContext,
+  operations: NodeStatus["operations"],
+): NodeStatus["operations"] {
+  const expired = expiredAddresses(context.state.leases.holder);
+  if (expired.length === 0) return operations;
+  driveHolder(context, { kind: "joining" });
+  forgetResources(context, expired);
+  return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !expired.includes(resource)));
+}
+
+/** The leased addresses that this node holds without an extension. */
+export function unextendedAddresses({ state, now }: StepContext): readonly ResourceId[] {
+  const normalEnd = now.mono + leaseMs(state.timing.maxMs);
+  return heldLeases(state.leases.holder).flatMap(([resource, { endsAt }]) => (endsAt > normalEnd ? [] : resource));
+}
+
+/** The members whose gate does not work, for the status. */
+export function gateFaultReports({ settings, membership, leases, peers }: NodeState): readonly FaultReport[] {
+  return memberNames(membership.view).flatMap((node) => {
+    const problem = node === settings.self ? gateProblem(leases.holder) : peers.peerInfo[node]?.gateProblem;
+    return problem ? { node, message: describeGateProblem(node, problem) } : [];
+  });
+}
+
+function refreshLeasedResources(context: StepContext): void {
+  const revision = newestRevision(context.state);
+  if (context.state.leases.revision === revision) return;
+  setLeasesState(context, { revision });
+  const resources = findLeasedResources(context, revision.configuration);
+  if (resources) driveHolder(context, { kind: "configured", ...resources });
+}
+
+/** Asks the scheduler, because `requires` can be inherited. Undefined if the scheduler fails. */
+function findLeasedResources(
+  { state: { status, nodeIds, membershipConfig }, now }: StepContext,
+  configuration: Configuration,
+): Pick<HolderState, "leased" | "shared"> | undefined {
+  const hasAddress = configuration.resources.flatMap(primitivesOf).some(({ agent }) => implementsLease(agent));
+  if (!hasAddress || membershipConfig.quorum.twoNode) return { leased: [], shared: [] };
+  const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
+  if (!view) return undefined;
+  const leased = view.settings.primitives.filter(({ requires }) => requires === "lease");
+  const shared = leased.filter(({ agent, clone }) => clone !== undefined && isRoutedAddress(agent));
+  return { leased: leased.map(({ id }) => id), shared: shared.map(({ id }) => id) };
+}
+
+function driveHolder(context: StepContext, input: HolderInput): void {
+  const before = context.state.leases.holder;
+  const { state: holder, effects } = stepHolder(before, input, holderEnvironment(context));
+  if (holder !== before) setLeasesState(context, { holder });
+  for (const effect of effects) carryOut(context, effect);
+}
+
+function carryOut(context: StepContext, effect: HolderEffect): void {
+  switch (effect.kind) {
+    case "lease":
+    case "use-lease-gate":
+      context.emit(effect);
+      return;
+    case "restore":
+      repairAddress(context, effect.resource, traceCause(context, cause("lease-expired", [], "address lease expired")));
+      return;
+    case "expired": {
+      const { resource } = effect;
+      const text = `${resource}: lease expired, address released: this node could not confirm that it is in a quorate partition`;
+      context.trace("warn", "operation.lease-expired", { resource }, text);
+      return;
+    }
+    case "resumed": {
+      const { resource } = effect;
+      const ms = Math.round(effect.silentMs);
+      const text = `${resource}: did not answer for ${ms} ms because its lease was renewed late; check latency and the token`;
+      context.trace("warn", "operation.lease-lapsed", { resource, ms }, text);
+      return;
+    }
+    case "gate-failed": {
+      const { self } = context;
+      const message = traceCause(context, cause("lease-gate", [self], describeGateProblem(self, effect.problem)));
+      context.trace("warn", "operation.lease-gate-failed", { error: effect.problem }, message);
+      if (!effect.isRepeat) recordLocalEvent(context, { kind: "fault", peer: self, message });
+      return;
+    }
+    case "gate-restored":
+      context.trace("info", "operation.lease-gate-restored", {}, "the lease gate works again");
+      return;
+    default:
+      assertNever(effect);
+  }
+}
+
+function describeGateProblem(node: NodeName, problem: string): string {
+  return `the lease gate on ${node} does not work, so its addresses fail over at least a second later: ${problem}`;
+}

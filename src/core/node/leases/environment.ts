@@ -1,0 +1,73 @@
+/** Answers the questions that the state machine of leased addresses (lease/holder.ts) asks about this node. */
+
+import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { ClusterStatus, OperationRecord } from "../../cib/status.js";
+import { acknowledgedByQuorum } from "../../lease/acks.js";
+import type { HolderEnvironment } from "../../lease/holder.js";
+import { actingView } from "../../membership/membership.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
+import { evaluateQuorum } from "../../quorum/quorum.js";
+import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
+import { membershipLeaseStart, quorateUntil } from "./membership-lease.js";
+
+export function holderEnvironment(context: StepContext): HolderEnvironment {
+  const { state, self } = context;
+  const { status } = state;
+  const { active, calls } = state.executor.execution;
+  const view = actingView(state.membership);
+  return {
+    now: context.now.mono,
+    startedAt: state.startedAt,
+    timing: state.timing,
+    isFenced: state.fenced,
+    view: view?.id,
+    isQuorate: isQuorate(state),
+    awaitsOtherLeases: status.leases?.expired === false,
+    isRestartAnnounced: () =>
+      !state.stopping &&
+      Object.values(status.nodes).some((node) => node.state === "member" && node.restartTimeoutMs !== undefined),
+    acknowledgedByQuorum: () => newestQuorumAck(context),
+    acknowledgedByView: () => (view ? membershipLeaseStart(context, view) : Number.NEGATIVE_INFINITY),
+    quorateUntil: () => quorateUntil(context),
+    isActive: (resource) => getOwn(active, resource) !== undefined,
+    isBeingAdded: (resource) =>
+      Object.values(calls).some(({ spec }) => spec.resource === resource && addsAddress(spec)),
+    wasFoundInactive: (resource) => recordsOf(status, self, resource).some(provesInactive),
+    mayBeActiveElsewhere: (resource) =>
+      Object.keys(status.nodes).some((node) => node !== self && mayBeActiveOn(status, node, resource)),
+  };
+}
+
+export function addsAddress({ operation }: OperationSpec): boolean {
+  return operation === "start" || operation === "migrate_from";
+}
+
+function newestQuorumAck({ state, self, now }: StepContext): number {
+  const witnessSentAt = isWitnessBeingReplaced(state) ? undefined : state.quorum.witness.claimSentAt;
+  const configs = { config: currentMembershipConfig(state), previousConfig: newestRevision(state).previousMembership };
+  const isQuorum = (peers: readonly NodeName[], hasWitness: boolean) => {
+    const votes = { members: [self, ...peers], witnessVotes: hasWitness ? Number.POSITIVE_INFINITY : 0 };
+    return evaluateQuorum({ ...configs, ...votes, allSeen: state.membership.allSeen }).quorate;
+  };
+  return acknowledgedByQuorum(state.leases.acks, witnessSentAt ?? Number.NEGATIVE_INFINITY, isQuorum, now.mono);
+}
+
+function mayBeActiveOn(status: ClusterStatus, node: NodeName, resource: ResourceId): boolean {
+  const state = status.nodes[node]?.state;
+  if (state !== "member" && (state !== "lost" || status.leases?.expired)) return false;
+  const records = recordsOf(status, node, resource).sort((a, b) => a.callId - b.callId);
+  const latest = records.at(-1);
+  return latest !== undefined && !provesInactive(latest) && latest.rc !== OcfRc.notInstalled;
+}
+
+function recordsOf(status: ClusterStatus, node: NodeName, resource: ResourceId): OperationRecord[] {
+  return Object.values(status.nodes[node]?.operations ?? {}).filter((record) => record.resource === resource);
+}
+
+function provesInactive({ outcome, operation, rc }: OperationRecord): boolean {
+  return outcome === "complete" && rc === (operation === "stop" ? OcfRc.ok : OcfRc.notRunning);
+}

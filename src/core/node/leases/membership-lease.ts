@@ -1,0 +1,88 @@
+/**
+ * The membership lease: a node's proof, from heartbeat acknowledgements (lease/acks.ts), that it is still a member of a
+ * quorate view.
+ *
+ * The watchdog (fencer/watchdog.ts) depends on this lease. An address lease begins with it, and is then renewed by a
+ * quorum of acknowledgements. Clusters that use neither send no acknowledgements.
+ */
+
+import { acknowledgedByView, type PeerAck, recordReceived, recordSent, restartClaims } from "../../lease/acks.js";
+import { currentClaimMs } from "../../lease/claims.js";
+import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
+import { actingView } from "../../membership/membership.js";
+import type { View } from "../../membership/view.js";
+import type { NodeName } from "../../model/names.js";
+import { sameViewId } from "../../model/view-id.js";
+import { isQuorate } from "../context/queries.js";
+import type { StepContext } from "../context/step-context.js";
+import { witnessLeaseRemainingMs } from "../quorum/witness-client.js";
+import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
+
+/** Records the send time of the heartbeat with this number, and returns its acknowledgements and its claim. */
+export function buildHeartbeatAcks(context: StepContext, number: number, watchdogArmed: boolean): HeartbeatAcks {
+  const { state, now } = context;
+  const { acks, holder } = state.leases;
+  setLeasesState(context, { acks: recordSent(acks, number, state.settings.tokenMs, now.mono) });
+  const numbers = state.membership.reachable.map(({ node, incarnation }) => {
+    const peer = acks.peers[node];
+    return peer?.incarnation === incarnation ? peer.number : 0;
+  });
+  const quorateMs = witnessLeaseRemainingMs(context);
+  return {
+    watchdogArmed,
+    ...(holder.leased.length > 0 && { claimMs: currentClaimMs(holder, now.mono) }),
+    quorate: isQuorate(state),
+    numbers,
+    ...(quorateMs === undefined ? {} : { quorateMs }),
+  };
+}
+
+export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
+  const before = context.state.leases.acks;
+  const acks = recordReceived(before, from, heartbeat, context.state, context.now.mono);
+  const write = onlyTimesDiffer(before.peers[from], acks.peers[from]) ? setLeasesStateUntracked : setLeasesState;
+  write(context, { acks });
+}
+
+/** A change of the times needs no reconciliation before this node's next heartbeat. */
+function onlyTimesDiffer(before: PeerAck | undefined, after: PeerAck | undefined): boolean {
+  return (
+    before?.incarnation === after?.incarnation &&
+    before?.watchdogArmed === after?.watchdogArmed &&
+    before?.quorate === after?.quorate &&
+    sameViewId(before?.view, after?.view)
+  );
+}
+
+/**
+ * Counts the members' claims from now. Called when a joint configuration ends: a member may have renewed its lease with
+ * a quorum of the old configuration, which need not share a node with a quorum of the new one.
+ */
+export function restartMemberClaims(context: StepContext): void {
+  const { leases, membership } = context.state;
+  setLeasesState(context, { acks: restartClaims(leases.acks, membership.view, context.now.mono) });
+}
+
+/** Monotonic time at which the lease starts. -Infinity if some member has acknowledged no heartbeat in this view. */
+export function membershipLeaseStart({ state, self, now }: StepContext, view: View): number {
+  return acknowledgedByView(state.leases.acks, view, self, now.mono);
+}
+
+/** Also checks the DC's latest heartbeat, because the status broadcast that reports a loss of quorum may be delayed. */
+export function isQuorumConfirmedByDc({ state, self }: StepContext, { id }: View): boolean {
+  return isQuorate(state) && (id.node === self || state.leases.acks.peers[id.node]?.quorate === true);
+}
+
+/**
+ * Monotonic time until which the view is certain to be quorate, given that witness votes expire. Infinity if the
+ * members have quorum without the witness; -Infinity without quorum.
+ */
+export function quorateUntil(context: StepContext): number {
+  const view = actingView(context.state.membership);
+  if (!view || !isQuorumConfirmedByDc(context, view)) return Number.NEGATIVE_INFINITY;
+  if (view.id.node === context.self)
+    return context.now.mono + (witnessLeaseRemainingMs(context) ?? Number.POSITIVE_INFINITY);
+  const { acknowledgedSentAt = Number.NEGATIVE_INFINITY, quorateMs } =
+    context.state.leases.acks.peers[view.id.node] ?? {};
+  return quorateMs === undefined ? Number.POSITIVE_INFINITY : acknowledgedSentAt + quorateMs;
+}

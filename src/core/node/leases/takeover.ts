@@ -1,0 +1,56 @@
+/** Collects the claims of absent nodes at the join, and publishes their expiry in the status (lease/takeover.ts). */
+
+import { peerClaimEnd } from "../../lease/acks.js";
+import { absentNodes, type LastSeen, leaseStatus, mergeClaimEnds } from "../../lease/takeover.js";
+import { leaseExpiredAt } from "../../lease/timing.js";
+import { cause } from "../../model/trace.js";
+import type { DcState, NodeState } from "../context/state.js";
+import type { StepContext } from "../context/step-context.js";
+import { witnessClaimsEndAt } from "../quorum/witness-client.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { usesLeases } from "./addresses.js";
+import { setLeasesDcState } from "./writer.js";
+
+/** Returns the remaining time of each peer's claim, for the join report. */
+export function lastSeenReports({ state, now }: StepContext): readonly LastSeen[] {
+  if (!usesLeases(state)) return [];
+  return state.membership.roster.others.map((node) => ({
+    node,
+    claimLeftMs: Math.ceil(peerClaimEnd(state.leases.acks, node, state) - now.mono),
+  }));
+}
+
+export function mergeLastSeenReports(context: StepContext, reports: readonly LastSeen[]): void {
+  if (reports.length === 0) return;
+  setLeasesDcState(context, { claimEndsAt: mergeClaimEnds(context.dc.leases.claimEndsAt, reports, context.now.mono) });
+}
+
+/** Publishes changes of the lease status. Called after every step of a DC whose view is ready. */
+export function updateLeaseStatus(context: StepContext): void {
+  const { state, dc, now } = context;
+  const expiresAt = leaseExpiryTime(state, dc);
+  const isQuorate = dc.quorum.quorateSince !== undefined;
+  const status = expiresAt === undefined ? undefined : leaseStatus(state.status.leases, expiresAt, isQuorate, now);
+  if (status === state.status.leases) return;
+  changeStatus(context, [{ kind: "leases", ...(status && { status }) }], { kind: "nothing" });
+  if (!status?.expired) return;
+  const nodes = absentNodes(state.status, dc.view);
+  context.abortTransition(cause("leases-expired", [nodes], `address leases of ${nodes.join(", ")} expired`));
+}
+
+/** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
+export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
+  const isAwaited =
+    state.status.leases?.expired === false && dc.quorum.quorateSince !== undefined && dc.phase === "ready";
+  return isAwaited ? (leaseExpiryTime(state, dc) ?? Number.NEGATIVE_INFINITY) : Number.POSITIVE_INFINITY;
+}
+
+/**
+ * The monotonic time by which every absent node has certainly lost its leases; undefined if none can hold one. For a
+ * node without a reported claim, such as one added since the join, the time counts from the installation of the view.
+ */
+function leaseExpiryTime(state: NodeState, dc: DcState): number | undefined {
+  const absent = usesLeases(state) ? absentNodes(state.status, dc.view) : [];
+  const ends = absent.map((node) => dc.leases.claimEndsAt[node] ?? leaseExpiredAt(dc.installedAt, state.timing.maxMs));
+  return ends.length === 0 ? undefined : Math.max(...ends, witnessClaimsEndAt(state));
+}
