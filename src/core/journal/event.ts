@@ -40,6 +40,8 @@ export type JournalEvent =
       readonly more: number;
       /** When the leases of the absent nodes expired, in milliseconds since 1970. Omitted unless they have. */
       readonly leasesExpiredAt?: number;
+      /** The name under which the DC saved the scheduler's input. Withheld from readers with limited access. */
+      readonly savedInput?: string;
     }
   /** A scheduler run failed. Without `error`: the scheduler works again. */
   | { readonly kind: "scheduler"; readonly error?: string }

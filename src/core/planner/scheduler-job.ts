@@ -19,8 +19,8 @@ import { applyGraph } from "./apply-graph.js";
 export type OneShotMove = Extract<OneShotRequest, { kind: "move" }>;
 
 export type SchedulerJob =
-  /** Compute the next transition. */
-  | { readonly kind: "decide"; readonly input: ScheduleInput }
+  /** Compute the next transition. With `saveAs`, the host keeps the input under that name if it leads to actions. */
+  | { readonly kind: "decide"; readonly input: ScheduleInput; readonly saveAs?: string }
   /** Check that a move request would succeed and would not be undone by the next run. */
   | { readonly kind: "check-move"; readonly input: ScheduleInput; readonly move: OneShotMove };
 

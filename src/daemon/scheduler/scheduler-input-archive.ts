@@ -6,11 +6,13 @@
  *
  * Never: a transition waits for the archive or fails because of it.
  */
+
 import { rmSync, symlinkSync } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Millis } from "../../core/model/duration.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
+import type { ScheduleInput } from "../../core/scheduler/input.js";
 import { SCHEDULER_INPUT_DIRECTORY } from "../../wire/frames.js";
 import { replaceFile } from "../store/durable-file.js";
 
@@ -18,12 +20,18 @@ const MAX_FILES = 100;
 /** Delays writing until most of the transition has run. */
 const WRITE_DELAY_MS: Millis = 1000;
 
+interface NamedInput {
+  /** Begins with the time, so that names sort by age. */
+  readonly name: string;
+  readonly input: ScheduleInput;
+}
+
 function isWorthSaving(result: SchedulerResult): boolean {
   return result.kind === "decided" && (result.decision.graph.actions.length > 0 || result.decision.error !== undefined);
 }
 
 export class SchedulerInputArchive {
-  private queue: SchedulerJob[] = [];
+  private queue: NamedInput[] = [];
   private writing: Promise<void> = Promise.resolve();
   private timer: NodeJS.Timeout | undefined;
   private lastError: string | undefined;
@@ -40,8 +48,8 @@ export class SchedulerInputArchive {
   }
 
   record(job: SchedulerJob, result: SchedulerResult): void {
-    if (!isWorthSaving(result)) return;
-    this.queue.push(job);
+    if (job.kind !== "decide" || job.saveAs === undefined || !isWorthSaving(result)) return;
+    this.queue.push({ name: job.saveAs, input: job.input });
     this.timer ??= setTimeout(() => void this.write(), WRITE_DELAY_MS).unref();
   }
 
@@ -49,17 +57,17 @@ export class SchedulerInputArchive {
   write(): Promise<void> {
     clearTimeout(this.timer);
     this.timer = undefined;
-    const jobs = this.queue;
+    const inputs = this.queue;
     this.queue = [];
-    this.writing = this.writing.then(() => this.writeAll(jobs)).catch((error) => this.reportError(error));
+    this.writing = this.writing.then(() => this.writeAll(inputs)).catch((error) => this.reportError(error));
     return this.writing;
   }
 
-  private async writeAll(jobs: readonly SchedulerJob[]): Promise<void> {
+  private async writeAll(inputs: readonly NamedInput[]): Promise<void> {
     // The inputs contain passwords.
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
-    for (const { input } of jobs) {
-      await replaceFile(join(this.directory, `${input.now}.json`), JSON.stringify(input));
+    for (const { name, input } of inputs) {
+      await replaceFile(join(this.directory, `${name}.json`), JSON.stringify(input));
     }
     const names = (await readdir(this.directory)).sort();
     for (const name of names.slice(0, -MAX_FILES)) await rm(join(this.directory, name));

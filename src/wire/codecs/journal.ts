@@ -46,7 +46,14 @@ const commandSummary = record<CommandSummary>({
 const event = union<JournalEvent>({
   view: { members: list(text), joined: list(text), lost: list(text), left: list(text), silentMs: optional(number) },
   quorum: { quorate: flag, note: text },
-  decided: { transition: count, why: text, summary: list(summaryLine), more: count, leasesExpiredAt: optional(number) },
+  decided: {
+    transition: count,
+    why: text,
+    summary: list(summaryLine),
+    more: count,
+    leasesExpiredAt: optional(number),
+    savedInput: optional(text),
+  },
   ordered: { actions: list(dispatchedAction) },
   operation: {
     resource: text,

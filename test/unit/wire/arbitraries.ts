@@ -558,7 +558,7 @@ const journalEvent = oneOf<JournalEvent>({
   quorum: fc.record({ quorate: fc.boolean(), note: text }),
   decided: withOptional(
     { transition: count, why: text, summary: fc.array(summaryLine, few), more: count },
-    { leasesExpiredAt: number },
+    { leasesExpiredAt: number, savedInput: text },
   ),
   ordered: fc.record({ actions: fc.array(fc.record(operation), few) }),
   operation: fc.record({

@@ -7,7 +7,7 @@ import type { ScheduleInput } from "../../../core/scheduler/input.js";
 import { CommandError, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Invocation } from "../command.js";
-import { findTransition, isTransitionEntry } from "./find-transition.js";
+import { findTransition } from "./find-transition.js";
 import { readJournal } from "./journal.js";
 
 export async function showScores(reference: string, call: Invocation): Promise<number> {
@@ -37,22 +37,19 @@ export async function showStatus(reference: string, call: Invocation): Promise<n
   return ExitCode.ok;
 }
 
-/** The input of a transition is the one saved between the previous transition and this one. */
 async function loadSchedulerInput(reference: string, { session }: Invocation): Promise<ScheduleInput> {
   if (session.report !== undefined)
     throw noSuchObject("reports do not include scheduler inputs; run this command on the live cluster");
-  const journal = await readJournal(session);
-  const entry = findTransition(reference, journal);
-  const previousTransition = journal.slice(0, journal.indexOf(entry)).findLast(isTransitionEntry);
-  const savedInput = await readSavedSchedulerInput(previousTransition?.time ?? 0, entry.time).catch(
-    (error: NodeJS.ErrnoException) => {
-      if (error.code === undefined) throw new CommandError(ExitCode.data, error.message);
-      throw new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${error.message}`);
-    },
-  );
-  if (savedInput) return savedInput;
-  const { self } = await session.liveState();
-  const remedy =
-    entry.node === self ? "only the last 100 are kept" : `run this command on ${entry.node}, which was the DC`;
-  throw noSuchObject(`the scheduler input of transition ${reference} is not on this node; ${remedy}`);
+  const { node, event } = findTransition(reference, await readJournal(session));
+  const missing = (remedy: string) =>
+    noSuchObject(`the scheduler input of transition ${reference} is not on this node; ${remedy}`);
+  if (node !== (await session.liveState()).self) throw missing(`run this command on ${node}, which was the DC`);
+  const denied = (reason: string) =>
+    new CommandError(ExitCode.notPermitted, `only root can read saved scheduler inputs: ${reason}`);
+  if (event.savedInput === undefined) throw denied("your access is limited");
+  const input = await readSavedSchedulerInput(event.savedInput).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === undefined ? new CommandError(ExitCode.data, error.message) : denied(error.message);
+  });
+  if (!input) throw missing("an input is saved a second after its transition starts, and only the last 100 are kept");
+  return input;
 }

@@ -23,7 +23,7 @@ export interface ControllerDcSlice {
   /** Why the scheduler must run again; undefined if it need not. */
   readonly rescheduleReason: string | undefined;
   /** The scheduler run whose result is outstanding. */
-  readonly schedulerRun: { readonly correlationId: number; readonly reason: string } | undefined;
+  readonly schedulerRun: SchedulerRequest | undefined;
   /** The input of the last scheduler run. */
   readonly lastSchedulerInput: ScheduleInput | undefined;
   readonly revalidation: Revalidation | undefined;
@@ -99,4 +99,12 @@ export interface DampenedAttribute {
   /** Monotonic time at which the values are applied. */
   readonly until: number;
   readonly values: Readonly<Record<NodeName, DampenedValue>>;
+}
+
+/** A scheduler run that can start a transition. */
+export interface SchedulerRequest {
+  readonly correlationId: number;
+  readonly reason: string;
+  /** The name under which the host saves the input. */
+  readonly saveAs: string;
 }

@@ -49,6 +49,7 @@ import { publishRetries } from "./retries.js";
 import { cancelRevalidation, handleRevalidationResult, startRevalidation } from "./revalidation.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 import { pruneStartDelays, startDelayDeadline } from "./start-delay.js";
+import type { SchedulerRequest } from "./state.js";
 import { setControllerState } from "./writer.js";
 
 /** A larger change of the offset between wall clock and monotonic clock means that the clock was set. */
@@ -122,12 +123,13 @@ function startSchedulerRun(context: StepContext, reason: string): void {
     return;
   }
   const correlationId = context.allocateCorrelationId();
+  const saveAs = `${Math.floor(input.now)}-${correlationId}`;
   setControllerState(context, {
-    schedulerRun: { correlationId, reason },
+    schedulerRun: { correlationId, reason, saveAs },
     lastSchedulerInput: input,
     clockOffset: clockOffsetMs(context),
   });
-  context.emit({ kind: "run-scheduler", correlationId: correlationId, job: { kind: "decide", input } });
+  context.emit({ kind: "run-scheduler", correlationId: correlationId, job: { kind: "decide", input, saveAs } });
 }
 
 /**
@@ -142,9 +144,9 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
   reportSchedulerError(context, plan.error);
   if (rescheduleReason !== undefined) return false;
   const waitMs = lastSchedulerInput ? remainingDeadtimeMs(context, lastSchedulerInput) : 0;
-  if (waitMs <= 0) return startTransition(context, plan, schedulerRun.reason);
+  if (waitMs <= 0) return startTransition(context, plan, schedulerRun);
   setControllerState(context, { recheckAt: context.now.mono + waitMs });
-  executeProbes(context, plan, schedulerRun.reason);
+  executeProbes(context, plan, schedulerRun);
   return false;
 }
 
@@ -152,13 +154,13 @@ export function handleTransitionPlan(context: StepContext, correlationId: number
  * Executes only the plan's probes. A restarted daemon renews an inherited lease once a probe has found the address, and
  * the lease would not outlast dc-deadtime. The other resources are probed too, because the address may depend on them.
  */
-function executeProbes(context: StepContext, plan: TransitionPlan, reason: string): void {
+function executeProbes(context: StepContext, plan: TransitionPlan, run: SchedulerRequest): void {
   const { leased } = context.state.leases.holder;
   const actions = plan.graph.actions
     .filter((action) => action.kind === "resource")
     .filter((action) => isProbe(action) && (action.after.length === 0 || leased.includes(action.resource)))
     .map((action) => ({ ...action, after: [] }));
-  if (actions.length > 0) executePlan(context, { ...plan, graph: { ...plan.graph, actions }, summary: [] }, reason);
+  if (actions.length > 0) executePlan(context, { ...plan, graph: { ...plan.graph, actions }, summary: [] }, run);
 }
 
 /** Leaves all resources as they are. The scheduler runs again after the next change, or after a backoff. */
@@ -191,7 +193,7 @@ function reportSchedulerError(context: StepContext, error: string | undefined): 
   );
 }
 
-function startTransition(context: StepContext, plan: TransitionPlan, reason: string): boolean {
+function startTransition(context: StepContext, plan: TransitionPlan, run: SchedulerRequest): boolean {
   const fenceTargets = plan.graph.actions.flatMap((action) => (action.kind === "fence" ? [action.node] : []));
   driveFencer(context, { kind: "scheduled", targets: fenceTargets });
   setControllerState(context, { recheckAt: context.now.mono + recheckDelayMs(context, plan) });
@@ -199,15 +201,15 @@ function startTransition(context: StepContext, plan: TransitionPlan, reason: str
   publishRetries(context, plan.retries);
   pruneStartDelays(context, plan.graph.actions);
   if (plan.graph.actions.length === 0) return !clearOneShotRequests(context, plan);
-  const transition = executePlan(context, plan, reason);
+  const transition = executePlan(context, plan, run);
   return waitsOnlyForFencing(context, transition) && !clearOneShotRequests(context, plan);
 }
 
-function executePlan(context: StepContext, plan: TransitionPlan, reason: string): Transition {
+function executePlan(context: StepContext, plan: TransitionPlan, run: SchedulerRequest): Transition {
   const transition = beginTransition(context.dc.controller.nextTransitionId, plan.graph);
   setControllerState(context, { transition, nextTransitionId: transition.id + 1 });
-  logTransitionStart(context, transition, plan, reason);
-  journalTransitionStart(context, transition, plan, reason);
+  logTransitionStart(context, transition, plan, run.reason);
+  journalTransitionStart(context, transition, plan, run);
   return transition;
 }
 

@@ -35,7 +35,7 @@ export function journalTransitionStart(
   context: StepContext,
   transition: Transition,
   { summary }: TransitionPlan,
-  reason: string,
+  { reason, saveAs }: { readonly reason: string; readonly saveAs: string },
 ): void {
   const { trigger } = context.dc.journal;
   const { leases } = context.state.status;
@@ -46,6 +46,7 @@ export function journalTransitionStart(
     why: reason,
     summary: summary.slice(0, MAX_EXPLAINED_LINES).map(({ causes: _causes, ...line }) => line),
     more: omittedLines,
+    savedInput: saveAs,
     ...(leases?.expired ? { leasesExpiredAt: leases.until } : {}),
   };
   const entryId = appendEntry(context, event, trigger);

@@ -1,4 +1,4 @@
-/** Saving scheduler inputs and finding them again by time. */
+/** Saving scheduler inputs and finding them again by name. */
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,11 @@ function job(now: number, resources: readonly (typeof vip)[] = [vip]): Scheduler
   const row = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {} } as const;
   const configuration = { ...EMPTY_CONFIGURATION, resources };
   const status = { nodes: { lb1: row }, fencing: [], oneShotRequests: [] };
-  return { kind: "decide", input: { configuration, status, nodeIds: { lb1: 1 }, quorate: true, dc: "lb1", now } };
+  return {
+    kind: "decide",
+    input: { configuration, status, nodeIds: { lb1: 1 }, quorate: true, dc: "lb1", now },
+    saveAs: `${now}-1`,
+  };
 }
 
 test("saves the last 100 inputs that led to actions", async (context) => {
@@ -27,14 +31,16 @@ test("saves the last 100 inputs that led to actions", async (context) => {
   const record = (request: SchedulerJob) => archive.record(request, runSchedulerJob(request));
   for (let index = 0; index < 102; index++) record(job(START + 10 * index));
   record(job(START + 5000, []));
+  // A revalidation has the time of the original run, but other attributes.
+  record({ kind: "decide", input: { ...job(START + 30).input, quorate: false } });
   await archive.write();
 
   process.env.QUORATE_SOCKET = join(directory, "quorated.sock");
   assert.equal(readdirSync(join(directory, "decisions")).length, 100);
-  assert.equal(await readSavedSchedulerInput(0, START + 10), undefined);
-  assert.deepEqual(await readSavedSchedulerInput(START, START + 39), job(START + 30).input);
-  assert.equal((await readSavedSchedulerInput(START, START + 9000))?.now, START + 1010);
-  assert.equal(statSync(join(directory, "decisions", `${START + 30}.json`)).mode & 0o777, 0o600);
+  assert.equal(await readSavedSchedulerInput(`${START + 10}-1`), undefined);
+  assert.equal(await readSavedSchedulerInput(`${START + 5000}-1`), undefined);
+  assert.deepEqual(await readSavedSchedulerInput(`${START + 30}-1`), job(START + 30).input);
+  assert.equal(statSync(join(directory, "decisions", `${START + 30}-1.json`)).mode & 0o777, 0o600);
 });
 
 test("the input of a run that failed verification is saved even if no action remains", async (context) => {
@@ -50,7 +56,7 @@ test("the input of a run that failed verification is saved even if no action rem
   };
   archive.record(job(START), { kind: "decided", decision });
   await archive.write();
-  assert.deepEqual(readdirSync(join(directory, "decisions")), [`${START}.json`]);
+  assert.deepEqual(readdirSync(join(directory, "decisions")), [`${START}-1.json`]);
 });
 
 test("a write error is reported once", async (context) => {
