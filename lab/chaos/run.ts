@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { formatVersion } from "../../src/core/cib/revision.js";
 import { Random } from "../../src/sim/random.js";
 import { activeNode, Cluster } from "../cluster/cluster.js";
@@ -75,7 +76,7 @@ async function readFinalValues(nodes: readonly LabNode[]): Promise<History["fina
     if (states.length < nodes.length || new Set(states.map(({ revision }) => formatVersion(revision.version))).size > 1)
       continue;
     return Object.fromEntries(
-      states.map(({ self, revision }) => [self, revision.configuration.nodes[KEY_OWNER]?.attributes ?? {}]),
+      states.map(({ self, revision }) => [self, effectiveValues(revision.configuration.nodes[KEY_OWNER]?.attributes)]),
     );
   }
   throw new LabError("the healed nodes do not agree on a revision");

@@ -1,6 +1,7 @@
 /** PostgreSQL under PAF's agent. A client records its commits, and none is lost in a switchover or a power cut. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../src/core/model/names.js";
 import { SOCKET } from "../cluster/cluster-node.js";
 import { LabError } from "../common/command.js";
@@ -74,7 +75,10 @@ async function run(site: Site): Promise<void> {
 async function waitForStandbys(site: Site, nodes: readonly NodeName[]): Promise<void> {
   await site.cluster.waitFor(
     `${nodes.join(" and ")} are replicating`,
-    ({ state }) => nodes.every((node) => Number(state.revision.configuration.nodes[node]?.attributes["master-db"]) > 1),
+    ({ state }) =>
+      nodes.every(
+        (node) => Number(effectiveValues(state.revision.configuration.nodes[node]?.attributes)["master-db"]) > 1,
+      ),
     TIMEOUT_MS,
   );
 }

@@ -12,6 +12,7 @@ import {
   formatAgent,
   type Primitive,
 } from "../core/cib/configuration.js";
+import { definedNames, possibleValues } from "../core/cib/options/attribute-sets.js";
 import { FENCE_DEVICE_PARAMS } from "../core/cib/options/registry.js";
 import type { Path } from "../core/cib/path.js";
 import { type Issue, Issues, reportUnknownName } from "../core/cib/validation/issue.js";
@@ -95,10 +96,7 @@ const TRACE_PARAMS: readonly string[] = ["trace_ra", "trace_dir"];
 /** The names of all parameters of a primitive and its template, regardless of rules. */
 function parameterNames(primitive: Primitive, { templates = [] }: Configuration): readonly string[] {
   const template = templates.find(({ id }) => id === primitive.template);
-  const definitions = [primitive, ...(template ? [template] : [])];
-  return definitions.flatMap(({ params, paramSets = [] }) =>
-    [params, ...paramSets.map(({ values }) => values)].flatMap((values) => Object.keys(values)),
-  );
+  return definedNames([...primitive.params, ...(template?.params ?? [])]);
 }
 
 function checkParameters(
@@ -151,20 +149,26 @@ function checkAddresses(
   { parameters }: AgentMetadata,
 ): void {
   for (const { name } of parameters.filter(({ unique }) => unique)) {
-    const addresses = parseAddresses(params[name]);
+    const addresses = parseAddresses(possibleValues(params, name));
     const duplicate = allResources(fullConfiguration).find(
       (other) =>
         other.kind === "primitive" &&
         other.id !== id &&
         formatAgent(other.agent) === formatAgent(agent) &&
-        parseAddresses(other.params[name]).some((address) => addresses.includes(address)),
+        parseAddresses(possibleValues(other.params, name)).some((address) => addresses.includes(address)),
     );
     if (duplicate)
-      issues.error([...path, "params", name], `${id} and ${duplicate.id} use the same address: ${params[name]}`);
+      issues.error(
+        [...path, "params", name],
+        `${id} and ${duplicate.id} use the same address: ${possibleValues(params, name).join(", ")}`,
+      );
   }
 }
 
-/** The IP addresses in a parameter value, in canonical form. */
-function parseAddresses(value = ""): readonly string[] {
-  return value.split(/[\s,]+/).flatMap((word) => parseIpAddress(word)?.canonical ?? []);
+/** The IP addresses in parameter values, in canonical form. */
+function parseAddresses(values: readonly string[]): readonly string[] {
+  return values
+    .join(" ")
+    .split(/[\s,]+/)
+    .flatMap((word) => parseIpAddress(word)?.canonical ?? []);
 }

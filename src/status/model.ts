@@ -6,7 +6,6 @@
  */
 
 import { EMPTY_CONFIGURATION } from "../core/cib/configuration.js";
-import { plainProperties } from "../core/cib/options/plain-values.js";
 import { extractSchedulerInput } from "../core/client/scheduler-input.js";
 import { errorSummary } from "../core/model/invariant.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -34,7 +33,7 @@ export function buildStatusModel(state: ClusterState, now: number): StatusModel 
   } catch (error) {
     const nodes = Object.entries(state.status.nodes).map(([name, node]) => [name, { ...node, operations: {} }]);
     const status = { ...state.status, nodes: Object.fromEntries(nodes), schedulerError: errorSummary(error) };
-    const configuration = { ...EMPTY_CONFIGURATION, properties: plainProperties(input.configuration) };
+    const configuration = { ...EMPTY_CONFIGURATION, properties: input.configuration.properties };
     const view = currentView({ ...input, status, configuration });
     return { state: { ...state, status }, now, view };
   }

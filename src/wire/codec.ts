@@ -108,7 +108,7 @@ export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
 
 export function list<T>(codec: Codec<T>): Codec<readonly T[]> {
   return {
-    toWire: (values) => values.map(codec.toWire),
+    toWire: (values) => expectType(values, Array.isArray, "a list").map(codec.toWire),
     fromWire: (wire) => (wire === undefined ? [] : (wire as readonly unknown[]).map(codec.fromWire)),
   };
 }
@@ -142,7 +142,7 @@ export function record<T extends object>(fields: FieldCodecs<T>): Codec<T> {
     toWire: (value) => {
       const wire: Record<string, unknown> = {};
       for (const [field, codec] of codecs) {
-        const encoded = codec.toWire((value as WireObject)[field]);
+        const encoded = encodeField(value as WireObject, field, codec);
         if (encoded !== undefined) wire[field] = encoded;
       }
       return wire;
@@ -222,6 +222,14 @@ export function variant<T extends { readonly kind: string }>(
 ): Codec<T> {
   const codec = record<Omit<T, "kind">>(fields);
   return { toWire: codec.toWire as Codec<T>["toWire"], fromWire: (wire) => ({ kind, ...codec.fromWire(wire) }) as T };
+}
+
+function encodeField(source: WireObject, field: string, codec: Codec<unknown>): unknown {
+  try {
+    return codec.toWire(source[field]);
+  } catch (error) {
+    throw error instanceof DecodeError ? error.within(field) : error;
+  }
 }
 
 function decodeField<T>(source: WireObject, field: string, codec: Codec<T>): T {

@@ -1,6 +1,7 @@
 /** The tools that agents call: their output, their requests and their exit codes. */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { clusterState, member } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
@@ -9,7 +10,10 @@ let daemon: CannedDaemon;
 
 before(async () => {
   const nodeWithScores = { ...member([]), attributes: { "master-db": "10", pingd: "300" } };
-  const configuration = { ...clusterState().revision.configuration, nodes: { lb2: { attributes: { site: "west" } } } };
+  const configuration = {
+    ...clusterState().revision.configuration,
+    nodes: { lb2: { attributes: optionsOf({ site: "west" }) } },
+  };
   daemon = await cannedDaemon(clusterState({ nodes: { lb2: nodeWithScores }, configuration }));
 });
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { haproxyResources } from "../../src/core/cib/server-states.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
@@ -24,7 +25,7 @@ after(async () => {
   await cluster.close();
 });
 
-const stored = () => haproxyResources(cluster.state.revision.configuration)[0]?.params.server_states;
+const stored = () => effectiveValues(haproxyResources(cluster.state.revision.configuration)[0]?.params).server_states;
 
 async function expect(line: string, exitCode: number, output: RegExp): Promise<void> {
   const result = await runner.run("crm", line.split(" "));

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import type { Revision, RevisionVersion } from "../../src/core/cib/revision.js";
 import type { Response } from "../../src/core/protocol/client-api.js";
 import { clusterState } from "../unit/status/cluster-states.js";
@@ -71,7 +72,7 @@ test("history is empty on a new cluster, and rejects unknown output formats", as
 });
 
 test("diff compares revisions, and rollback restores one", async () => {
-  const olderConfiguration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "true" } };
+  const olderConfiguration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-enabled": "true" }) };
   const olderRevision: Revision = {
     ...revision({ epoch: 7, number: 4 }, { epoch: 7, number: 3 }, "x"),
     configuration: olderConfiguration,

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../src/core/cib/configuration.js";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import {
   API,
   clusterState,
@@ -24,17 +25,17 @@ let daemon: CannedDaemon;
 const stickyMeta = { "resource-stickiness": "100" };
 
 before(async () => {
-  const haproxy = { ...HAPROXY, meta: { "migration-threshold": "1" } };
+  const haproxy = { ...HAPROXY, meta: optionsOf({ "migration-threshold": "1" }) };
   const failure = record(HAPROXY, "monitor", { interval: 10_000, rc: 7 });
   const failures = { "fail-count-haproxy#monitor_10000": "1", "last-failure-haproxy#monitor_10000": "1795253000" };
   const state = clusterState({
     configuration: {
       ...EMPTY_CONFIGURATION,
-      nodes: { lb2: { attributes: { standby: "on" } } },
+      nodes: { lb2: { attributes: optionsOf({ standby: "on" }) } },
       resources: [
-        { ...FENCE, meta: stickyMeta },
-        { kind: "group", id: "g-web", members: [VIP, haproxy], meta: stickyMeta },
-        { kind: "clone", id: "cl-api", child: API, meta: {} },
+        { ...FENCE, meta: optionsOf(stickyMeta) },
+        { kind: "group", id: "g-web", members: [VIP, haproxy], meta: optionsOf(stickyMeta) },
+        { kind: "clone", id: "cl-api", child: API, meta: [] },
       ],
       constraints: [{ kind: "location", id: "cli-ban-api", resource: "cl-api", node: "lb3", score: -1_000_000 }],
     },

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Configuration } from "../../src/core/cib/configuration.js";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
 import { WEB_CLUSTER } from "./support/web-cluster.js";
@@ -40,8 +41,8 @@ test("single edits are translated", async () => {
     assert.match((await run(line)).stderr, /^WARNING: .* was translated to /m, line);
   assert.equal((await run("crm resource meta vip show resource_stickiness")).stdout, "10\n");
   const [moved, respelled, renamed] = written;
-  assert.equal(moved?.rscDefaults["resource-stickiness"], "77");
-  assert.equal(respelled?.properties["stonith-action"], "off");
+  assert.equal(effectiveValues(moved?.rscDefaults)["resource-stickiness"], "77");
+  assert.equal(effectiveValues(respelled?.properties)["stonith-action"], "off");
   assert.match(JSON.stringify(renamed), /"resource-stickiness":"5"/);
   assert.doesNotMatch(JSON.stringify(written), /default-resource|resource_stickiness|poweroff/);
 });

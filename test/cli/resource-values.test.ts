@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { API, CONFIGURATION, clusterState } from "../unit/status/cluster-states.js";
 import { type CannedDaemon, cannedDaemon, doneResponse } from "./support/canned-daemon.js";
 import { runTool } from "./support/run-tool.js";
@@ -61,8 +62,8 @@ Set 'vip' option: id=vip-utilization-memory set=vip-utilization name=memory valu
 });
 
 test("a meta-attribute of a cloned resource is changed there, because it overrides that of the clone", async (t) => {
-  const child = { ...API, meta: { "migration-threshold": "2" } };
-  const configuration = { ...CONFIGURATION, resources: [{ kind: "clone", id: "cl-api", child, meta: {} } as const] };
+  const child = { ...API, meta: optionsOf({ "migration-threshold": "2" }) };
+  const configuration = { ...CONFIGURATION, resources: [{ kind: "clone", id: "cl-api", child, meta: [] } as const] };
   const cloned = await cannedDaemon(clusterState({ configuration }), () => doneResponse(""));
   t.after(() => cloned.close());
   await checkTranscript(

@@ -1,5 +1,6 @@
 /** `crm resource secret`: the value appears in the request, but not in the comment or the configuration. */
 import { after, before, test } from "node:test";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import { BASE_CONFIGURATION, BASE_STATE } from "./support/base-configuration.js";
 import { type CannedDaemon, cannedDaemon } from "./support/canned-daemon.js";
 import { checkTranscript } from "./support/transcript.js";
@@ -8,7 +9,7 @@ let daemon: CannedDaemon;
 
 before(async () => {
   const resources = BASE_CONFIGURATION.resources.map((each) =>
-    each.id === "d" && each.kind === "primitive" ? { ...each, params: { key: "lrm://" } } : each,
+    each.id === "d" && each.kind === "primitive" ? { ...each, params: optionsOf({ key: "lrm://" }) } : each,
   );
   const revision = {
     ...BASE_STATE.revision,

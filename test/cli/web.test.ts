@@ -6,6 +6,7 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { type TestContext, test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import type { JournalEntry } from "../../src/core/journal/entry.js";
 import {
   CONFIGURATION,
@@ -136,7 +137,10 @@ test("the stream sends the overview, and then reports the loss of the daemon", a
 test("values that the daemon shows to root are not served, and exit reasons only on request", async (context) => {
   const failure = record(VIP, "start", { rc: 1, exitReason: "cannot log in with LEAK1 or LEAK2" });
   const state = clusterState({
-    configuration: { ...CONFIGURATION, resources: [{ ...VIP, params: { dsn: "LEAK1", stashed: "lrm://" } }] },
+    configuration: {
+      ...CONFIGURATION,
+      resources: [{ ...VIP, params: optionsOf({ dsn: "LEAK1", stashed: "lrm://" }) }],
+    },
     nodes: { lb1: member([failure], { attributes: { note: "LEAK3" } }) },
   });
   const revision = {

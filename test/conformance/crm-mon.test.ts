@@ -13,6 +13,7 @@ import { after, test } from "node:test";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { renderStatus } from "../../src/cli/operations/render-status.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { printSchedulerInput } from "../../src/formats/cib-xml/print-status.js";
 import {
@@ -60,7 +61,7 @@ const CLUSTERS: Readonly<Record<string, ClusterState>> = {
     },
     configuration: {
       ...CONFIGURATION,
-      nodes: { lb3: { attributes: { maintenance: "true", rack: "r1" } } },
+      nodes: { lb3: { attributes: optionsOf({ maintenance: "true", rack: "r1" }) } },
       tags: [{ id: "web", members: ["vip", "api"] }],
       constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1_000_000 }],
     },
@@ -79,9 +80,9 @@ const CLUSTERS: Readonly<Record<string, ClusterState>> = {
       ...CONFIGURATION,
       resources: [
         FENCE,
-        { kind: "clone", id: "db", child: DB, meta: { promotable: "true" } },
-        { ...VIP, meta: { "is-managed": "false" } },
-        primitive("off", "ocf:heartbeat:Dummy", { meta: { "target-role": "Stopped" } }),
+        { kind: "clone", id: "db", child: DB, meta: optionsOf({ promotable: "true" }) },
+        { ...VIP, meta: optionsOf({ "is-managed": "false" }) },
+        primitive("off", "ocf:heartbeat:Dummy", { meta: optionsOf({ "target-role": "Stopped" }) }),
       ],
     },
   }),

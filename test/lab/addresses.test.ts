@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Cluster } from "../../lab/cluster/cluster.js";
 import type { LabNode } from "../../lab/cluster/node.js";
+import { effectiveValues } from "../../src/core/cib/options/attribute-sets.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
 
@@ -124,7 +125,7 @@ await inLab(import.meta.url, () => {
     const { state } = await cluster.waitFor("the addresses are committed", ({ state: { revision } }) =>
       Object.values(revision.membership?.nodes ?? {}).every(({ addresses }) => addresses[0]?.startsWith("198.18.9.")),
     );
-    assert.equal(state.revision.configuration.properties["stonith-timeout"], "42s");
+    assert.equal(effectiveValues(state.revision.configuration.properties)["stonith-timeout"], "42s");
     await assertNobodyFenced();
   });
 

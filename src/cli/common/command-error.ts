@@ -1,5 +1,6 @@
 /** The failure of a command: a message for standard error and an exit code. */
 
+import { OverriddenOptionError } from "../../core/cib/options/changes.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { UnsupportedConfigurationError } from "../../core/scheduler/resolve/unsupported.js";
 import { ExitCode, refusalExitCode } from "./exit-codes.js";
@@ -53,7 +54,7 @@ export function errorLines({ message }: CommandError): readonly string[] {
 /** Converts any exception. One that is not a file or configuration error is a bug, and is reported with its stack. */
 export function asCommandError(error: unknown): CommandError {
   if (error instanceof CommandError) return error;
-  if (error instanceof UnsupportedConfigurationError)
+  if (error instanceof UnsupportedConfigurationError || error instanceof OverriddenOptionError)
     return new CommandError(ExitCode.invalidConfiguration, error.message);
   if (isFileError(error)) return new CommandError(ExitCode.inputOutput, error.message);
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -1,6 +1,6 @@
 /** `crm_resource --validate`: runs an agent's validation on the local node, with configured or given parameters. */
 import { type AgentName, formatAgent } from "../../core/cib/configuration.js";
-import { plainOptions } from "../../core/cib/options/plain-values.js";
+import { primitiveValues } from "../../core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { commandXml } from "../../status/xml/envelope.js";
@@ -40,7 +40,7 @@ function agentFromResource(
   name: string,
 ): { readonly agent: AgentName; readonly pairs: readonly string[] } {
   const primitive = requirePrimitive(state, name);
-  const { params } = plainOptions(primitive, state.revision.configuration);
+  const { params } = primitiveValues(primitive, state.revision.configuration);
   return { agent: primitive.agent, pairs: Object.entries(params).map(([key, value]) => `${key}=${value}`) };
 }
 

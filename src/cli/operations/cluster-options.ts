@@ -1,42 +1,32 @@
 /** Changes cluster properties, resource defaults and operation defaults. */
 
-import type { AttributeSet, Configuration, Values } from "../../core/cib/configuration.js";
-import { applyEdit } from "../../core/cib/editing/edits.js";
-import { applySetChanges, applyValueChanges, type ValueChanges } from "../../core/cib/options/changes.js";
+import type { Configuration } from "../../core/cib/configuration.js";
+import { changeProperties } from "../../core/cib/options/agent-properties.js";
+import { changeOptions, type ValueChanges } from "../../core/cib/options/changes.js";
 import { findOption } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES, canonicalProperty } from "../../core/cib/options/registry.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
+export const SECTION_BY_KEYWORD = {
+  property: "properties",
+  rsc_defaults: "rscDefaults",
+  op_defaults: "opDefaults",
+} as const;
+
+export type OptionKeyword = keyof typeof SECTION_BY_KEYWORD;
+
+/** Throws OverriddenOptionError. */
 export function applyOptionChanges(
   configuration: Configuration,
-  keyword: "property" | "rsc_defaults" | "op_defaults",
+  keyword: OptionKeyword,
   changes: ValueChanges,
 ): Configuration {
-  const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const changedField = <P extends string, S extends string>(
-    valuesKey: P,
-    setsKey: S,
-    values: Values,
-    existingSets?: readonly AttributeSet[],
-  ) =>
-    existingSets
-      ? { [setsKey]: applySetChanges(existingSets, changes) }
-      : { [valuesKey]: applyValueChanges(values, changes) };
-  switch (keyword) {
-    case "property":
-      return applyPropertyChanges(configuration, changes);
-    case "rsc_defaults":
-      return { ...configuration, ...changedField("rscDefaults", "rscDefaultSets", rscDefaults, rscDefaultSets) };
-    case "op_defaults":
-      return { ...configuration, ...changedField("opDefaults", "opDefaultSets", opDefaults, opDefaultSets) };
-  }
-}
-
-function applyPropertyChanges(configuration: Configuration, { set, remove }: ValueChanges): Configuration {
-  const edited = applyEdit(configuration, { kind: "property", set, remove }, []);
-  return edited.kind === "changed" ? edited.configuration : configuration;
+  const section = SECTION_BY_KEYWORD[keyword];
+  const before = configuration[section];
+  const after = section === "properties" ? changeProperties(before, changes) : changeOptions(before, changes);
+  return { ...configuration, [section]: after };
 }
 
 /** Returns `name`. Throws CommandError if it is not a cluster property. */

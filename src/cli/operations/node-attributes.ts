@@ -1,6 +1,7 @@
 /** Builds the requests that set and remove node attributes. */
 
 import type { Values } from "../../core/cib/configuration.js";
+import { definedNames } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 
@@ -26,7 +27,7 @@ export function permanentAttributeRequest(
  * and the DC decides whether anything changes.
  */
 export function removeAttributeRequests(state: ClusterState, node: NodeName, name: string, comment: string): Request[] {
-  const isPermanent = Object.hasOwn(state.revision.configuration.nodes[node]?.attributes ?? {}, name);
+  const isPermanent = definedNames(state.revision.configuration.nodes[node]?.attributes).includes(name);
   const isTransient = Object.hasOwn(state.status.nodes[node]?.attributes ?? {}, name);
   const requests: Request[] = [];
   if (isPermanent || !isTransient) requests.push(permanentAttributeRequest(node, {}, [name], comment));

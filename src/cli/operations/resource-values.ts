@@ -1,8 +1,9 @@
 /** Reads and changes the parameters, meta-attributes and utilization of a resource. */
 
-import { type AttributeSet, allResources, type Values } from "../../core/cib/configuration.js";
+import { allResources, type Primitive, type Values } from "../../core/cib/configuration.js";
 import type { Edit } from "../../core/cib/editing/edits.js";
 import { currentMetaName } from "../../core/cib/legacy/options.js";
+import { definedNames } from "../../core/cib/options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
@@ -18,17 +19,17 @@ import type { Session } from "./session.js";
 
 export type ValueKind = "param" | "meta" | "utilization";
 
-/** For each kind: the edit that changes it, its fields in a resource, and its element name in a CIB. */
+/** For each kind: the edit that changes it, its field in a resource, and its element name in a CIB. */
 const FIELDS_BY_KIND = {
-  param: { edit: "resource-params", values: "params", sets: "paramSets", set: "instance_attributes" },
-  meta: { edit: "resource-meta", values: "meta", sets: "metaSets", set: "meta_attributes" },
-  utilization: { edit: "resource-utilization", values: "utilization", sets: "utilizationSets", set: "utilization" },
+  param: { edit: "resource-params", field: "params", set: "instance_attributes" },
+  meta: { edit: "resource-meta", field: "meta", set: "meta_attributes" },
+  utilization: { edit: "resource-utilization", field: "utilization", set: "utilization" },
 } as const;
 
 /** Returns the effective value. Throws CommandError (exit code 105) if it is not set. */
 export function queryValue(state: ClusterState, kind: ValueKind, id: string, name: string): CommandOutput {
   const resource = requireResource(state, id);
-  const values = effectiveValues(state, kind, resource);
+  const values = resolvedValues(state, kind, resource);
   const storedName = kind === "meta" ? currentMetaName(name) : name;
   const value = Object.hasOwn(values, storedName) ? values[storedName] : undefined;
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${resource}'`);
@@ -36,7 +37,7 @@ export function queryValue(state: ClusterState, kind: ValueKind, id: string, nam
   return { lines: [value], xml: [element("list", { name: "attributes", count: "1" }, [item])] };
 }
 
-function effectiveValues(state: ClusterState, kind: ValueKind, id: string): Values {
+function resolvedValues(state: ClusterState, kind: ValueKind, id: string): Values {
   const { resourcesById, nodesByName, nodes } = buildStatusModel(state, Date.now()).view.settings;
   const resource = resourcesById.get(id);
   const node = nodesByName.get(state.self) ?? nodes[0];
@@ -90,11 +91,8 @@ function findParentCloneId({ revision }: ClusterState, id: string): string | und
 
 function isConfigured({ revision }: ClusterState, { kind, id, name }: ValueChange): boolean {
   const resource = allResources(revision.configuration).find((each) => each.id === id);
-  const { values, sets } = FIELDS_BY_KIND[kind];
-  const configured: Partial<Record<typeof values, Values> & Record<typeof sets, readonly AttributeSet[]>> =
-    resource ?? {};
-  const valueSets = [configured[values] ?? {}, ...(configured[sets] ?? []).map((set) => set.values)];
-  return valueSets.some((each) => Object.hasOwn(each, name));
+  const fields: Partial<Pick<Primitive, "params" | "meta" | "utilization">> = resource ?? {};
+  return definedNames(fields[FIELDS_BY_KIND[kind].field]).includes(name);
 }
 
 function valueEdit({ kind, id, name, value }: ValueChange): Edit {

@@ -4,6 +4,7 @@ import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { installedAgents } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { fenceDevices } from "../../core/fencing/device.js";
 import { lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { checkTarget, type DeviceAnswers, withAnswer } from "../../core/fencing/targets.js";
@@ -150,8 +151,8 @@ async function validate(
     kind: "primitive",
     id: type,
     agent: { class: "stonith", type },
-    params,
-    meta: {},
+    params: optionsOf(params),
+    meta: [],
     operations: [],
   };
   const configuration = { ...EMPTY_CONFIGURATION, resources: [device] };

@@ -4,7 +4,7 @@
  * `crm_master` is the older form of `--promotion`. A promotion score is the node attribute `master-RESOURCE`.
  */
 
-import { plainProperties, plainValues } from "../../core/cib/options/plain-values.js";
+import { isAgentPropertySet } from "../../core/cib/options/agent-properties.js";
 import { configuredProperty, effectiveProperty } from "../../core/cib/options/registry.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
@@ -14,6 +14,7 @@ import { noSuchObject, notSupported, usageError } from "../common/command-error.
 import { lastCommand, ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { currentValues } from "../operations/current-values.js";
 import type { Environment, Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
 import { changeAttribute, type Lifetime, ownValue, readAttribute, readLifetime } from "./node-attribute.js";
@@ -167,27 +168,24 @@ function currentValue(state: ClusterState, node: string, target: AttributeTarget
   const { configuration } = state.revision;
   switch (target.kind) {
     case "option":
-      return propertyValue(state, name);
-    case "capacity": {
-      const config = configuration.nodes[node];
-      return ownValue(plainValues(config?.utilization, config?.utilizationSets), name);
-    }
-    case "default": {
-      const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-      const isResourceDefault = target.section === "rsc_defaults";
+      return propertyValue(state, name, target.set);
+    case "capacity":
+      return ownValue(currentValues(configuration.nodes[node]?.utilization), name);
+    case "default":
       return ownValue(
-        isResourceDefault ? plainValues(rscDefaults, rscDefaultSets) : plainValues(opDefaults, opDefaultSets),
+        currentValues(configuration[target.section === "rsc_defaults" ? "rscDefaults" : "opDefaults"]),
         name,
       );
-    }
     default:
       return readAttribute(state, node, name, target.lifetime);
   }
 }
 
 /** The value of a cluster property, or of a value that an agent stores among the properties. */
-function propertyValue({ revision, cluster, version }: ClusterState, name: string): string | undefined {
-  const values = plainProperties(revision.configuration);
+function propertyValue({ revision, cluster, version }: ClusterState, name: string, setId?: string): string | undefined {
+  const { properties } = revision.configuration;
+  const agentSet = properties.find((set) => set.id === setId && isAgentPropertySet(set));
+  const values = { ...currentValues(properties), ...agentSet?.values };
   // Pacemaker stores these facts as properties.
   const facts = { "cluster-name": cluster, "dc-version": version, "cluster-infrastructure": "quorate" };
   return configuredProperty(values, name) ?? ownValue(values, name) ?? ownValue(facts, name);
@@ -203,8 +201,7 @@ function namesMatching(
   { pattern, lifetime }: Extract<AttributeTarget, { kind: "pattern" }>,
 ): readonly string[] {
   const config = revision.configuration.nodes[node];
-  const values =
-    lifetime === "reboot" ? status.nodes[node]?.attributes : plainValues(config?.attributes, config?.attributeSets);
+  const values = lifetime === "reboot" ? status.nodes[node]?.attributes : currentValues(config?.attributes);
   return sortedKeys(values ?? {}).filter((name) => pattern.test(name));
 }
 

@@ -1,6 +1,7 @@
 /** Reads and changes node attributes: transient (lifetime `reboot`) or permanent (`forever`). */
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
+import { currentValues } from "../operations/current-values.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
 
@@ -16,8 +17,7 @@ export function readAttribute(state: ClusterState, node: string, name: string, l
   const { revision, status } = state;
   requireNode(state, node);
   if (lifetime === "reboot") return ownValue(status.nodes[node]?.attributes, name);
-  const { attributes, attributeSets = [] } = revision.configuration.nodes[node] ?? { attributes: {} };
-  return ownValue(attributes, name) ?? attributeSets.flatMap(({ values }) => ownValue(values, name) ?? [])[0];
+  return ownValue(currentValues(revision.configuration.nodes[node]?.attributes), name);
 }
 
 /** An undefined `value` deletes the attribute. */

@@ -3,8 +3,7 @@
  * determines the model. This module finds the exceptions by comparing a model with the one read back from its CIB. The
  * comparison is generic, so it also covers fields that are added to the model later.
  */
-import type { AttributeSet, Configuration } from "../cib/configuration.js";
-import { BOOTSTRAP_SET } from "../cib/options/plain-values.js";
+import type { Configuration } from "../cib/configuration.js";
 
 type PlainObject = Readonly<Record<string, unknown>>;
 
@@ -29,8 +28,8 @@ function collectDifferences(
   }
   const [modelFields, readBackFields] = [normalize(model ?? {}), normalize(readBack ?? {})];
   for (const key of new Set([...Object.keys(modelFields), ...Object.keys(readBackFields)])) {
-    // Conversion to a CIB generates missing ids. Only one of them has an effect.
-    if (key === "id" && !modelFields.id && readBackFields.id !== BOOTSTRAP_SET) continue;
+    // Conversion to a CIB generates missing ids.
+    if (key === "id" && !modelFields.id) continue;
     const id = Array.isArray(model) && (modelFields[key] as PlainObject | undefined)?.id;
     collectDifferences(modelFields[key], readBackFields[key], [...path, id ? String(id) : key], lostValues);
   }
@@ -41,24 +40,8 @@ function isContainer(value: unknown): value is PlainObject | undefined {
   return value === undefined || typeof value === "object";
 }
 
-/** Maps each field of attribute sets to the corresponding field of plain values. */
-const PLAIN_FIELDS = {
-  propertySets: "properties",
-  rscDefaultSets: "rscDefaults",
-  opDefaultSets: "opDefaults",
-  attributeSets: "attributes",
-  utilizationSets: "utilization",
-  paramSets: "params",
-  metaSets: "meta",
-};
-
-/** A single set without a rule is read back as plain values, and means the same. */
+/** A single set without a rule is read back without its id and score, and means the same. */
 function normalize(fields: PlainObject): PlainObject {
-  let result = fields;
-  for (const [setsField, plainField] of Object.entries(PLAIN_FIELDS)) {
-    const [firstSet, ...otherSets]: readonly AttributeSet[] = Array.isArray(fields[setsField]) ? fields[setsField] : [];
-    if (firstSet && !firstSet.rule && otherSets.length === 0 && Object.keys(fields[plainField] ?? {}).length === 0)
-      result = { ...result, [setsField]: undefined, [plainField]: firstSet.values };
-  }
-  return result;
+  const isSingleSet = Array.isArray(fields) && fields.length === 1 && fields[0]?.values && !fields[0].rule;
+  return isSingleSet ? fields[0].values : fields;
 }

@@ -6,7 +6,6 @@
 
 import { ADDRESS_AGENTS } from "../cib/address-agents.js";
 import type {
-  AttributeSet,
   Configuration,
   Group,
   NodeConfig,
@@ -17,6 +16,7 @@ import type {
   Values,
 } from "../cib/configuration.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { mapSets } from "../cib/options/attribute-sets.js";
 import {
   CLONE_META,
   FENCE_DEVICE_PARAMS,
@@ -63,18 +63,15 @@ const PUBLIC_ATTRIBUTE_PREFIXES = [
 const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];
 
 export const publicConfiguration = memoize((configuration: Configuration): Configuration => {
-  const { nodes, resources, templates, propertySets, rscDefaultSets, opDefaultSets } = configuration;
+  const { nodes, resources, templates } = configuration;
   return {
     ...pick(configuration, "constraints", "fencingTopology", "tags"),
-    properties: properties(configuration.properties),
-    ...(propertySets && { propertySets: filterSets(propertySets, properties) }),
+    properties: mapSets(configuration.properties, properties),
     nodes: mapValues(nodes, (node) => publicNode(node, publicAttributes(configuration))),
     resources: resources.map(publicResource),
     ...(templates && { templates: templates.map((each) => ({ kind: each.kind, ...publicDefinition(each) })) }),
-    rscDefaults: meta(configuration.rscDefaults),
-    ...(rscDefaultSets && { rscDefaultSets: filterSets(rscDefaultSets, meta) }),
-    opDefaults: operationOptions(configuration.opDefaults),
-    ...(opDefaultSets && { opDefaultSets: filterSets(opDefaultSets, operationOptions) }),
+    rscDefaults: mapSets(configuration.rscDefaults, meta),
+    opDefaults: mapSets(configuration.opDefaults, operationOptions),
   };
 });
 
@@ -98,15 +95,10 @@ function testedAttributes(value: unknown): readonly unknown[] {
   return [...directlyTested, ...Object.values(value).flatMap(testedAttributes)];
 }
 
-function filterSets(sets: readonly AttributeSet[], filter: ValueFilter): readonly AttributeSet[] {
-  return sets.map((set) => ({ ...pick(set, "id", "score", "rule"), values: filter(set.values) }));
-}
-
 function publicNode(node: NodeConfig, filter: ValueFilter): NodeConfig {
   return {
-    ...pick(node, "type", "utilization", "utilizationSets"),
-    attributes: filter(node.attributes),
-    ...(node.attributeSets && { attributeSets: filterSets(node.attributeSets, filter) }),
+    ...pick(node, "type", "utilization"),
+    attributes: mapSets(node.attributes, filter),
   };
 }
 
@@ -126,8 +118,8 @@ function publicPrimitive(primitive: Primitive): Primitive {
 
 function publicDefinition(definition: Primitive | Template): Omit<Template, "kind"> {
   return {
-    ...pick(definition, "agent", "utilization", "utilizationSets"),
-    params: {},
+    ...pick(definition, "agent", "utilization"),
+    params: [],
     ...publicOptions(definition, publicParamNames(definition)),
     operations: definition.operations.map(publicOperation),
   };
@@ -139,16 +131,14 @@ function publicParamNames({ agent }: Primitive | Template): readonly string[] {
   return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
 }
 
-type ResourceOptions = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
+type ResourceOptions = Pick<Group, "id" | "params" | "meta">;
 
 function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): ResourceOptions {
   const params = obscureUnless((name) => paramNames.includes(name));
   return {
     id: owner.id,
-    ...(owner.params && { params: params(owner.params) }),
-    ...(owner.paramSets && { paramSets: filterSets(owner.paramSets, params) }),
-    meta: meta(owner.meta),
-    ...(owner.metaSets && { metaSets: filterSets(owner.metaSets, meta) }),
+    ...(owner.params && { params: mapSets(owner.params, params) }),
+    meta: mapSets(owner.meta, meta),
   };
 }
 
@@ -156,6 +146,6 @@ function publicOperation(operation: OperationConfig): OperationConfig {
   return {
     ...pick(operation, "id", "name", "interval"),
     options: operationOptions(operation.options),
-    ...(operation.metaSets && { metaSets: filterSets(operation.metaSets, operationOptions) }),
+    ...(operation.metaSets && { metaSets: mapSets(operation.metaSets, operationOptions) }),
   };
 }

@@ -6,6 +6,7 @@ import { canonicalAddress } from "../model/ip-address.js";
 import { sortedKeys } from "../model/names.js";
 import { type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import type { MembershipConfig } from "./membership-config.js";
+import { effectiveValues, possibleValues } from "./options/attribute-sets.js";
 
 /** The parameter that holds the addresses, by agent type. */
 export const ADDRESS_PARAMETERS = new Map([
@@ -39,10 +40,11 @@ function managedAddresses(primitive: Primitive, { templates }: Configuration): r
   const template = templates?.find(({ id }) => id === primitive.template);
   const parameter = ADDRESS_PARAMETERS.get((template ?? primitive).agent?.type);
   if (parameter === undefined) return [];
-  const valuesOf = ({ params, paramSets = [] }: Pick<Primitive, "params" | "paramSets">) =>
-    [params, ...paramSets.map(({ values }) => values)].flatMap((values) => values[parameter] ?? []);
-  const inherited = template && primitive.params[parameter] === undefined ? valuesOf(template) : [];
-  return [...valuesOf(primitive), ...inherited].flatMap((value) => value.split(/[\s,]+/)).map(canonical);
+  const isInherited = effectiveValues(primitive.params)[parameter] === undefined;
+  const params = [...primitive.params, ...(template?.params ?? []).filter(({ score }) => isInherited || score > 0)];
+  return possibleValues(params, parameter)
+    .flatMap((value) => value.split(/[\s,]+/))
+    .map(canonical);
 }
 
 function canonical(address: string): string {

@@ -13,19 +13,15 @@ export type Values = Readonly<Record<string, string>>;
 
 export interface Configuration {
   /** Cluster options, such as `no-quorum-policy`. */
-  readonly properties: Values;
-  /** Replaces `properties` if there are several sets, or rules. */
-  readonly propertySets?: readonly AttributeSet[];
+  readonly properties: Options;
   /** Only nodes that have attributes or utilization are listed. */
   readonly nodes: Readonly<Record<NodeName, NodeConfig>>;
   /** Top-level resources in configuration order, which breaks ties in the scheduler. */
   readonly resources: readonly Resource[];
   readonly constraints: readonly Constraint[];
   readonly fencingTopology: readonly FencingLevel[];
-  readonly rscDefaults: Values;
-  readonly rscDefaultSets?: readonly AttributeSet[];
-  readonly opDefaults: Values;
-  readonly opDefaultSets?: readonly AttributeSet[];
+  readonly rscDefaults: Options;
+  readonly opDefaults: Options;
   readonly templates?: readonly Template[];
   readonly tags?: readonly Tag[];
   readonly alerts?: readonly Alert[];
@@ -51,9 +47,14 @@ export interface XmlNote {
 }
 
 /**
- * A set of options, optionally conditional on a rule (Pacemaker Explained, "Rules"). An object has either sets or plain
- * `Values`, not both. The set with the highest score wins, and on a tie the last one; a template's sets come before the
- * resource's own.
+ * The parameters, meta-attributes or other options of one object. Build them with `optionsOf`, read them with
+ * `effectiveValues` (options/attribute-sets.ts), and write them with `changeOptions` (options/changes.ts).
+ */
+export type Options = readonly AttributeSet[];
+
+/**
+ * A set of options, optionally conditional on a rule (Pacemaker Explained, "Rules"). The set with the highest score
+ * wins, and on a tie the last one; a template's sets come before the resource's own. The id may be empty.
  */
 export interface AttributeSet {
   readonly id: string;
@@ -120,11 +121,9 @@ export interface OperationCondition {
 
 export interface NodeConfig {
   /** Permanent attributes, `standby` and `maintenance` among them. */
-  readonly attributes: Values;
-  readonly attributeSets?: readonly AttributeSet[];
+  readonly attributes: Options;
   /** Capacities for placement by utilization. */
-  readonly utilization?: Values;
-  readonly utilizationSets?: readonly AttributeSet[];
+  readonly utilization?: Options;
   /** `remote` marks a Pacemaker Remote node in an imported CIB. The default is `member`. */
   readonly type?: "member" | "remote";
 }
@@ -192,17 +191,15 @@ export interface OperationConfig {
   /** All other options, as written: `timeout`, `on-fail`, `role`, `enabled`, `OCF_CHECK_LEVEL`... */
   readonly options: Values;
   readonly id?: string;
-  /** Used if the operation has several sets of instance attributes or meta-attributes, or rules. */
-  readonly paramSets?: readonly AttributeSet[];
-  readonly metaSets?: readonly AttributeSet[];
+  /** The operation's own sets of instance attributes and meta-attributes, which `options` cannot express. */
+  readonly paramSets?: Options;
+  readonly metaSets?: Options;
 }
 
 /** Options common to all kinds of resource. */
 interface ResourceOptions {
-  readonly params: Values;
-  readonly paramSets?: readonly AttributeSet[];
-  readonly meta: Values;
-  readonly metaSets?: readonly AttributeSet[];
+  readonly params: Options;
+  readonly meta: Options;
   readonly description?: string;
 }
 
@@ -213,8 +210,7 @@ export interface Primitive extends ResourceOptions {
   /** The template that supplies the agent, and defaults for the options and operations. */
   readonly template?: string;
   readonly operations: readonly OperationConfig[];
-  readonly utilization?: Values;
-  readonly utilizationSets?: readonly AttributeSet[];
+  readonly utilization?: Options;
 }
 
 export interface Template extends Omit<Primitive, "kind" | "template"> {
@@ -225,7 +221,7 @@ export interface Group extends Partial<ResourceOptions> {
   readonly kind: "group";
   readonly id: ResourceId;
   readonly members: readonly Primitive[];
-  readonly meta: Values;
+  readonly meta: Options;
 }
 
 /** A clone is promotable if its `promotable` meta-attribute is true. */
@@ -233,7 +229,7 @@ export interface Clone extends Partial<ResourceOptions> {
   readonly kind: "clone";
   readonly id: ResourceId;
   readonly child: Primitive | Group;
-  readonly meta: Values;
+  readonly meta: Options;
 }
 
 export type Resource = Primitive | Group | Clone;
@@ -375,13 +371,13 @@ export function formatLevelTarget({ target, targetPattern, targetAttribute }: Fe
 }
 
 export const EMPTY_CONFIGURATION: Configuration = {
-  properties: {},
+  properties: [],
   nodes: {},
   resources: [],
   constraints: [],
   fencingTopology: [],
-  rscDefaults: {},
-  opDefaults: {},
+  rscDefaults: [],
+  opDefaults: [],
 };
 
 /** The primitives in a resource, in start order. */

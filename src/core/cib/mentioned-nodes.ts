@@ -8,7 +8,7 @@ export function mentionedNodes(configuration: Configuration): readonly NodeName[
   const { nodes, constraints, fencingTopology, templates = [] } = configuration;
   const fenceParams = [...allResources(configuration).filter((each) => each.kind === "primitive"), ...templates]
     .filter(({ agent }) => agent.class === "stonith")
-    .flatMap(({ params, paramSets = [] }) => [params, ...paramSets.map(({ values }) => values)]);
+    .flatMap(({ params }) => params.map(({ values }) => values));
   const names = [
     ...Object.keys(nodes),
     ...constraints.map((constraint) => ("node" in constraint ? constraint.node : undefined)),

@@ -2,7 +2,10 @@
  * Passwords: parameters of resources and alerts whose names start with `passw`. They are shown as `******`. When an
  * edited configuration is loaded again, obscured values are restored from the current one.
  */
-import type { Alert, AttributeSet, Clone, Configuration, Group, Resource, Values, XmlNote } from "./configuration.js";
+
+import { mapValues } from "../model/records.js";
+import type { Alert, Clone, Configuration, Group, Resource, Template, Values, XmlNote } from "./configuration.js";
+import { mapSets } from "./options/attribute-sets.js";
 
 export const OBSCURED = "******";
 
@@ -20,17 +23,17 @@ export function obscureSecrets(configuration: Configuration, isSecret = isSecret
 /** Restores obscured values from `base`. A value that `base` lacks stays obscured, and validation refuses it. */
 export function restoreSecrets(configuration: Configuration, base: Configuration): Configuration {
   const passwords = new Map<string, string>();
-  mapParams(base, (owner, name, value) => {
-    if (isSecretName(name)) passwords.set(`${owner} ${name}`, value);
+  mapParams(base, (owner, name, value, set) => {
+    if (isSecretName(name)) passwords.set(`${owner} ${set} ${name}`, value);
     return value;
   });
-  return mapParams(configuration, (owner, name, value) => {
-    return isSecretName(name) && value === OBSCURED ? (passwords.get(`${owner} ${name}`) ?? value) : value;
+  return mapParams(configuration, (owner, name, value, set) => {
+    return isSecretName(name) && value === OBSCURED ? (passwords.get(`${owner} ${set} ${name}`) ?? value) : value;
   });
 }
 
-/** `owner` is the id of a resource, template or alert, followed by the set's index if the value is in a set. */
-type ParamReplacer = (owner: string, name: string, value: string) => string;
+/** `owner` is the id of a resource, template or alert. `set` is the index of the set that holds the value. */
+type ParamReplacer = (owner: string, name: string, value: string, set: number) => string;
 
 /** Applies `replace` to every parameter of the resources, templates and alerts. */
 export function mapParams(configuration: Configuration, replace: ParamReplacer): Configuration {
@@ -74,30 +77,13 @@ function mapGroup(group: Group, replace: ParamReplacer): Group {
   return { ...mapOwnParams(group, replace), members: group.members.map((member) => mapOwnParams(member, replace)) };
 }
 
-interface WithParams {
-  readonly id: string;
-  readonly params?: Values;
-  readonly paramSets?: readonly AttributeSet[];
+function mapOwnParams<T extends Resource | Template>(owner: T, replace: ParamReplacer): T {
+  const { id, params } = owner;
+  return params ? { ...owner, params: mapSets(params, (values, set) => mapValueSet(values, id, replace, set)) } : owner;
 }
 
-function mapOwnParams<T extends WithParams>(owner: T, replace: ParamReplacer): T {
-  const { id, params, paramSets } = owner;
-  return {
-    ...owner,
-    ...(params ? { params: mapValueSet(params, id, replace) } : {}),
-    ...(paramSets
-      ? {
-          paramSets: paramSets.map((set, index) => ({
-            ...set,
-            values: mapValueSet(set.values, `${id} ${index}`, replace),
-          })),
-        }
-      : {}),
-  };
-}
-
-function mapValueSet(values: Values, owner: string, replace: ParamReplacer): Values {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, replace(owner, name, value)]));
+function mapValueSet(values: Values, owner: string, replace: ParamReplacer, set = 0): Values {
+  return mapValues(values, (value, name) => replace(owner, name, value, set));
 }
 
 /** XML notes contain the text of duplicate and referenced parameters, so they can contain passwords too. */

@@ -9,8 +9,10 @@
  * same effect as changing any other parameter.
  */
 import type { ResourceId } from "../model/names.js";
+import { getOwn } from "../model/records.js";
 import { allResources, type Configuration, type Values } from "./configuration.js";
 import { applyEdit } from "./editing/edits.js";
+import { definedNames, effectiveValues, possibleValues } from "./options/attribute-sets.js";
 import { mapParams } from "./passwords.js";
 import type { Revision, SecretValues } from "./revision.js";
 import { LIMITS, utf8Length } from "./validation/limits.js";
@@ -66,8 +68,8 @@ export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: st
 /** The names of a resource's secret parameters. */
 export function secretNames(configuration: Configuration, resource: ResourceId): readonly string[] {
   const definition = allResources(configuration).find(({ id }) => id === resource);
-  const params = definition?.kind === "primitive" ? definition.params : {};
-  return Object.keys(params).filter((name) => params[name] === SECRET_PLACEHOLDER);
+  const params = definition?.kind === "primitive" ? definition.params : [];
+  return definedNames(params).filter((name) => possibleValues(params, name).includes(SECRET_PLACEHOLDER));
 }
 
 /** Applies a change to one secret parameter. Returns the new configuration and any new secrets, or a refusal. */
@@ -76,7 +78,8 @@ export function changeSecret(
   { resource, name, change, value }: SecretChange,
 ): ReturnType<typeof applyEdit> & { readonly secrets?: SecretValues } {
   const definition = allResources(configuration).find(({ id }) => id === resource);
-  const configuredValue = definition?.kind === "primitive" ? definition.params[name] : undefined;
+  const configuredValue =
+    definition?.kind === "primitive" ? getOwn(effectiveValues(definition.params), name) : undefined;
   const secret = lookUpSecret(secrets, resource, name);
   const refuse = (code: "invalid" | "no-such-object", message: string) => ({ kind: "refused", code, message }) as const;
   const editParams = (set: Values, remove: readonly string[] = []) =>

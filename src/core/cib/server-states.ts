@@ -8,7 +8,7 @@
 import { invariant } from "../model/invariant.js";
 import { allResources, type Configuration, type Primitive, type Values } from "./configuration.js";
 import { applyEdit } from "./editing/edits.js";
-import { plainOptions } from "./options/plain-values.js";
+import { primitiveValues } from "./options/attribute-sets.js";
 
 export const SERVER_STATES = "server_states";
 
@@ -68,7 +68,7 @@ export function haproxyResources(configuration: Configuration): readonly Primiti
 
 /** The value of the parameter, or undefined if it is not set. */
 export function serverStatesOf(resource: Primitive, configuration: Configuration): string | undefined {
-  return plainOptions(resource, configuration).params[SERVER_STATES];
+  return primitiveValues(resource, configuration).params[SERVER_STATES];
 }
 
 /** Sets the parameter of an existing resource. An empty value removes it. */

@@ -6,8 +6,8 @@
 
 import type { Configuration, Resource, Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
+import { effectiveValues, primitiveValues } from "../cib/options/attribute-sets.js";
 import { readOption } from "../cib/options/option.js";
-import { plainOptions, plainValues } from "../cib/options/plain-values.js";
 import { clusterProperty, FENCE_DEVICE_PARAMS, RESOURCE_META } from "../cib/options/registry.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -40,10 +40,10 @@ function devicesIn(
   if (resource.kind === "primitive" && resource.agent.class !== "stonith") return [];
   const own =
     resource.kind === "primitive"
-      ? plainOptions(resource, configuration)
+      ? primitiveValues(resource, configuration)
       : {
-          params: plainValues(resource.params, resource.paramSets),
-          meta: plainValues(resource.meta, resource.metaSets),
+          params: effectiveValues(resource.params),
+          meta: effectiveValues(resource.meta),
         };
   const params = { ...inherited.params, ...own.params };
   const meta = { ...inherited.meta, ...own.meta };

@@ -8,7 +8,7 @@
  * Rules: Pacemaker Explained, "Fencing Topologies".
  */
 import { type Configuration, type FencingLevel, formatLevelTarget } from "../cib/configuration.js";
-import { plainValues } from "../cib/options/plain-values.js";
+import { effectiveValues } from "../cib/options/attribute-sets.js";
 import type { FencingAction } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import { compilePattern } from "../model/pattern.js";
@@ -43,8 +43,7 @@ export function findTopologyLevels(
 
 function hasAttribute(configuration: Configuration, node: NodeName, { targetAttribute }: FencingLevel): boolean {
   if (!targetAttribute) return false;
-  const { attributes, attributeSets } = configuration.nodes[node] ?? {};
-  return plainValues(attributes, attributeSets)[targetAttribute.name] === targetAttribute.value;
+  return effectiveValues(configuration.nodes[node]?.attributes)[targetAttribute.name] === targetAttribute.value;
 }
 
 /** Expands a level into steps. A reboot with several devices becomes `off` on each, then `on` on each. */

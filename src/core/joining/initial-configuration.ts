@@ -6,6 +6,7 @@
  * Fencing stays enabled, so a lost node's resources are not recovered until a fence device is configured.
  */
 import { type Configuration, EMPTY_CONFIGURATION } from "../cib/configuration.js";
+import { optionsOf } from "../cib/options/attribute-sets.js";
 
 const FAILURE_WINDOW = { "migration-threshold": "3", "failure-timeout": "10min" };
 
@@ -17,8 +18,8 @@ export function initialConfiguration(adminAddress: string | undefined): Configur
   const rscDefaults = { "resource-stickiness": "1", ...FAILURE_WINDOW };
   return {
     ...EMPTY_CONFIGURATION,
-    properties: NEW_CLUSTER_PROPERTIES,
-    rscDefaults,
+    properties: optionsOf(NEW_CLUSTER_PROPERTIES),
+    rscDefaults: optionsOf(rscDefaults),
     resources: adminAddress === undefined ? [] : [adminIp(adminAddress)],
   };
 }
@@ -26,5 +27,5 @@ export function initialConfiguration(adminAddress: string | undefined): Configur
 function adminIp(ip: string): Configuration["resources"][number] {
   const monitor = { name: "monitor", interval: 10_000, options: { timeout: "20s" } };
   const agent = { class: "ocf", provider: "quorate", type: "vip" } as const;
-  return { kind: "primitive", id: "admin-ip", agent, params: { ip }, meta: {}, operations: [monitor] };
+  return { kind: "primitive", id: "admin-ip", agent, params: optionsOf({ ip }), meta: [], operations: [monitor] };
 }

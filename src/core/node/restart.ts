@@ -12,6 +12,7 @@
  * Safety argument: docs/internals/restarts.md. Scenarios: test/scenario/restart/announced-*.scn
  */
 
+import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { clusterProperty } from "../cib/options/registry.js";
 import type { NodeStatus } from "../cib/status.js";
 import { heldLeases } from "../lease/state.js";
@@ -101,7 +102,10 @@ function restartTimeoutMs(context: StepContext): Millis {
 
 function isInMaintenance({ state }: StepContext, node: NodeName): boolean {
   const { configuration } = newestRevision(state);
-  const attributes = { ...configuration.nodes[node]?.attributes, ...state.status.nodes[node]?.attributes };
+  const attributes = {
+    ...effectiveValues(configuration.nodes[node]?.attributes),
+    ...state.status.nodes[node]?.attributes,
+  };
   return isAttributeSet(attributes.maintenance) || clusterProperty(configuration, "maintenance-mode");
 }
 

@@ -6,6 +6,7 @@
 import type { Configuration } from "../cib/configuration.js";
 import type { ImportedCluster } from "../cib/imported-status.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
+import { effectiveValues } from "../cib/options/attribute-sets.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { ClusterStatus } from "../cib/status.js";
 import { findTicket, schedulingState, type TicketState } from "../cib/tickets.js";
@@ -63,7 +64,8 @@ export function hasWatchdog({ assumeWatchdog, status, configuration }: ScheduleI
   return (
     assumeWatchdog ??
     status.imported?.haveWatchdog ??
-    (usesWatchdogFencing(configuration) || (parseBoolean(configuration.properties["have-watchdog"] ?? "") ?? false))
+    (usesWatchdogFencing(configuration) ||
+      (parseBoolean(effectiveValues(configuration.properties)["have-watchdog"] ?? "") ?? false))
   );
 }
 

@@ -5,6 +5,7 @@
  * a node that has never been the DC, that run would be the one that clients are waiting for.
  */
 import { EMPTY_CONFIGURATION, type Primitive } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { NEW_NODE_STATUS, type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
@@ -20,7 +21,7 @@ export const WARM_UP_JOB: SchedulerJob = {
   input: {
     configuration: {
       ...EMPTY_CONFIGURATION,
-      resources: [{ kind: "clone", id: "proxies", child: PROXY, meta: {} }, ADDRESS],
+      resources: [{ kind: "clone", id: "proxies", child: PROXY, meta: [] }, ADDRESS],
       constraints: [
         { kind: "colocation", id: "together", score: INFINITY, resource: "vip", with: "proxies" },
         {
@@ -51,7 +52,7 @@ export const WARM_UP_JOB: SchedulerJob = {
 function primitive(id: string, requires: string): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: id } as const;
   const operations = [{ name: "monitor", interval: MONITOR_MS, options: {} }];
-  return { kind: "primitive", id, agent, params: {}, meta: { requires }, operations };
+  return { kind: "primitive", id, agent, params: [], meta: optionsOf({ requires }), operations };
 }
 
 function node(state: NodeStatus["state"], running: readonly Primitive[]): NodeStatus {

@@ -5,6 +5,7 @@
  * with a warning.
  */
 import { ALERT_SUBJECTS, type Alert, type AlertRecipient, type Values } from "../../core/cib/configuration.js";
+import { effectiveValues, isPlain, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, element, type XmlElement } from "../xml/element.js";
 import type { AttributeSetReader } from "./attribute-sets.js";
@@ -55,8 +56,8 @@ export class AlertReader {
   }
 
   private readValues(owner: XmlElement, tag: string): Values {
-    const { plain, sets = [] } = this.setReader.readValuesOrSets(owner, tag);
-    if (sets.length === 0) return plain;
+    const options = this.setReader.readOptions(owner, tag);
+    if (isPlain(options)) return effectiveValues(options);
     this.problems.warning(owner, `<${tag}> of an alert is ignored: multiple sets and rules are not supported yet`);
     return {};
   }
@@ -78,8 +79,8 @@ function printRecipient(recipient: AlertRecipient, generatedId: string): XmlElem
 
 function printOptions({ attributes, meta }: Alert | AlertRecipient, id: string): readonly XmlElement[] {
   return [
-    ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), attributes, undefined),
-    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), meta, undefined),
+    ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), optionsOf(attributes)),
+    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), optionsOf(meta)),
   ];
 }
 

@@ -9,22 +9,18 @@ import type {
   Condition,
   DateCondition,
   OperationCondition,
+  Options,
   ResourceCondition,
   Rule,
   Values,
 } from "../../core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { ATTRIBUTE_OPERATIONS, DATE_OPERATIONS, VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childOf, type XmlElement } from "../xml/element.js";
 import type { AttributeReader } from "./attribute-values.js";
 import type { CibProblems } from "./problems.js";
-
-/** A single set without a rule is returned as `plain`. Anything else is returned as `sets`. */
-export interface ValuesOrSets {
-  readonly plain: Values;
-  readonly sets?: readonly AttributeSet[];
-}
 
 /** Reads attribute sets and rules. `byId` holds the possible targets of an `id-ref`. */
 export class AttributeSetReader {
@@ -34,11 +30,10 @@ export class AttributeSetReader {
     private readonly byId: ReadonlyMap<string, XmlElement>,
   ) {}
 
-  readValuesOrSets(parent: XmlElement | undefined, tag: string): ValuesOrSets {
+  /** A single set without a rule becomes plain. Its id and score are kept in the XML notes. */
+  readOptions(parent: XmlElement | undefined, tag: string): Options {
     const sets = this.readSets(parent, tag);
-    const [firstSet] = sets;
-    if (!firstSet) return { plain: {} };
-    return sets.length === 1 && !firstSet.rule ? { plain: firstSet.values } : { plain: {}, sets };
+    return sets.length === 1 && !sets[0]?.rule ? optionsOf(effectiveValues(sets)) : sets;
   }
 
   readSets(parent: XmlElement | undefined, tag: string): readonly AttributeSet[] {

@@ -1,5 +1,6 @@
 /** Parses the configuration section of a CIB. */
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
+import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { defined } from "../common/defined.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import { AccessReader } from "./access.js";
@@ -19,9 +20,9 @@ export class ConfigurationReader {
   ) {}
 
   readConfiguration(section: XmlElement | undefined): Configuration {
-    const properties = this.setReader.readValuesOrSets(childOf(section, "crm_config"), "cluster_property_set");
-    const rscDefaults = this.setReader.readValuesOrSets(childOf(section, "rsc_defaults"), "meta_attributes");
-    const opDefaults = this.setReader.readValuesOrSets(childOf(section, "op_defaults"), "meta_attributes");
+    const properties = this.setReader.readOptions(childOf(section, "crm_config"), "cluster_property_set");
+    const rscDefaults = this.setReader.readOptions(childOf(section, "rsc_defaults"), "meta_attributes");
+    const opDefaults = this.setReader.readOptions(childOf(section, "op_defaults"), "meta_attributes");
     const resourceReader = new ResourceReader(this.problems, this.attributeReader, this.setReader, this.byId);
     const { resources: topLevelResources, templates } = resourceReader.readSection(childOf(section, "resources"));
     const tags = childrenOf(childOf(section, "tags"), "tag").map((tag) => this.readTag(tag));
@@ -29,20 +30,17 @@ export class ConfigurationReader {
       childOf(section, "alerts"),
     );
     return {
-      properties: properties.plain,
+      properties,
       nodes: this.readNodes(childOf(section, "nodes")),
       resources: topLevelResources,
       constraints: new ConstraintReader(this.problems, this.attributeReader, this.setReader).readSection(
         childOf(section, "constraints"),
       ),
       fencingTopology: this.readFencingTopology(childOf(section, "fencing-topology")),
-      rscDefaults: rscDefaults.plain,
-      opDefaults: opDefaults.plain,
+      rscDefaults,
+      opDefaults,
       ...new AccessReader(this.problems, this.attributeReader).readSection(childOf(section, "acls")),
       ...defined({
-        propertySets: properties.sets,
-        rscDefaultSets: rscDefaults.sets,
-        opDefaultSets: opDefaults.sets,
         templates: templates.length > 0 ? templates : undefined,
         tags: tags.length > 0 ? tags : undefined,
         alerts: alerts.length > 0 ? alerts : undefined,
@@ -55,15 +53,13 @@ export class ConfigurationReader {
   }
 
   private readNode(element: XmlElement): NodeConfig {
-    const attributes = this.setReader.readValuesOrSets(element, "instance_attributes");
-    const utilization = this.setReader.readValuesOrSets(element, "utilization");
+    const attributes = this.setReader.readOptions(element, "instance_attributes");
+    const utilization = this.setReader.readOptions(element, "utilization");
     const isRemote = element.attributes.type === "remote";
     return {
-      attributes: attributes.plain,
+      attributes,
       ...defined({
-        attributeSets: attributes.sets,
-        utilization: Object.keys(utilization.plain).length > 0 ? utilization.plain : undefined,
-        utilizationSets: utilization.sets,
+        utilization: unlessEmpty(utilization),
         type: isRemote ? ("remote" as const) : undefined,
       }),
     };

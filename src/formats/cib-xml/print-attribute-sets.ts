@@ -1,24 +1,14 @@
 /** Prints attribute sets and rules as CIB XML. */
-import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
+import type { AttributeSet, Condition, Options, Rule, Values } from "../../core/cib/configuration.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
 
-/**
- * Prints `sets` if given, and otherwise the `plain` values as one set (or none, if empty). `tag` is the element name,
- * such as `meta_attributes`. Generated ids are derived from `id`.
- */
-export function printSets(
-  tag: string,
-  id: string,
-  plain: Values | undefined,
-  sets: readonly AttributeSet[] | undefined,
-): readonly XmlElement[] {
-  if (sets) return sets.map((set, index) => printSet(tag, set, index === 0 ? id : `${id}-${index + 1}`));
-  if (!plain || Object.keys(plain).length === 0) return [];
-  return [element(tag, { id }, printPairs(id, plain))];
+/** `tag` is the element name, such as `meta_attributes`. Generated ids are derived from `id`. */
+export function printSets(tag: string, id: string, options: Options = []): readonly XmlElement[] {
+  return options.map((set, index) => printSet(tag, set, index === 0 ? id : `${id}-${index + 1}`));
 }
 
 function printSet(tag: string, set: AttributeSet, generatedId: string): XmlElement {

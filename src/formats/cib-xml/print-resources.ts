@@ -1,5 +1,6 @@
 /** Prints resources as CIB XML. */
 import type { Clone, Group, OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
@@ -25,17 +26,15 @@ export function printPrimitive(primitive: Primitive | Template): XmlElement {
   const agent = template === undefined ? defined({ class: agentClass, provider, type }) : { template };
   return element(kind, { id, ...agent, ...defined({ description }) }, [
     ...printOptions(primitive),
-    ...printSets("utilization", makeXmlId(id, "utilization"), primitive.utilization, primitive.utilizationSets),
+    ...printSets("utilization", makeXmlId(id, "utilization"), primitive.utilization),
     ...printOperations(primitive),
   ]);
 }
 
-type OptionsOwner = Pick<Group, "id" | "params" | "paramSets" | "meta" | "metaSets">;
-
-function printOptions({ id, params, paramSets, meta, metaSets }: OptionsOwner): readonly XmlElement[] {
+function printOptions({ id, params, meta }: Resource | Template): readonly XmlElement[] {
   return [
-    ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), params, paramSets),
-    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), meta, metaSets),
+    ...printSets("instance_attributes", makeXmlId(id, "instance_attributes"), params),
+    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), meta),
   ];
 }
 
@@ -59,9 +58,9 @@ function printOperation(resource: string, operation: OperationConfig): XmlElemen
   const params = Object.fromEntries(entries.filter(([option]) => !OPERATION_ATTRIBUTES.has(option)));
   const setId = makeXmlId(id, "instance_attributes");
   return element("op", { id, name, interval, ...attributes }, [
-    ...printSets("instance_attributes", setId, params, undefined),
-    ...(paramSets ? printSets("instance_attributes", setId, undefined, paramSets) : []),
-    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), undefined, metaSets),
+    ...printSets("instance_attributes", setId, optionsOf(params)),
+    ...printSets("instance_attributes", setId, paramSets),
+    ...printSets("meta_attributes", makeXmlId(id, "meta_attributes"), metaSets),
   ]);
 }
 

@@ -5,6 +5,7 @@
  * objects get crmsh-style ids, and their default values are omitted.
  */
 import type { Configuration, FencingLevel, NodeConfig, Tag } from "../../core/cib/configuration.js";
+import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import type { RevisionVersion } from "../../core/cib/revision.js";
 import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
@@ -48,21 +49,17 @@ export function printCib(configuration: Configuration, context: PrintContext = {
 export function configurationElement(configuration: Configuration, context: PrintContext): XmlElement {
   const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = configuration;
   const wrapInSection = (sets: XmlElement["children"], tag: string) => element(tag, {}, sets);
+  // The default id takes precedence over all other sets, so only plain properties may get it.
+  const propertySetId = isPlain(properties) ? DEFAULT_SET_IDS.properties : "cluster-options";
   return element("configuration", {}, [
-    wrapInSection(
-      printSets("cluster_property_set", "cib-bootstrap-options", properties, configuration.propertySets),
-      "crm_config",
-    ),
+    wrapInSection(printSets("cluster_property_set", propertySetId, properties), "crm_config"),
     element("nodes", {}, printNodes(configuration, context)),
     element("resources", {}, [...templates.map(printPrimitive), ...configuration.resources.map(printResource)]),
     element("constraints", {}, configuration.constraints.map(printConstraint)),
     element("tags", {}, tags.map(printTag)),
     element("fencing-topology", {}, configuration.fencingTopology.map(printFencingLevel)),
-    wrapInSection(
-      printSets("meta_attributes", "rsc-options", rscDefaults, configuration.rscDefaultSets),
-      "rsc_defaults",
-    ),
-    wrapInSection(printSets("meta_attributes", "op-options", opDefaults, configuration.opDefaultSets), "op_defaults"),
+    wrapInSection(printSets("meta_attributes", DEFAULT_SET_IDS.rscDefaults, rscDefaults), "rsc_defaults"),
+    wrapInSection(printSets("meta_attributes", DEFAULT_SET_IDS.opDefaults, opDefaults), "op_defaults"),
     ...printAccess(configuration),
     ...(alerts.length > 0 ? [element("alerts", {}, alerts.map(printAlert))] : []),
   ]);
@@ -73,7 +70,7 @@ function printNodes({ nodes }: Configuration, { nodeIds = {} }: PrintContext): r
   const configured = new Map(Object.entries(nodes));
   const ids = new Map(Object.entries(nodeIds));
   return [...new Set([...ids.keys(), ...configured.keys()])].map((name) =>
-    printNode(name, configured.get(name) ?? { attributes: {} }, ids.get(name)),
+    printNode(name, configured.get(name) ?? { attributes: [] }, ids.get(name)),
   );
 }
 
@@ -81,8 +78,8 @@ function printNode(name: NodeName, node: NodeConfig, nodeId: number | string | u
   const id = nodeId === undefined ? name : String(nodeId);
   const setId = makeXmlId("nodes", name);
   return element("node", defined({ id, uname: name, type: node.type }), [
-    ...printSets("instance_attributes", setId, node.attributes, node.attributeSets),
-    ...printSets("utilization", makeXmlId(setId, "utilization"), node.utilization, node.utilizationSets),
+    ...printSets("instance_attributes", setId, node.attributes),
+    ...printSets("utilization", makeXmlId(setId, "utilization"), node.utilization),
   ]);
 }
 

@@ -5,8 +5,9 @@
  * never throws and never yields a partial configuration: the result lists the problems instead.
  */
 
-import type { Configuration, Values } from "../../core/cib/configuration.js";
+import { type Configuration, EMPTY_CONFIGURATION, type Values } from "../../core/cib/configuration.js";
 import type { ImportedCluster } from "../../core/cib/imported-status.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { type ClusterStatus, idleStatus, NEW_NODE_STATUS } from "../../core/cib/status.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseBoolean } from "../../core/model/boolean.js";
@@ -90,15 +91,7 @@ export const EMPTY_DOCUMENT: CibDocument = {
   problems: [],
   warnings: [],
   attributes: {},
-  configuration: {
-    properties: {},
-    nodes: {},
-    resources: [],
-    constraints: [],
-    fencingTopology: [],
-    rscDefaults: {},
-    opDefaults: {},
-  },
+  configuration: EMPTY_CONFIGURATION,
   status: { ...idleStatus([]), imported: { nodes: [], haveWatchdog: false, hadQuorum: false } },
   quorate: false,
 };
@@ -165,7 +158,7 @@ function readDocument(
       ...(Object.keys(tickets).length > 0 && { tickets }),
       imported: {
         nodes: clusterNodes,
-        haveWatchdog: parseBoolean(findProperty(configuration, "have-watchdog") ?? "") ?? false,
+        haveWatchdog: parseBoolean(effectiveValues(configuration.properties)["have-watchdog"] ?? "") ?? false,
         hadQuorum: parseBoolean(cib.attributes["no-quorum-panic"] ?? "") ?? false,
       },
     },
@@ -183,11 +176,6 @@ function findDc(
   const id = cib.attributes["dc-uuid"];
   if (id === undefined) return undefined;
   return nameById.get(id) ?? Object.keys(nodes).find((name) => nodes[name]?.imported?.xml?.id === id);
-}
-
-function findProperty(configuration: Configuration, name: string): string | undefined {
-  const sets = configuration.propertySets?.map((set) => set.values) ?? [configuration.properties];
-  return sets.find((values) => values[name] !== undefined)?.[name];
 }
 
 function parseEpochMs(text: string | undefined): number | undefined {

@@ -9,6 +9,7 @@ import type {
   Resource,
   Template,
 } from "../../core/cib/configuration.js";
+import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childrenOf, type XmlElement } from "../xml/element.js";
@@ -56,7 +57,7 @@ export class ResourceReader {
   }
 
   private readPrimitive(element: XmlElement): Primitive {
-    const utilization = this.setReader.readValuesOrSets(element, "utilization");
+    const utilization = this.setReader.readOptions(element, "utilization");
     return {
       kind: "primitive",
       ...this.readOptions(element),
@@ -64,8 +65,7 @@ export class ResourceReader {
       operations: childrenOf(element, "operations").flatMap((operations) => this.readOperations(operations)),
       ...defined({
         template: element.attributes.template,
-        utilization: Object.keys(utilization.plain).length > 0 ? utilization.plain : undefined,
-        utilizationSets: utilization.sets,
+        utilization: unlessEmpty(utilization),
       }),
     };
   }
@@ -77,13 +77,13 @@ export class ResourceReader {
 
   /** The fields that all resource types share. */
   private readOptions(element: XmlElement) {
-    const params = this.setReader.readValuesOrSets(element, "instance_attributes");
-    const meta = this.setReader.readValuesOrSets(element, "meta_attributes");
+    const params = this.setReader.readOptions(element, "instance_attributes");
+    const meta = this.setReader.readOptions(element, "meta_attributes");
     return {
       id: this.attributeReader.required(element, "id"),
-      params: params.plain,
-      meta: meta.plain,
-      ...defined({ paramSets: params.sets, metaSets: meta.sets, description: element.attributes.description }),
+      params,
+      meta,
+      ...defined({ description: element.attributes.description }),
     };
   }
 
@@ -155,7 +155,7 @@ export class ResourceReader {
   /** The fields of a group or clone. `params` is set only if there are any. */
   private readGroupOrCloneOptions(element: XmlElement) {
     const { params, ...options } = this.readOptions(element);
-    return { ...options, ...(Object.keys(params).length > 0 ? { params } : {}) };
+    return { ...options, ...defined({ params: unlessEmpty(params) }) };
   }
 }
 

@@ -10,29 +10,23 @@
  *         values: { resource-stickiness: INFINITY }
  */
 
-import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
+import type { AttributeSet, Condition, Options, Rule } from "../../core/cib/configuration.js";
+import { optionsOf, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { ATTRIBUTE_OPERATIONS, DATE_OPERATIONS, VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import type { YamlFields } from "../common/yaml-fields.js";
 import type { YamlItem, YamlMapping } from "../common/yaml-item.js";
 
-export interface ValuesOrSets {
-  readonly plain: Values;
-  readonly sets?: readonly AttributeSet[];
-}
-
 export class OptionsReader {
   constructor(private readonly fields: YamlFields) {}
 
-  readValuesOrSets(item: YamlItem | undefined, label: string, path: Path): ValuesOrSets {
-    if (item?.kind !== "list") return { plain: this.fields.values(item, label, path) };
-    return { plain: {}, sets: this.readSets(item, label, path) };
+  readOptions(item: YamlItem | undefined, label: string, path: Path): Options {
+    return item?.kind === "list" ? this.readSets(item, label, path) : optionsOf(this.fields.values(item, label, path));
   }
 
-  readUtilization(item: YamlItem | undefined, path: Path) {
-    const { plain, sets } = this.readValuesOrSets(item, "utilization", [...path, "utilization"]);
-    return { utilization: item && !sets ? plain : undefined, utilizationSets: sets };
+  readUtilization(item: YamlItem | undefined, path: Path): Options | undefined {
+    return unlessEmpty(this.readOptions(item, "utilization", [...path, "utilization"]));
   }
 
   readSets(item: YamlItem | undefined, label: string, path: Path): readonly AttributeSet[] {

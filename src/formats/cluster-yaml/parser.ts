@@ -97,9 +97,9 @@ class ClusterReader {
 
   readConfiguration(root: YamlItem): Configuration {
     const record = this.fields.record(root, "the cluster configuration", [], SECTIONS);
-    const properties = this.options.readValuesOrSets(record.properties, "properties", ["properties"]);
-    const rscDefaults = this.options.readValuesOrSets(record.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
-    const opDefaults = this.options.readValuesOrSets(record.op_defaults, "op_defaults", ["op_defaults"]);
+    const properties = this.options.readOptions(record.properties, "properties", ["properties"]);
+    const rscDefaults = this.options.readOptions(record.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
+    const opDefaults = this.options.readOptions(record.op_defaults, "op_defaults", ["op_defaults"]);
     const templates = this.readSection(record.templates, "templates", (entry, path) =>
       this.resources.readTemplate(entry, path),
     );
@@ -112,9 +112,9 @@ class ClusterReader {
     });
     const alerts = this.readSection(record.alerts, "alerts", (entry, path) => readAlert(this.fields, entry, path));
     return {
-      properties: properties.plain,
-      rscDefaults: rscDefaults.plain,
-      opDefaults: opDefaults.plain,
+      properties,
+      rscDefaults,
+      opDefaults,
       nodes: Object.fromEntries(
         this.readSection(record.nodes, "nodes", ({ key, value }, path) => [key, this.readNode(key, value, path)]),
       ),
@@ -130,9 +130,6 @@ class ClusterReader {
         this.readFencingLevels(entry, path),
       ).flat(),
       ...defined({
-        propertySets: properties.sets,
-        rscDefaultSets: rscDefaults.sets,
-        opDefaultSets: opDefaults.sets,
         templates: templates.length > 0 ? templates : undefined,
         tags: tags.length > 0 ? tags : undefined,
         aclRoles: aclRoles.length > 0 ? aclRoles : undefined,
@@ -154,12 +151,11 @@ class ClusterReader {
 
   private readNode(name: string, item: YamlItem, path: Path): NodeConfig {
     const record = this.fields.record(item, `node ${name}`, path, ["attributes", "utilization", "type"]);
-    const attributes = this.options.readValuesOrSets(record.attributes, "attributes", [...path, "attributes"]);
+    const attributes = this.options.readOptions(record.attributes, "attributes", [...path, "attributes"]);
     return {
-      attributes: attributes.plain,
+      attributes,
       ...defined({
-        attributeSets: attributes.sets,
-        ...this.options.readUtilization(record.utilization, path),
+        utilization: this.options.readUtilization(record.utilization, path),
         type: this.fields.choice(record.type, "type", ["member", "remote"]),
       }),
     };

@@ -1,5 +1,6 @@
 /** Converts attribute sets and rules to YAML trees for printing. */
-import type { AttributeSet, Condition, Rule, Values } from "../../core/cib/configuration.js";
+import type { AttributeSet, Condition, Options, Rule, Values } from "../../core/cib/configuration.js";
+import { effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { formatScore } from "../../core/model/score.js";
 import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
@@ -8,9 +9,9 @@ export function valuesTree(values: Values): ReadonlyMap<string, YamlTree> {
   return new Map(Object.entries(values));
 }
 
-/** Plain values become a mapping, and attribute sets become a list. */
-export function optionsTree(plain: Values | undefined, sets: readonly AttributeSet[] | undefined): YamlTree {
-  return sets ? sets.map(setTree) : valuesTree(plain ?? {});
+/** Plain options become a mapping, and other attribute sets a list. */
+export function optionsTree(options: Options = []): YamlTree {
+  return isPlain(options) ? valuesTree(effectiveValues(options)) : options.map(setTree);
 }
 
 export function setTree({ id, score, rule, values }: AttributeSet): YamlTree {

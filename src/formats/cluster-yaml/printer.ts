@@ -32,12 +32,12 @@ function configurationTree(configuration: Configuration): YamlTree {
   const { aclRoles = [], aclTargets = [] } = configuration;
   const nodeTrees = sortedKeys(nodes).map((name): [string, YamlTree] => [
     name,
-    nodeTree(nodes[name] ?? { attributes: {} }),
+    nodeTree(nodes[name] ?? { attributes: [] }),
   ]);
   return mappingTree({
-    properties: optionsTree(properties, configuration.propertySets),
-    rsc_defaults: optionsTree(rscDefaults, configuration.rscDefaultSets),
-    op_defaults: optionsTree(opDefaults, configuration.opDefaultSets),
+    properties: optionsTree(properties),
+    rsc_defaults: optionsTree(rscDefaults),
+    op_defaults: optionsTree(opDefaults),
     nodes: new Map(nodeTrees),
     templates: new Map(templates.map((template) => [template.id, primitiveTree(template)])),
     resources: new Map(configuration.resources.map((resource) => [resource.id, resourceTree(resource)])),
@@ -50,11 +50,11 @@ function configurationTree(configuration: Configuration): YamlTree {
   });
 }
 
-function nodeTree({ type, attributes, attributeSets, utilization, utilizationSets }: NodeConfig): YamlTree {
+function nodeTree({ type, attributes, utilization }: NodeConfig): YamlTree {
   return mappingTree({
     type,
-    attributes: optionsTree(attributes, attributeSets),
-    utilization: optionsTree(utilization, utilizationSets),
+    attributes: optionsTree(attributes),
+    utilization: optionsTree(utilization),
   });
 }
 
@@ -62,18 +62,18 @@ function nodeTree({ type, attributes, attributeSets, utilization, utilizationSet
 
 function resourceTree(resource: Resource): YamlTree {
   const { description } = resource;
-  const meta = optionsTree(resource.meta, resource.metaSets);
+  const meta = optionsTree(resource.meta);
   switch (resource.kind) {
     case "primitive":
       return primitiveTree(resource);
     case "group": {
       const members = new Map(resource.members.map((member) => [member.id, primitiveTree(member)]));
-      const params = optionsTree(resource.params, resource.paramSets);
+      const params = optionsTree(resource.params);
       return new Map<string, YamlTree>([["group", members], ...mappingTree({ params, meta, description })]);
     }
     case "clone": {
       const clone = new Map([[resource.child.id, resourceTree(resource.child)]]);
-      return mappingTree({ clone, params: optionsTree(resource.params, resource.paramSets), meta, description });
+      return mappingTree({ clone, params: optionsTree(resource.params), meta, description });
     }
     default:
       return assertNever(resource);
@@ -86,9 +86,9 @@ function primitiveTree(primitive: Primitive | Template): YamlTree {
     agent: template === undefined ? formatAgent(primitive.agent) : undefined,
     template,
     description: primitive.description,
-    params: optionsTree(primitive.params, primitive.paramSets),
-    meta: optionsTree(primitive.meta, primitive.metaSets),
-    utilization: optionsTree(primitive.utilization, primitive.utilizationSets),
+    params: optionsTree(primitive.params),
+    meta: optionsTree(primitive.meta),
+    utilization: optionsTree(primitive.utilization),
     op: operationsTree(primitive.operations),
   });
 }

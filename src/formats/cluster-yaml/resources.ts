@@ -15,6 +15,7 @@ import {
   type Resource,
   type Template,
 } from "../../core/cib/configuration.js";
+import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { parseDuration } from "../../core/model/duration.js";
@@ -44,7 +45,7 @@ export class YamlResourceReader {
     if (!keys.includes("bundle")) return this.readPrimitive(entry, path);
     this.fields.report(entry.at, bundleRefusal(entry.key));
     // A placeholder, so that references to the bundle cause no further errors.
-    return { kind: "group", id: entry.key, members: [], meta: {} };
+    return { kind: "group", id: entry.key, members: [], meta: [] };
   }
 
   private readPrimitive(entry: YamlEntry, path: Path): Primitive {
@@ -60,21 +61,19 @@ export class YamlResourceReader {
   private readPrimitiveFields(entry: YamlEntry, path: Path, kind: string): Omit<Primitive, "kind"> {
     const keys = ["agent", "template", "params", "meta", "utilization", "op", "description"] as const;
     const record = this.fields.record(entry.value, `${kind} ${entry.key}`, path, keys);
-    const params = this.optionsReader.readValuesOrSets(record.params, "params", [...path, "params"]);
-    const meta = this.optionsReader.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
+    const params = this.optionsReader.readOptions(record.params, "params", [...path, "params"]);
+    const meta = this.optionsReader.readOptions(record.meta, "meta", [...path, "meta"]);
     const template = this.fields.text(record.template, "template");
     return {
       id: entry.key,
       agent: (template === undefined ? undefined : this.agents.get(template)) ?? this.readAgent(entry, record),
-      params: params.plain,
-      meta: meta.plain,
+      params,
+      meta,
       operations: this.readOperations(record.op, [...path, "op"]),
       ...defined({
         template,
         description: this.fields.text(record.description, "description"),
-        paramSets: params.sets,
-        metaSets: meta.sets,
-        ...this.optionsReader.readUtilization(record.utilization, path),
+        utilization: this.optionsReader.readUtilization(record.utilization, path),
       }),
     };
   }
@@ -103,16 +102,14 @@ export class YamlResourceReader {
     };
   }
 
-  /** The options of a group or clone. `params` is set only if the text has it. */
+  /** The options of a group or clone. `params` is set only if there are any. */
   private readGroupOrCloneOptions(record: GroupOrCloneFields, path: Path) {
-    const params = this.optionsReader.readValuesOrSets(record.params, "params", [...path, "params"]);
-    const meta = this.optionsReader.readValuesOrSets(record.meta, "meta", [...path, "meta"]);
+    const params = this.optionsReader.readOptions(record.params, "params", [...path, "params"]);
+    const meta = this.optionsReader.readOptions(record.meta, "meta", [...path, "meta"]);
     return {
-      meta: meta.plain,
+      meta,
       ...defined({
-        params: record.params && !params.sets ? params.plain : undefined,
-        paramSets: params.sets,
-        metaSets: meta.sets,
+        params: unlessEmpty(params),
         description: this.fields.text(record.description, "description"),
       }),
     };
@@ -124,7 +121,7 @@ export class YamlResourceReader {
     const [first] = children;
     if (!first || children.length > 1) {
       this.fields.report(record.clone?.at ?? entry.at, `clone ${entry.key} must contain exactly one resource`);
-      if (!first) return { kind: "group", id: entry.key, members: [], meta: {} };
+      if (!first) return { kind: "group", id: entry.key, members: [], meta: [] };
     }
     const child = this.readCloneChild(first, [...path, first.key]);
     return { kind: "clone", id: entry.key, child, ...this.readGroupOrCloneOptions(record, path) };

@@ -156,7 +156,7 @@ export class CrmBuilder {
       }
       case "clone": {
         const [child] = assembleMembers([unresolved.child]);
-        const placeholder: Group = { kind: "group", id: unresolved.child.id, members: [], meta: {} };
+        const placeholder: Group = { kind: "group", id: unresolved.child.id, members: [], meta: [] };
         if (!child) this.recordInvalidReference([...path, placeholder.id], unresolved.child);
         return { ...unresolved, child: child?.kind === "primitive" || child?.kind === "group" ? child : placeholder };
       }

@@ -3,7 +3,8 @@
  *
  *     [operations $id=ID] op NAME [NAME=VALUE...] [op_params SET]... [op_meta SET]...
  */
-import type { AttributeSet, OperationConfig } from "../../core/cib/configuration.js";
+import type { OperationConfig, Options } from "../../core/cib/configuration.js";
+import { definedNames, effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import type { Path } from "../../core/cib/path.js";
 import { formatDuration, type Millis, parseDuration } from "../../core/model/duration.js";
@@ -92,7 +93,12 @@ function readOperation({ name, words, sections }: OperationClause, path: Path, r
   const config = {
     name: name.text,
     interval: readInterval(interval, intervalAt, report),
-    options: { ...(metaSets ? {} : meta.plain), ...options, ...ownParameters, ...(paramSets ? {} : params.plain) },
+    options: {
+      ...(metaSets ? {} : effectiveValues(meta.options)),
+      ...options,
+      ...ownParameters,
+      ...(paramSets ? {} : effectiveValues(params.options)),
+    },
     ...defined({ paramSets, metaSets, id }),
   };
   const ownPosition = { path, key: name.at, value: name.at };
@@ -107,8 +113,8 @@ const IDENTIFYING = ["id", "name", "interval", "role"];
  * on the wrong side stay in a set.
  */
 function setsUnlessMergeable(
-  { plain, sets }: ParsedAttributes,
+  { options }: ParsedAttributes,
   isMergeable: (name: string) => boolean,
-): readonly AttributeSet[] | undefined {
-  return sets ?? (Object.keys(plain).every(isMergeable) ? undefined : [{ id: "", score: 0, values: plain }]);
+): Options | undefined {
+  return isPlain(options) && definedNames(options).every(isMergeable) ? undefined : options;
 }

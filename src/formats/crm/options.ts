@@ -4,27 +4,17 @@
  * Repeated sections with the same keyword are merged, unless one of them has an id, a score or a rule, or they
  * share a name. In that case each section is a separate set.
  */
-import type { AttributeSet, Rule, Values } from "../../core/cib/configuration.js";
-import { BOOTSTRAP_SET } from "../../core/cib/options/plain-values.js";
-import type { Path } from "../../core/cib/path.js";
+import type { AttributeSet, Options, Rule } from "../../core/cib/configuration.js";
+import { BOOTSTRAP_SET, optionsOf, withDefaultId, withoutDefaultId } from "../../core/cib/options/attribute-sets.js";
+import { type Path, setPath } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import {
-  findSections,
-  isWord,
-  type Pair,
-  parseScoreWord,
-  type Reporter,
-  readAttribute,
-  readValues,
-  type Section,
-} from "./pairs.js";
+import { isWord, type Pair, parseScoreWord, type Reporter, readAttribute, readValues, type Section } from "./pairs.js";
 import { readRule } from "./rules.js";
 
 export interface ParsedAttributes {
-  readonly plain: Values;
-  readonly sets?: readonly AttributeSet[];
+  readonly options: Options;
   readonly positions: readonly RelativePosition[];
 }
 
@@ -40,14 +30,15 @@ export function readOptions(sections: readonly Section[], path: Path, report: Re
   const parsedSets = sections.map(({ words }) => readSet(words, report));
   if (!parsedSets.some(needsOwnSet) && !shareNames(parsedSets)) {
     const pairs = parsedSets.flatMap((parsedSet) => parsedSet.pairs);
-    return { plain: readValues(pairs, report), positions: pairPositions(path, pairs) };
+    return { options: optionsOf(readValues(pairs, report)), positions: pairPositions(path, pairs) };
   }
+  const options = parsedSets.map((parsedSet) => toAttributeSet(parsedSet, report));
   const positions = parsedSets.flatMap(({ pairs }, index): readonly RelativePosition[] => {
-    const setPath = [...path, String(index)];
+    const itemPath = setPath(path, options, index);
     const at = sections[index]?.at;
-    return [...(at ? [{ path: setPath, key: at, value: at }] : []), ...pairPositions(setPath, pairs)];
+    return [...(at ? [{ path: itemPath, key: at, value: at }] : []), ...pairPositions(itemPath, pairs)];
   });
-  return { plain: {}, sets: parsedSets.map((parsedSet) => toAttributeSet(parsedSet, report)), positions };
+  return { options, positions };
 }
 
 /** Parses the words of one section: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE...`. */
@@ -96,11 +87,10 @@ export class OptionStatements {
   private sets: AttributeSet[];
 
   constructor(
-    plain: Values,
-    sets: readonly AttributeSet[] | undefined,
+    base: Options,
     private readonly defaultId: string,
   ) {
-    this.sets = sets ? [...sets] : Object.keys(plain).length > 0 ? [{ id: defaultId, score: 0, values: plain }] : [];
+    this.sets = [...withDefaultId(base, defaultId)];
   }
 
   /**
@@ -117,22 +107,8 @@ export class OptionStatements {
     return this.sets.indexOf(updated);
   }
 
-  finish(): { readonly plain: Values; readonly sets?: readonly AttributeSet[] } {
-    const [firstSet] = this.sets;
-    if (!firstSet) return { plain: {} };
-    // Agents look up their own property sets by id, such as `SAPHanaSR`.
-    const needsId = this.defaultId === BOOTSTRAP_SET && firstSet.id !== BOOTSTRAP_SET;
-    const isPlain = this.sets.length === 1 && !firstSet.rule && firstSet.score === 0 && !needsId;
-    return isPlain ? { plain: firstSet.values } : { plain: {}, sets: this.sets };
+  finish(): Options {
+    // Agents look up their own property sets by id, such as `SAPHanaSR`. The id of a single set of defaults is dropped.
+    return withoutDefaultId(this.sets, this.defaultId === BOOTSTRAP_SET ? BOOTSTRAP_SET : (this.sets[0]?.id ?? ""));
   }
-}
-
-/** Parses the capacity of a node or the requirements of a resource. */
-export function readUtilization(sections: readonly Section[], report: Reporter) {
-  const utilizationSections = findSections(sections, "utilization");
-  const { plain, sets, positions } = readOptions(utilizationSections, ["utilization"], report);
-  return {
-    positions,
-    parts: { utilization: utilizationSections.length > 0 && !sets ? plain : undefined, utilizationSets: sets },
-  };
 }

@@ -24,6 +24,7 @@ import {
   type NodeConfig,
   type Tag,
 } from "../../core/cib/configuration.js";
+import { DEFAULT_SET_IDS, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { bundleRefusal } from "../../core/cib/validation/unsupported.js";
 import { nearestName } from "../../core/model/nearest-name.js";
@@ -45,7 +46,7 @@ import { readAlert } from "./alerts.js";
 import { CrmBuilder, type RelativePosition } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
-import { OptionStatements, readOptions, readSet, readUtilization, toAttributeSet } from "./options.js";
+import { OptionStatements, readOptions, readSet, toAttributeSet } from "./options.js";
 import { expectWord, findSections, isKeyword, isWord, type Reporter, readSections, skipDescription } from "./pairs.js";
 import { isNodeId } from "./reference-targets.js";
 import { expandReferences } from "./references.js";
@@ -167,9 +168,9 @@ const STATEMENT_ALIASES: ReadonlyMap<string, StatementKind> = new Map([
 const SHELL_COMMANDS = ["configure", "cib", "commit", "verify", "delete", "modgroup", "erase", "end", "quit", "exit"];
 
 const OPTION_STATEMENTS = {
-  property: ["properties", "cib-bootstrap-options"],
-  rsc_defaults: ["rsc_defaults", "rsc-options"],
-  op_defaults: ["op_defaults", "op-options"],
+  property: ["properties", DEFAULT_SET_IDS.properties],
+  rsc_defaults: ["rsc_defaults", DEFAULT_SET_IDS.rscDefaults],
+  op_defaults: ["op_defaults", DEFAULT_SET_IDS.opDefaults],
 } as const;
 
 class CrmReader {
@@ -195,9 +196,9 @@ class CrmReader {
     const { properties, rscDefaults, opDefaults, templates = [], tags = [], alerts = [] } = base;
     const { aclRoles = [], aclTargets = [] } = base;
     this.optionStatements = {
-      property: new OptionStatements(properties, base.propertySets, OPTION_STATEMENTS.property[1]),
-      rsc_defaults: new OptionStatements(rscDefaults, base.rscDefaultSets, OPTION_STATEMENTS.rsc_defaults[1]),
-      op_defaults: new OptionStatements(opDefaults, base.opDefaultSets, OPTION_STATEMENTS.op_defaults[1]),
+      property: new OptionStatements(properties, OPTION_STATEMENTS.property[1]),
+      rsc_defaults: new OptionStatements(rscDefaults, OPTION_STATEMENTS.rsc_defaults[1]),
+      op_defaults: new OptionStatements(opDefaults, OPTION_STATEMENTS.op_defaults[1]),
     };
     this.nodes = new Map(Object.entries(base.nodes));
     this.resources = new CrmResourceReader(this.builder, this.sourceMap, report, templates);
@@ -210,21 +211,15 @@ class CrmReader {
 
   finish(): Configuration {
     const { resources, constraints } = this.builder.finish();
-    const properties = this.optionStatements.property.finish();
-    const rscDefaults = this.optionStatements.rsc_defaults.finish();
-    const opDefaults = this.optionStatements.op_defaults.finish();
     return {
-      properties: properties.plain,
-      rscDefaults: rscDefaults.plain,
-      opDefaults: opDefaults.plain,
+      properties: this.optionStatements.property.finish(),
+      rscDefaults: this.optionStatements.rsc_defaults.finish(),
+      opDefaults: this.optionStatements.op_defaults.finish(),
       nodes: Object.fromEntries(this.nodes),
       fencingTopology: this.fencingTopology,
       resources: resources.map((resource) => this.resources.withTemplateAgents(resource)),
       constraints,
       ...defined({
-        propertySets: properties.sets,
-        rscDefaultSets: rscDefaults.sets,
-        opDefaultSets: opDefaults.sets,
         templates: this.resources.templates,
         tags: this.tags.size > 0 ? [...this.tags.values()] : undefined,
         alerts: this.alerts.size > 0 ? [...this.alerts.values()] : undefined,
@@ -327,9 +322,9 @@ class CrmReader {
       this.sourceMap.record(["nodes", name], at);
       this.nodes.set(name, node);
     }
-    for (const set of objects.propertySets ?? []) this.optionStatements.property.add(set, true);
-    for (const set of objects.rscDefaultSets ?? []) this.optionStatements.rsc_defaults.add(set, true);
-    for (const set of objects.opDefaultSets ?? []) this.optionStatements.op_defaults.add(set, true);
+    for (const set of objects.properties) this.optionStatements.property.add(set, true);
+    for (const set of objects.rscDefaults) this.optionStatements.rsc_defaults.add(set, true);
+    for (const set of objects.opDefaults) this.optionStatements.op_defaults.add(set, true);
     for (const tag of objects.tags ?? []) if (this.builder.reserveId(tag.id, at)) this.tags.set(tag.id, tag);
     for (const alert of objects.alerts ?? [])
       if (this.builder.reserveId(alert.id, at)) this.alerts.set(alert.id, alert);
@@ -355,18 +350,17 @@ class CrmReader {
       );
     const sections = readSections(skipDescription(rest, this.report), "attributes", ["attributes", "utilization"]);
     const attributes = readOptions(findSections(sections, "attributes"), ["attributes"], this.report);
-    const utilization = readUtilization(sections, this.report);
+    const utilization = readOptions(findSections(sections, "utilization"), ["utilization"], this.report);
     const path = ["nodes", name];
     this.sourceMap.record(path, nameWord.at);
     this.recordPositions(path, [...attributes.positions, ...utilization.positions]);
     const optionalFields = defined({
-      attributeSets: attributes.sets,
-      ...utilization.parts,
+      utilization: unlessEmpty(utilization.options),
       type: type === "remote" ? ("remote" as const) : undefined,
     });
     const isClusterNode = Object.hasOwn(this.context.nodeIds, name);
     if (sections.length > 0 || type === "remote" || !isClusterNode)
-      this.nodes.set(name, { attributes: attributes.plain, ...optionalFields });
+      this.nodes.set(name, { attributes: attributes.options, ...optionalFields });
     else this.nodes.delete(name);
   }
 
@@ -379,7 +373,7 @@ class CrmReader {
     const parsedSet = readSet(hasSetId ? words.slice(1) : words, this.report);
     const set = toAttributeSet({ ...parsedSet, ...(hasSetId ? { id: name } : {}) }, this.report);
     const index = this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);
-    // Whether the options end up as plain values or as sets depends on later statements, so both paths are recorded.
+    // Whether the options end up plain depends on later statements, so both paths are recorded.
     for (const { name: option, at } of parsedSet.pairs) {
       this.sourceMap.record([section, option], at);
       this.sourceMap.record([section, String(index), option], at);

@@ -1,5 +1,6 @@
 /** Prints rules and attribute sets in crm syntax. */
-import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../../core/cib/configuration.js";
+import type { AttributeSet, Condition, DateCondition, Options, Rule, Values } from "../../core/cib/configuration.js";
+import { isPlain } from "../../core/cib/options/attribute-sets.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { INFINITY, type Score } from "../../core/model/score.js";
 import { quoteValue } from "./lexer.js";
@@ -14,15 +15,15 @@ export function printPairs(values: Values): string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${quoteValue(value)}`);
 }
 
-/** One section for plain values, or one per attribute set. Returns nothing if there are no values. */
-export function optionSections(
-  keyword: string,
-  plain: Values | undefined,
-  sets: readonly AttributeSet[] | undefined,
-): string[] {
-  if (sets) return sets.map((set) => [keyword, ...printAttributeSet(set)].join(" "));
-  const words = printPairs(plain ?? {});
-  return words.length === 0 ? [] : [[keyword, ...words].join(" ")];
+/** One section per attribute set. Plain options are printed as bare values. */
+export function optionSections(keyword: string, options: Options = []): string[] {
+  if (!isPlain(options)) return setSections(keyword, options);
+  return options.map(({ values }) => [keyword, ...printPairs(values)].join(" "));
+}
+
+/** Like `optionSections`, but marks even plain options as a set. */
+export function setSections(keyword: string, options: Options = []): string[] {
+  return options.map((set) => [keyword, ...printAttributeSet(set)].join(" "));
 }
 
 /** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */

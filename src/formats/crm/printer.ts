@@ -3,7 +3,6 @@
  * continuation lines indented by a tab. Passwords are printed as `******` by default.
  */
 import {
-  type AttributeSet,
   allResources,
   type Clone,
   type Configuration,
@@ -11,11 +10,12 @@ import {
   formatLevelTarget,
   type Group,
   type OperationConfig,
+  type Options,
   type Primitive,
   type Resource,
   type Template,
-  type Values,
 } from "../../core/cib/configuration.js";
+import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
@@ -27,7 +27,7 @@ import { printAgent } from "./agent-names.js";
 import { alertLines } from "./alerts.js";
 import { quoteValue } from "./lexer.js";
 import { constraintLine } from "./print-constraints.js";
-import { optionSections, printAttributeSetWithoutId, printPairs } from "./print-options.js";
+import { optionSections, printAttributeSetWithoutId, printPairs, setSections } from "./print-options.js";
 
 export interface CrmPrintOptions {
   /** Print only the objects with these ids, such as a node name, a resource id or `cib-bootstrap-options`. */
@@ -57,7 +57,7 @@ export function crmStatements(
   configuration: Configuration,
   nodeIds: Readonly<Record<NodeName, number>>,
 ): PrintedStatement[] {
-  const { properties, propertySets, rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
+  const { properties, rscDefaults, opDefaults } = configuration;
   const nodes = sortedNames(new Set([...Object.keys(nodeIds), ...Object.keys(configuration.nodes)]));
   const resources = sortedById(allResources(configuration));
   const constraints = sortedById(configuration.constraints);
@@ -85,9 +85,9 @@ export function crmStatements(
     ...constraintStatements("order", "order-set"),
     ...topologyStatements(configuration),
     ...constraintStatements("ticket"),
-    ...optionStatements("property", "cib-bootstrap-options", properties, propertySets),
-    ...optionStatements("rsc_defaults", "rsc-options", rscDefaults, rscDefaultSets),
-    ...optionStatements("op_defaults", "op-options", opDefaults, opDefaultSets),
+    ...optionStatements("property", DEFAULT_SET_IDS.properties, properties),
+    ...optionStatements("rsc_defaults", DEFAULT_SET_IDS.rscDefaults, rscDefaults),
+    ...optionStatements("op_defaults", DEFAULT_SET_IDS.opDefaults, opDefaults),
     ...sortedById(configuration.aclRoles ?? []).map((role) => ({ id: role.id, lines: roleLines(role) })),
     ...sortedById(configuration.aclTargets ?? []).map((target) => ({ id: target.id, lines: targetLines(target) })),
     ...sortedById(configuration.alerts ?? []).map((alert) => ({ id: alert.id, lines: alertLines(alert) })),
@@ -107,8 +107,8 @@ function nodeLines(
   const node = Object.hasOwn(nodes, name) ? nodes[name] : undefined;
   return [
     `node ${id}${name}${node?.type === "remote" ? ":remote" : ""}`,
-    ...optionSections("attributes", node?.attributes, node?.attributeSets),
-    ...optionSections("utilization", node?.utilization, node?.utilizationSets),
+    ...optionSections("attributes", node?.attributes),
+    ...optionSections("utilization", node?.utilization),
   ];
 }
 
@@ -137,17 +137,17 @@ function descriptionSuffix({ description: text }: { readonly description?: strin
   return text === undefined ? "" : ` description=${quoteValue(text)}`;
 }
 
-function groupOrCloneOptionLines({ params, paramSets, meta, metaSets }: Group | Clone): string[] {
-  return [...optionSections("params", params, paramSets), ...optionSections("meta", meta, metaSets)];
+function groupOrCloneOptionLines({ params, meta }: Group | Clone): string[] {
+  return [...optionSections("params", params), ...optionSections("meta", meta)];
 }
 
 function primitiveLines(keyword: string, primitive: Primitive | Template): readonly string[] {
   return [
     `${keyword} ${primitive.id} ${formatAgentOrTemplate(primitive)}${descriptionSuffix(primitive)}`,
-    ...optionSections("params", primitive.params, primitive.paramSets),
+    ...optionSections("params", primitive.params),
     ...primitive.operations.map(operationLine),
-    ...optionSections("meta", primitive.meta, primitive.metaSets),
-    ...optionSections("utilization", primitive.utilization, primitive.utilizationSets),
+    ...optionSections("meta", primitive.meta),
+    ...optionSections("utilization", primitive.utilization),
   ];
 }
 
@@ -162,10 +162,7 @@ export function operationLine({ name, interval, options, paramSets, metaSets }: 
   const parameters = printPairs(options).filter((word) => !properties.includes(word));
   const withInterval =
     interval > 0 ? [`interval=${formatDuration(interval)}`, ...properties] : [...properties, "interval=0"];
-  const sets = [
-    ...optionSections("op_params", undefined, paramSets),
-    ...optionSections("op_meta", undefined, metaSets),
-  ];
+  const sets = [...setSections("op_params", paramSets), ...setSections("op_meta", metaSets)];
   return ["op", name, ...withInterval, ...parameters, ...sets].join(" ");
 }
 
@@ -196,18 +193,10 @@ function topologyStatements({ fencingTopology }: Configuration): PrintedStatemen
 }
 
 /** One statement per attribute set. Plain values are printed under `defaultId`. */
-function optionStatements(
-  kind: string,
-  defaultId: string,
-  values: Values,
-  sets: readonly AttributeSet[] | undefined,
-): PrintedStatement[] {
-  if (sets) {
-    return sets.map((set) => {
-      const firstLine = set.id ? `${kind} ${set.id}:` : kind;
-      return { id: set.id || defaultId, lines: [firstLine, printAttributeSetWithoutId(set).join(" ")] };
-    });
-  }
-  const words = printPairs(values);
-  return words.length === 0 ? [] : [{ id: defaultId, lines: [`${kind} ${defaultId}:`, ...words] }];
+function optionStatements(kind: string, defaultId: string, options: Options): PrintedStatement[] {
+  return options.map((set) => {
+    if (isPlain(options)) return { id: defaultId, lines: [`${kind} ${defaultId}:`, ...printPairs(set.values)] };
+    const firstLine = set.id ? `${kind} ${set.id}:` : kind;
+    return { id: set.id || defaultId, lines: [firstLine, printAttributeSetWithoutId(set).join(" ")] };
+  });
 }

@@ -6,14 +6,14 @@
  * - any of these by the id that crmsh generates and then prints, such as `db-meta_attributes` or `ban-rule-0`.
  */
 import {
-  type AttributeSet,
   allResources,
   type Configuration,
+  type Options,
   type Primitive,
   type Rule,
   type Template,
 } from "../../core/cib/configuration.js";
-import { plainValues } from "../../core/cib/options/plain-values.js";
+import { effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { idInList } from "./operations.js";
 import { isPair, isPairNamed, isWord, keywordOf, readDescription, readSections, type Section } from "./pairs.js";
@@ -156,16 +156,13 @@ export function storedTargets(configuration: Configuration): Targets {
   const printed = crmStatements(configuration, {}).map(({ lines }) => lines.join(" "));
   const resources = [...allResources(configuration), ...(configuration.templates ?? [])];
   const locationRules = configuration.constraints.flatMap((each) => (each.kind === "location-rule" ? each.rules : []));
-  const sets = resources.flatMap(({ paramSets = [], metaSets = [] }) => [...paramSets, ...metaSets]);
+  const sets = resources.flatMap(({ params = [], meta }) => [...params, ...meta]);
   const rules: readonly Rule[] = [...locationRules, ...sets.flatMap(({ rule }) => rule ?? [])];
   return new Map([
     ...findTargets(splitStatements(printed.join("\n"), () => undefined)),
     ...rules.map((rule): Target => [`rule ${rule.id}`, toWords(printRule(rule))]),
     ...resources.flatMap((each) => (each.kind === "primitive" || each.kind === "template" ? namedList(each) : [])),
-    ...resources.flatMap(({ id, paramSets, metaSets }) => [
-      ...reunited("params", id, paramSets),
-      ...reunited("meta", id, metaSets),
-    ]),
+    ...resources.flatMap(({ id, params, meta }) => [...reunited("params", id, params), ...reunited("meta", id, meta)]),
   ]);
 }
 
@@ -178,12 +175,12 @@ function namedList({ operations }: Primitive | Template): readonly Target[] {
 }
 
 /** Named values are stored in sets of their own, but a reference to their object includes them. */
-function reunited(keyword: string, owner: string, sets: readonly AttributeSet[] | undefined): readonly Target[] {
-  const isSplit = sets?.every(
+function reunited(keyword: string, owner: string, sets: Options = []): readonly Target[] {
+  const isSplit = sets.every(
     ({ id, score, rule, values }) => !rule && score === 0 && (!id || Object.keys(values).length === 1),
   );
-  if (!isSplit) return [];
-  const words = toWords(printPairs(plainValues({}, sets)));
+  if (!isSplit || isPlain(sets)) return [];
+  const words = toWords(printPairs(effectiveValues(sets)));
   return [`${keyword} ${owner}`, `set ${owner}-${SET_TAGS[keyword]}`].map((key) => [key, words]);
 }
 

@@ -1,5 +1,6 @@
 /** Parses resources in crm syntax: primitive, rsc_template, group, clone and ms. */
-import type { Clone, Primitive, Resource, Template, Values } from "../../core/cib/configuration.js";
+import type { Clone, Options, Primitive, Resource, Template, Values } from "../../core/cib/configuration.js";
+import { mapSets, optionsOf, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
@@ -9,7 +10,7 @@ import { readAgent } from "./agent-names.js";
 import type { CrmBuilder, MemberReference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { readInterval, readOperations } from "./operations.js";
-import { readOptions, readUtilization } from "./options.js";
+import { readOptions } from "./options.js";
 import { expectWord, findSections, keywordOf, type Reporter, readDescription, readSections } from "./pairs.js";
 
 const SECTION_KEYWORDS = ["params", "meta", "utilization", "operations", "op", "op_params", "op_meta"];
@@ -93,7 +94,7 @@ export class CrmResourceReader {
     const operations = readOperations(sections, this.report);
     const params = readOptions(findSections(sections, "params"), ["params"], this.report);
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
-    const utilization = readUtilization(sections, this.report);
+    const utilization = readOptions(findSections(sections, "utilization"), ["utilization"], this.report);
     const positions = [
       { path: [template === undefined ? "agent" : "template"], key: agentWord.at, value: agentWord.at },
       ...[params, meta, utilization].flatMap((options) => options.positions),
@@ -102,10 +103,10 @@ export class CrmResourceReader {
     const fields = {
       id: id.text,
       agent: agent ?? INVALID_AGENT,
-      params: params.plain,
-      meta: meta.plain,
+      params: params.options,
+      meta: meta.options,
       operations: operations.map(({ config }) => config),
-      ...defined({ paramSets: params.sets, metaSets: meta.sets, ...utilization.parts, description }),
+      ...defined({ utilization: unlessEmpty(utilization.options), description }),
     };
     return { id, positions, parts: fields, template };
   }
@@ -132,9 +133,9 @@ export class CrmResourceReader {
     )
       return;
     const { parts: fields, positions } = this.readGroupOrCloneOptions(rest);
-    const meta = withDefaultMeta(fields, defaultMeta);
+    const meta = withDefaultMeta(fields.meta, defaultMeta);
     this.builder.addResource(
-      { kind: "clone", id: id.text, child: toMemberReference(child), ...fields, ...meta },
+      { kind: "clone", id: id.text, child: toMemberReference(child), ...fields, meta },
       id.at,
       positions,
     );
@@ -144,31 +145,18 @@ export class CrmResourceReader {
   private readGroupOrCloneOptions(words: readonly Word[]) {
     const { description, others: remainingWords } = readDescription(words);
     const sections = readSections(remainingWords, "params", ["params", "meta"]);
-    const paramSections = findSections(sections, "params");
-    const params = readOptions(paramSections, ["params"], this.report);
+    const params = readOptions(findSections(sections, "params"), ["params"], this.report);
     const meta = readOptions(findSections(sections, "meta"), ["meta"], this.report);
-    const fields = {
-      meta: meta.plain,
-      ...defined({
-        params: paramSections.length > 0 && !params.sets ? params.plain : undefined,
-        paramSets: params.sets,
-        metaSets: meta.sets,
-        description,
-      }),
-    };
+    const fields = { meta: meta.options, ...defined({ params: unlessEmpty(params.options), description }) };
     return { parts: fields, positions: [...params.positions, ...meta.positions] };
   }
 }
 
 /** The defaults go into the first set without a rule, or else into a new one. */
-function withDefaultMeta({ meta, metaSets }: Pick<Clone, "meta" | "metaSets">, defaults: Values) {
-  if (!metaSets) return { meta: { ...defaults, ...meta } };
-  if (Object.keys(defaults).length === 0) return {};
-  const target = metaSets.find(({ rule }) => !rule);
-  if (!target) return { metaSets: [...metaSets, { id: "", score: 0, values: defaults }] };
-  return {
-    metaSets: metaSets.map((set) => (set === target ? { ...set, values: { ...defaults, ...set.values } } : set)),
-  };
+function withDefaultMeta(meta: Options, defaults: Values): Options {
+  const target = meta.findIndex(({ rule }) => !rule);
+  if (target < 0) return [...meta, ...optionsOf(defaults)];
+  return mapSets(meta, (values, index) => (index === target ? { ...defaults, ...values } : values));
 }
 
 function toMemberReference(word: Word): MemberReference {

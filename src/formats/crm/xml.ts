@@ -1,5 +1,6 @@
 /** Parses `xml <ELEMENT>`, which crmsh prints for an object that its own syntax cannot express. */
-import { type AttributeSet, type Configuration, EMPTY_CONFIGURATION } from "../../core/cib/configuration.js";
+import { type Configuration, EMPTY_CONFIGURATION, type Options } from "../../core/cib/configuration.js";
+import { isPlain } from "../../core/cib/options/attribute-sets.js";
 import { parseScore } from "../../core/model/score.js";
 import { readCib } from "../cib-xml/reader.js";
 import type { XmlElement } from "../xml/element.js";
@@ -23,7 +24,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Returns the objects in the element, with cluster options always as sets. Errors are reported at the keyword, and the
+ * Returns the objects in the element, with the id and score of each set of cluster options. Errors are reported at the keyword, and the
  * result is then empty.
  */
 export function readXmlStatement(keyword: Word, words: readonly Word[], report: Reporter): Configuration {
@@ -40,16 +41,16 @@ export function readXmlStatement(keyword: Word, words: readonly Word[], report: 
   for (const { message } of cib.problems) report(keyword.at, `xml: ${message}`);
   // Resources in other statements are unknown here. Validation checks the references to them.
   if (section.tag !== "constraints") for (const { message } of cib.warnings) report.warning(keyword.at, message);
-  const { properties, propertySets, rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = cib.configuration;
+  const { properties, rscDefaults, opDefaults } = cib.configuration;
   const { id = "", score = "" } = section.children[0]?.attributes ?? {};
-  const asSets = (values: AttributeSet["values"]) =>
-    Object.keys(values).length > 0 ? [{ id, score: parseScore(score) ?? 0, values }] : [];
+  const withIdAndScore = (options: Options) =>
+    isPlain(options) ? options.map((set) => ({ ...set, id, score: parseScore(score) ?? 0 })) : options;
   return {
     ...cib.configuration,
     templates: (cib.configuration.templates ?? []).filter((template) => !templateIds.includes(template.id)),
-    propertySets: propertySets ?? asSets(properties),
-    rscDefaultSets: rscDefaultSets ?? asSets(rscDefaults),
-    opDefaultSets: opDefaultSets ?? asSets(opDefaults),
+    properties: withIdAndScore(properties),
+    rscDefaults: withIdAndScore(rscDefaults),
+    opDefaults: withIdAndScore(opDefaults),
   };
 }
 

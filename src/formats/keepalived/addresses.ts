@@ -3,6 +3,7 @@
  * on every node share a resource.
  */
 import type { Values } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
 import type { GroupMember, ImportBuilder } from "./builder.js";
@@ -48,7 +49,7 @@ export function addressMembers(
       kind: "primitive",
       agent: VIP_AGENT,
       ...builder.paramsByNode(name, new Map(byNode.map(([node, values]) => [node, { ip: ips.join(" "), ...values }]))),
-      meta: { requires: "lease" },
+      meta: optionsOf({ requires: "lease" }),
       operations: [monitorOperation("1")],
     },
     from: first.from,
@@ -102,7 +103,7 @@ export function routeMembers(router: VirtualRouter, builder: ImportBuilder): rea
       kind: "primitive",
       agent: ROUTE_AGENT,
       ...builder.paramsByNode(`${name}-route`, new Map(byNode)),
-      meta: { requires: "quorum" },
+      meta: optionsOf({ requires: "quorum" }),
       operations: [monitorOperation("10")],
     } as const;
     return [{ name: `${name}-route`, primitive, from }];

@@ -10,6 +10,8 @@ import {
   type Resource,
   type Values,
 } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
+import { changeOptions } from "../../core/cib/options/changes.js";
 import type { Path } from "../../core/cib/path.js";
 import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
@@ -66,7 +68,7 @@ export class ImportBuilder {
   }
 
   /** Returns plain parameters if all nodes agree. Otherwise each node gets a set with the values that differ. */
-  paramsByNode(name: string, byNode: ReadonlyMap<NodeName, Values>): Pick<Primitive, "params" | "paramSets"> {
+  paramsByNode(name: string, byNode: ReadonlyMap<NodeName, Values>): Pick<Primitive, "params"> {
     const all = [...byNode.values()];
     const isShared = ([key, value]: readonly [string, string]) => all.every((values) => values[key] === value);
     const shared = Object.fromEntries(Object.entries(all[0] ?? {}).filter(isShared));
@@ -76,8 +78,8 @@ export class ImportBuilder {
       const rule = { kind: "rule", id: "", boolean: "and", conditions: [nodeCondition("eq", node)] } as const;
       return [{ id: this.uniqueId(`${name}-params-${node}`), score: 1, rule, values: Object.fromEntries(own) }];
     });
-    if (nodeSets.length === 0) return { params: shared };
-    return { params: {}, paramSets: [...nodeSets, { id: this.uniqueId(`${name}-params`), score: 0, values: shared }] };
+    if (nodeSets.length === 0) return { params: optionsOf(shared) };
+    return { params: [...nodeSets, { id: this.uniqueId(`${name}-params`), score: 0, values: shared }] };
   }
 
   /**
@@ -93,7 +95,10 @@ export class ImportBuilder {
     const id = this.uniqueId(name);
     const [firstMember] = members;
     if (firstMember && members.length === 1) {
-      this.addResource({ ...firstMember.primitive, id, meta: { ...firstMember.primitive.meta, ...meta } }, statement);
+      this.addResource(
+        { ...firstMember.primitive, id, meta: changeOptions(firstMember.primitive.meta, { set: meta, remove: [] }) },
+        statement,
+      );
       this.recordSources(["resources", id], [[["params"], firstMember.from], ...(firstMember.sources ?? [])]);
       return [id, id];
     }
@@ -102,11 +107,11 @@ export class ImportBuilder {
       primitive: {
         ...member.primitive,
         id: this.uniqueId(member.name),
-        meta: { ...member.primitive.meta, ...(index === 0 && meta) },
+        meta: changeOptions(member.primitive.meta, { set: index === 0 ? meta : {}, remove: [] }),
       },
     }));
     this.addResource(
-      { kind: "group", id, members: membersWithIds.map(({ primitive }) => primitive), meta: {} },
+      { kind: "group", id, members: membersWithIds.map(({ primitive }) => primitive), meta: [] },
       statement,
     );
     for (const { primitive, from: source, sources = [] } of membersWithIds)
@@ -117,7 +122,7 @@ export class ImportBuilder {
   /** Clones the primitive and returns the clone's id. */
   addClone(child: Primitive, meta: Values, statement: Statement, sources: readonly PathSource[] = []): ResourceId {
     const id = this.uniqueId(`${child.id}-clone`);
-    this.addResource({ kind: "clone", id, child, meta }, statement);
+    this.addResource({ kind: "clone", id, child, meta: optionsOf(meta) }, statement);
     this.recordSources(["resources", id, child.id], sources);
     return id;
   }
@@ -183,8 +188,8 @@ export class ImportBuilder {
     });
     return {
       ...EMPTY_CONFIGURATION,
-      properties: { ...(nodeCount < 3 && { "two-node-mode": "availability" }), ...NEW_CLUSTER_PROPERTIES },
-      rscDefaults: { "failure-timeout": "10min" },
+      properties: optionsOf({ ...(nodeCount < 3 && { "two-node-mode": "availability" }), ...NEW_CLUSTER_PROPERTIES }),
+      rscDefaults: optionsOf({ "failure-timeout": "10min" }),
       resources,
       constraints,
       ...(alerts.length > 0 ? { alerts } : {}),

@@ -6,6 +6,7 @@
  * here a check without a result does not count as passed.
  */
 import type { Primitive, Values } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
 import type { ImportBuilder } from "./builder.js";
@@ -79,8 +80,8 @@ export class CheckResources {
       kind: "primitive",
       id: attribute,
       agent: CHECK_AGENT,
-      params,
-      meta: { requires: "quorum" },
+      params: optionsOf(params),
+      meta: optionsOf({ requires: "quorum" }),
       operations: [monitorOperation(interval, options), ...(options ? [{ name: "start", interval: 0, options }] : [])],
     };
     const sources = [[["params"], probe?.from] as const, [["op"], intervalFrom] as const];

@@ -4,6 +4,7 @@
  * Scripts become resources because alerts are unprivileged and cluster-wide, and cannot tell BACKUP from FAULT.
  */
 import type { Primitive, Values } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
@@ -46,7 +47,7 @@ export function addNotifiers(
       id,
       agent: NOTIFY_AGENT,
       ...builder.paramsByNode(id, params),
-      meta: { requires: "quorum" },
+      meta: optionsOf({ requires: "quorum" }),
       operations: [monitorOperation("2", { role: "Unpromoted" }), monitorOperation("10", { role: "Promoted" })],
     };
     const clone = builder.addClone(child, { promotable: "true" }, from);

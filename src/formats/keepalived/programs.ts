@@ -3,6 +3,7 @@
  * does the cluster. The check remains, and still decides where the address goes.
  */
 import type { Primitive } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { ImportBuilder } from "./builder.js";
 import { commandText } from "./commands.js";
 import { monitorOperation } from "./rules.js";
@@ -39,8 +40,8 @@ export function addManagedProxy(nodes: readonly NodeSettings[], builder: ImportB
     kind: "primitive",
     id: builder.uniqueId(PROGRAM),
     agent: { class: "ocf", provider: "quorate", type: PROGRAM },
-    params: {},
-    meta: { requires: "quorum", "failure-timeout": "30s" },
+    params: [],
+    meta: optionsOf({ requires: "quorum", "failure-timeout": "30s" }),
     operations: [monitorOperation("5")],
   };
   const id = builder.addClone(child, {}, check.probe.from);

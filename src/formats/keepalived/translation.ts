@@ -7,6 +7,7 @@
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership-config.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
@@ -111,7 +112,11 @@ function addUnit(
 function placeholder({ name, from }: FailoverUnit): GroupMember {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
   const operations = [monitorOperation("10")];
-  return { name, from, primitive: { kind: "primitive", agent, params: {}, meta: { requires: "quorum" }, operations } };
+  return {
+    name,
+    from,
+    primitive: { kind: "primitive", agent, params: [], meta: optionsOf({ requires: "quorum" }), operations },
+  };
 }
 
 function noteQuorum({ from }: FailoverUnit, needsMajority: boolean, builder: ImportBuilder): void {

@@ -8,6 +8,7 @@
  * A4: No fail count is recorded.
  */
 import type { Configuration, Primitive } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { Random } from "../random.js";
@@ -21,7 +22,14 @@ const SAMPLE_MS: Millis = 10;
 function primitive(id: string, type: string, requires: string): Primitive {
   const operations = [{ name: "monitor", interval: 5000, options: {} }];
   const agent = { class: "ocf", provider: requires === "lease" ? "quorate" : "test", type } as const;
-  return { kind: "primitive", id, agent, params: {}, meta: { requires, "allow-migrate": "false" }, operations };
+  return {
+    kind: "primitive",
+    id,
+    agent,
+    params: [],
+    meta: optionsOf({ requires, "allow-migrate": "false" }),
+    operations,
+  };
 }
 
 /** Replaces the resources. `db` needs fencing, so S1 applies to it. */
@@ -29,10 +37,10 @@ export function withAvailabilityMode(configuration: Configuration): Configuratio
   const proxy = primitive("proxy", "Dummy", "quorum");
   return {
     ...configuration,
-    properties: { "two-node-mode": "availability" },
+    properties: optionsOf({ "two-node-mode": "availability" }),
     resources: [
       primitive("vip", "vip", "lease"),
-      { kind: "clone", id: "proxy-clone", meta: {}, child: proxy },
+      { kind: "clone", id: "proxy-clone", meta: [], child: proxy },
       primitive("db", "Dummy", "fencing"),
     ],
     constraints: [],

@@ -24,6 +24,7 @@
  */
 import { type Configuration, EMPTY_CONFIGURATION, primitivesOf } from "../../core/cib/configuration.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
 import { compareVersions, formatVersion, type Revision, type RevisionVersion } from "../../core/cib/revision.js";
 import { type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
@@ -366,7 +367,7 @@ export class Invariants {
 }
 
 function marksIn(configuration: Configuration): ReadonlySet<string> {
-  const attributes = Object.values(configuration.nodes).map((node) => node.attributes);
+  const attributes = Object.values(configuration.nodes).map((node) => effectiveValues(node.attributes));
   const utilizations = configuration.resources.flatMap(primitivesOf).map(({ utilization }) => utilization ?? {});
   return new Set([...attributes, ...utilizations].flatMap(Object.keys).filter((name) => name.startsWith(MARK_PREFIX)));
 }
@@ -376,7 +377,7 @@ function markUnfenced(unfenced: Map<ResourceId, Set<NodeName>>, node: NodeName, 
 }
 
 function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
-  const leased = resources.flatMap(primitivesOf).filter(({ meta }) => meta.requires === "lease");
+  const leased = resources.flatMap(primitivesOf).filter(({ meta }) => effectiveValues(meta).requires === "lease");
   return new Set(leased.map(({ id }) => id));
 }
 
@@ -384,13 +385,17 @@ function availabilityResources(configuration: Configuration): ReadonlySet<Resour
   if (clusterProperty(configuration, "two-node-mode") !== "availability") return new Set();
   const primitives = configuration.resources.flatMap(primitivesOf);
   return new Set(
-    primitives.filter(({ meta }) => ["lease", "quorum"].includes(meta.requires ?? "")).map(({ id }) => id),
+    primitives
+      .filter(({ meta }) => ["lease", "quorum"].includes(effectiveValues(meta).requires ?? ""))
+      .map(({ id }) => id),
   );
 }
 
 /** The primitives with `is-managed=false`. Values inherited from a parent or from defaults are not considered. */
 function unmanagedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
-  const unmanaged = resources.flatMap(primitivesOf).filter(({ meta }) => meta["is-managed"] === "false");
+  const unmanaged = resources
+    .flatMap(primitivesOf)
+    .filter(({ meta }) => effectiveValues(meta)["is-managed"] === "false");
   return new Set(unmanaged.map(({ id }) => id));
 }
 
@@ -398,7 +403,8 @@ function unmanagedResources({ resources }: Configuration): ReadonlySet<ResourceI
 function singlyPromotedResources(configuration: Configuration): ReadonlySet<ResourceId> {
   return new Set(
     configuration.resources.flatMap((resource) => {
-      const isSinglyPromoted = resource.kind === "clone" && (resource.meta["promoted-max"] ?? "1") === "1";
+      const isSinglyPromoted =
+        resource.kind === "clone" && (effectiveValues(resource.meta)["promoted-max"] ?? "1") === "1";
       return isSinglyPromoted ? primitivesOf(resource).map(({ id }) => id) : [];
     }),
   );

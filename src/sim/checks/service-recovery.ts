@@ -1,5 +1,6 @@
 /** Liveness after agent faults (S9): once one node can run every service, they all run again within a bounded time. */
 import type { Configuration } from "../../core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import { OcfRc } from "../../core/model/ocf.js";
@@ -19,8 +20,8 @@ const EXIT_CODES = [OcfRc.error, OcfRc.error, OcfRc.notInstalled, OcfRc.insuffic
 
 /** Failures never expire in this configuration, so only a retry can bring a resource back. */
 export function withRetries(configuration: Configuration): Configuration {
-  const properties = { ...configuration.properties, ...NEW_CLUSTER_PROPERTIES };
-  return { ...configuration, properties, rscDefaults: { "migration-threshold": "2" } };
+  const properties = optionsOf({ ...effectiveValues(configuration.properties), ...NEW_CLUSTER_PROPERTIES });
+  return { ...configuration, properties, rscDefaults: optionsOf({ "migration-threshold": "2" }) };
 }
 
 /** Makes agents fail on all nodes of a new world, then repairs one node or all. Throws a `Violation`. */

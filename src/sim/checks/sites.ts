@@ -6,6 +6,7 @@
  * in S1, a machine without power counts as empty: no site can fence another.
  */
 import { type Configuration, primitivesOf } from "../../core/cib/configuration.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { GroundTruth } from "./invariants.js";
 import { Violation } from "./violation.js";
@@ -86,7 +87,9 @@ function dependentsOf(configuration: Configuration): readonly Dependent[] {
     const { ticket, resource, role, sets, lossPolicy } = constraint;
     for (const set of sets ?? [{ members: resource === undefined ? [] : [resource], role }]) {
       for (const id of set.members) {
-        const isPromotable = configuration.resources.some((each) => each.id === id && each.meta.promotable === "true");
+        const isPromotable = configuration.resources.some(
+          (each) => each.id === id && effectiveValues(each.meta).promotable === "true",
+        );
         add(ticket, id, set.role === "Promoted" || (lossPolicy === "demote" && isPromotable));
       }
     }

@@ -3,6 +3,7 @@
  * timeouts.
  */
 import type { Configuration, FencingLevel, OperationConfig, Primitive, Values } from "../../core/cib/configuration.js";
+import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 
@@ -53,7 +54,7 @@ export function fuzzConfiguration(nodes: readonly NodeName[], variant: Configura
     watchdogTimeoutMs === undefined ? {} : { "stonith-watchdog-timeout": `${watchdogTimeoutMs}ms` };
   return {
     ...SERVICE,
-    properties: { "stonith-timeout": "20s", "no-quorum-policy": variant.noQuorumPolicy, ...watchdog },
+    properties: optionsOf({ "stonith-timeout": "20s", "no-quorum-policy": variant.noQuorumPolicy, ...watchdog }),
     resources: [...devices(variant).map(fenceDevice), ...services(variant)],
     fencingTopology: nodes.flatMap((target) => levels(target, variant)),
   };
@@ -66,10 +67,10 @@ function services({ leased, routed, fencing }: ConfigurationVariant): Configurat
   const resources = SERVICE.resources.map((each) => {
     // With a lease, the group holds only the address: other members would have to wait for fencing.
     if (each.kind === "group") return { ...each, members: [address] };
-    return each.id === "proxies" && fencing === "none" ? { ...each, meta: { requires: "quorum" } } : each;
+    return each.id === "proxies" && fencing === "none" ? { ...each, meta: optionsOf({ requires: "quorum" }) } : each;
   });
   if (!routed) return resources;
-  return [...resources, { kind: "clone", id: "anycasts", child: { ...address, id: "anycast" }, meta: {} }];
+  return [...resources, { kind: "clone", id: "anycasts", child: { ...address, id: "anycast" }, meta: [] }];
 }
 
 function devices({ fencing }: ConfigurationVariant): readonly string[] {
@@ -91,13 +92,13 @@ function levels(target: NodeName, { fencing }: ConfigurationVariant): readonly F
 }
 
 const SERVICE: Configuration = {
-  properties: {},
+  properties: [],
   nodes: {},
   resources: [
     DB,
-    { kind: "group", id: "service", members: GROUP_MEMBERS, meta: { "resource-stickiness": "10" } },
-    { kind: "clone", id: "proxies", child: dummy("proxy"), meta: {} },
-    { kind: "clone", id: "stores", child: STORE, meta: { promotable: "true", notify: "true" } },
+    { kind: "group", id: "service", members: GROUP_MEMBERS, meta: optionsOf({ "resource-stickiness": "10" }) },
+    { kind: "clone", id: "proxies", child: dummy("proxy"), meta: [] },
+    { kind: "clone", id: "stores", child: STORE, meta: optionsOf({ promotable: "true", notify: "true" }) },
   ],
   constraints: [
     { kind: "location", id: "db-prefers-n1", resource: "db", node: "n1", score: 50 },
@@ -114,8 +115,8 @@ const SERVICE: Configuration = {
     },
   ],
   fencingTopology: [],
-  rscDefaults: { "failure-timeout": "120s" },
-  opDefaults: {},
+  rscDefaults: optionsOf({ "failure-timeout": "120s" }),
+  opDefaults: [],
 };
 
 function fenceDevice(id: string): Primitive {
@@ -123,8 +124,8 @@ function fenceDevice(id: string): Primitive {
     kind: "primitive",
     id,
     agent: { class: "stonith", type: "fence_sim" },
-    params: {},
-    meta: {},
+    params: [],
+    meta: [],
     operations: [],
   };
 }
@@ -134,8 +135,8 @@ function dummy(id: string, meta: Readonly<Record<string, string>> = {}): Primiti
     kind: "primitive",
     id,
     agent: { class: "ocf", provider: "test", type: id === "vip" ? "vip" : "Checked" },
-    params: {},
-    meta,
+    params: [],
+    meta: optionsOf(meta),
     operations: OPERATIONS,
   };
 }

@@ -3,6 +3,7 @@
  * with the end of its trace and the command that replays it.
  */
 import { createHash } from "node:crypto";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { describeFault, type PlannedFault } from "../faults/plan.js";
 import { shrink } from "../faults/shrink.js";
 import { productionCore } from "../node-core.js";
@@ -76,7 +77,7 @@ function describeWorld(options: FuzzOptions): void {
     return;
   }
   const { tokenMs, links, configuration } = fuzzCluster(options);
-  const { "no-quorum-policy": policy } = configuration.properties;
+  const { "no-quorum-policy": policy } = effectiveValues(configuration.properties);
   const levels = configuration.fencingTopology.length > 0 ? ", a fencing topology" : "";
   console.log(`${options.nodes} nodes, token ${tokenMs} ms, links ${links}, no-quorum-policy ${policy}${levels}`);
 }

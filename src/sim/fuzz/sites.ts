@@ -2,6 +2,8 @@
  * Runs one seed with several sites. It injects the seed's faults, heals them, and checks that exactly one site then runs
  * the service. A second run checks the recovery from a single fault against the documented bound.
  */
+
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../core/model/duration.js";
 import { recoveryBoundMs } from "../../core/tickets/timing.js";
 import { convergenceProblems, dcStates, membershipProblems } from "../checks/convergence.js";
@@ -73,7 +75,7 @@ function checkPlan<State>(sites: Sites<State>, options: FuzzOptions, plan: reado
   sites.converge(() => {
     for (const injector of injectors) injector.startEverything();
     for (const world of sites.worlds) {
-      if (dcStates(world)[0]?.revision.configuration.properties["maintenance-mode"] === "true")
+      if (effectiveValues(dcStates(world)[0]?.revision.configuration.properties)["maintenance-mode"] === "true")
         new FaultInjector(world).begin({ kind: "command", request: setMaintenance(false) });
     }
   });

@@ -15,7 +15,7 @@ import { dictionary, enumeration, list, number, optional, optionalItems, record,
 import { nameList, stringMap } from "./common.js";
 import { constraint } from "./constraints.js";
 import { resource, resourceTemplate } from "./resources.js";
-import { attributeSets } from "./rules.js";
+import { optionalOptions, options } from "./rules.js";
 
 const xmlNote = record<XmlNote>({
   path: text,
@@ -40,14 +40,11 @@ const alert = record<Alert>({
 });
 
 export const configuration = record<Configuration>({
-  properties: stringMap,
-  propertySets: attributeSets,
+  properties: options,
   nodes: dictionary(
     record<NodeConfig>({
-      attributes: stringMap,
-      attributeSets,
-      utilization: optionalItems(stringMap),
-      utilizationSets: attributeSets,
+      attributes: options,
+      utilization: optionalOptions,
       type: optional(enumeration(enums.NodeType, ["member", "remote"])),
     }),
   ),
@@ -63,10 +60,8 @@ export const configuration = record<Configuration>({
       targetAttribute: optional(record<{ name: string; value: string }>({ name: text, value: text })),
     }),
   ),
-  rscDefaults: stringMap,
-  rscDefaultSets: attributeSets,
-  opDefaults: stringMap,
-  opDefaultSets: attributeSets,
+  rscDefaults: options,
+  opDefaults: options,
   templates: optionalItems(list(resourceTemplate)),
   tags: optionalItems(list(record<Tag>({ id: text, members: list(text) }))),
   xmlNotes: optionalItems(list(xmlNote)),

@@ -9,20 +9,9 @@ import type {
   Resource,
   Template,
 } from "../../core/cib/configuration.js";
-import {
-  enumeration,
-  type FieldCodecs,
-  list,
-  number,
-  optional,
-  optionalItems,
-  record,
-  text,
-  union,
-  variant,
-} from "../codec.js";
+import { enumeration, type FieldCodecs, list, number, optional, record, text, union, variant } from "../codec.js";
 import { stringMap } from "./common.js";
-import { attributeSets } from "./rules.js";
+import { optionalOptions, options } from "./rules.js";
 
 export const agentName = record<AgentName>({
   class: enumeration(enums.AgentClass, ["ocf", "stonith", "systemd", "lsb", "service"]),
@@ -35,21 +24,18 @@ const operationConfig = record<OperationConfig>({
   interval: number,
   options: stringMap,
   id: optional(text),
-  paramSets: attributeSets,
-  metaSets: attributeSets,
+  paramSets: optionalOptions,
+  metaSets: optionalOptions,
 });
 
 const template: FieldCodecs<Omit<Template, "kind">> = {
   id: text,
   agent: agentName,
-  params: stringMap,
-  paramSets: attributeSets,
-  meta: stringMap,
-  metaSets: attributeSets,
+  params: options,
+  meta: options,
   operations: list(operationConfig),
   description: optional(text),
-  utilization: optionalItems(stringMap),
-  utilizationSets: attributeSets,
+  utilization: optionalOptions,
 };
 
 const primitive: FieldCodecs<Omit<Primitive, "kind">> = { ...template, template: optional(text) };
@@ -57,20 +43,16 @@ const primitive: FieldCodecs<Omit<Primitive, "kind">> = { ...template, template:
 const group: FieldCodecs<Omit<Group, "kind">> = {
   id: text,
   members: list(variant<Primitive>("primitive", primitive)),
-  params: optionalItems(stringMap),
-  paramSets: attributeSets,
-  meta: stringMap,
-  metaSets: attributeSets,
+  params: optionalOptions,
+  meta: options,
   description: optional(text),
 };
 
 const clone: FieldCodecs<Omit<Clone, "kind">> = {
   id: text,
   child: union<Primitive | Group>({ primitive, group }),
-  params: optionalItems(stringMap),
-  paramSets: attributeSets,
-  meta: stringMap,
-  metaSets: attributeSets,
+  params: optionalOptions,
+  meta: options,
   description: optional(text),
 };
 

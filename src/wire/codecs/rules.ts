@@ -49,6 +49,6 @@ const condition: Codec<Condition> = union<Condition>({
   operation: { id: text, name: text, interval: optional(number) },
 });
 
-export const attributeSets = optionalItems(
-  list(record<AttributeSet>({ id: text, score: number, rule: optional(rule), values: stringMap })),
-);
+export const options = list(record<AttributeSet>({ id: text, score: number, rule: optional(rule), values: stringMap }));
+
+export const optionalOptions = optionalItems(options);

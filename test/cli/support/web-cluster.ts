@@ -1,5 +1,6 @@
 /** The state of three load balancers with parameters, capacities, constraints and a failure. */
 import type { Configuration, Constraint } from "../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../src/core/model/score.js";
 import type { Request, Response } from "../../../src/core/protocol/client-api.js";
 import {
@@ -17,7 +18,7 @@ import {
 } from "../../unit/status/cluster-states.js";
 import { doneResponse } from "./canned-daemon.js";
 
-const VIP_WITH_PARAMS = { ...VIP, params: { ip: "192.0.2.10" }, utilization: { cpu: "2" } };
+const VIP_WITH_PARAMS = { ...VIP, params: optionsOf({ ip: "192.0.2.10" }), utilization: optionsOf({ cpu: "2" }) };
 
 const CONSTRAINTS: readonly Constraint[] = [
   { kind: "location", id: "l-web", resource: "g-web", node: "lb1", score: 100 },
@@ -27,14 +28,14 @@ const CONSTRAINTS: readonly Constraint[] = [
 
 const WEB_CONFIGURATION: Configuration = {
   ...CONFIGURATION,
-  nodes: { lb1: { attributes: { rack: "r1" }, utilization: { cpu: "8" } } },
+  nodes: { lb1: { attributes: optionsOf({ rack: "r1" }), utilization: optionsOf({ cpu: "8" }) } },
   resources: [
     FENCE,
     { ...WEB, members: [VIP_WITH_PARAMS, HAPROXY] },
-    { kind: "clone", id: "cl-api", child: API, meta: {} },
+    { kind: "clone", id: "cl-api", child: API, meta: [] },
   ],
   constraints: CONSTRAINTS,
-  rscDefaults: { "resource-stickiness": "10" },
+  rscDefaults: optionsOf({ "resource-stickiness": "10" }),
 };
 
 const VIEW = {

@@ -1,5 +1,6 @@
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** A cluster state with a fence device that has a password. Tests use `activity` to tell states apart. */
@@ -8,8 +9,8 @@ export function stateWithActivity(activity: string): ClusterState {
     kind: "primitive" as const,
     id: "fence-all",
     agent: { class: "stonith" as const, type: "fence_ipmilan" },
-    params: { username: "admin", password: "secret" },
-    meta: {},
+    params: optionsOf({ username: "admin", password: "secret" }),
+    meta: [],
     operations: [],
   };
   const configuration = { ...EMPTY_CONFIGURATION, resources: [device] };

@@ -10,6 +10,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
 import { processStartTime } from "../../../src/daemon/system/process-start-time.js";
 import { freePort } from "./loopback.js";
@@ -141,7 +142,7 @@ test("one node forms a cluster, keeps its configuration across a crash, and stop
   const first = await startDaemon(context, setup);
   const client = await ClusterClient.open({ socket: setup.socket });
   await waitForState(client, (state) => state.quorate);
-  const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
+  const configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-enabled": "false" }) };
   const answer = await client.request({ kind: "replace-configuration", configuration, comment: "no devices" });
   assert.equal(answer.kind, "done", JSON.stringify(answer));
   first.child.kill("SIGKILL");
@@ -223,11 +224,15 @@ test("a resource receives its secret parameters, and is stopped before the daemo
     kind: "primitive" as const,
     id: "web",
     agent,
-    params: { command: "sleep 1000" },
-    meta: {},
+    params: optionsOf({ command: "sleep 1000" }),
+    meta: [],
     operations: [],
   };
-  const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" }, resources: [web] };
+  const configuration = {
+    ...EMPTY_CONFIGURATION,
+    properties: optionsOf({ "stonith-enabled": "false" }),
+    resources: [web],
+  };
   const answer = await client.request({ kind: "replace-configuration", configuration, comment: "" });
   assert.equal(answer.kind, "done", JSON.stringify(answer));
   const startRecord = ({ status }: ClusterState) => status.nodes.lb1?.operations.web_start_0;
@@ -299,11 +304,15 @@ test("the daemon survives losing its children, run directory and log while out o
       kind: "primitive",
       id: "web",
       agent,
-      params: {},
-      meta: { "target-role": role },
+      params: [],
+      meta: optionsOf({ "target-role": role }),
       operations: [],
     } as const;
-    const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" }, resources: [web] };
+    const configuration = {
+      ...EMPTY_CONFIGURATION,
+      properties: optionsOf({ "stonith-enabled": "false" }),
+      resources: [web],
+    };
     assert.equal((await client.request({ kind: "replace-configuration", configuration, comment: "" })).kind, "done");
     await waitForState(client, ({ status }) => {
       const record = status.nodes.lb1?.operations[`web_${operation}_0`];
@@ -349,7 +358,7 @@ test("only a daemon whose cluster uses etcd starts etcd-worker and loads the etc
     };
   };
 
-  const configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
+  const configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-enabled": "false" }) };
   const withoutEtcd = await inspect({ kind: "replace-configuration", configuration, comment: "" }, () => true);
   assert.deepEqual(withoutEtcd, { startsWorker: false, loadsClient: false });
 

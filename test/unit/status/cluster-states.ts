@@ -10,6 +10,7 @@ import {
   type Values,
 } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import {
   type FencingRecord,
   lastFailureKey,
@@ -31,7 +32,7 @@ export const FAILED_AT = Date.UTC(2026, 10, 21, 9, 20, 30);
 export function primitive(id: string, agentText: string, extra: Partial<Primitive> = {}): Primitive {
   const agent = parseAgent(agentText);
   if (!agent) throw new Error(`invalid agent: ${agentText}`);
-  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [monitor(10_000)], ...extra };
+  return { kind: "primitive", id, agent, params: [], meta: [], operations: [monitor(10_000)], ...extra };
 }
 
 function monitor(interval: number, options: Values = {}): OperationConfig {
@@ -39,17 +40,17 @@ function monitor(interval: number, options: Values = {}): OperationConfig {
 }
 
 export const VIP = primitive("vip", "ocf:heartbeat:IPaddr2");
-export const LEASED_VIP = primitive("vip", "ocf:quorate:vip", { meta: { requires: "lease" } });
-export const HAPROXY = primitive("haproxy", "ocf:quorate:haproxy", { meta: { "migration-threshold": "3" } });
-export const WEB: Group = { kind: "group", id: "g-web", members: [VIP, HAPROXY], meta: {} };
+export const LEASED_VIP = primitive("vip", "ocf:quorate:vip", { meta: optionsOf({ requires: "lease" }) });
+export const HAPROXY = primitive("haproxy", "ocf:quorate:haproxy", { meta: optionsOf({ "migration-threshold": "3" }) });
+export const WEB: Group = { kind: "group", id: "g-web", members: [VIP, HAPROXY], meta: [] };
 export const API = primitive("api", "ocf:heartbeat:nginx");
 export const FENCE = primitive("fence-lb1", "stonith:fence_ipmilan");
 
 /** A fence device, a group of two resources, and a clone. */
 export const CONFIGURATION: Configuration = {
   ...EMPTY_CONFIGURATION,
-  properties: { "stonith-enabled": "true" },
-  resources: [FENCE, WEB, { kind: "clone", id: "cl-api", child: API, meta: {} }],
+  properties: optionsOf({ "stonith-enabled": "true" }),
+  resources: [FENCE, WEB, { kind: "clone", id: "cl-api", child: API, meta: [] }],
 };
 
 let lastCallId = 0;

@@ -1,6 +1,7 @@
 /** The health summary of `crm_mon -s`: which conditions are reported, and at which severity. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { effectiveValues, optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { checkHealth } from "../../../src/status/health.js";
 import { buildStatusModel } from "../../../src/status/model.js";
@@ -38,7 +39,7 @@ test("a failed link is a warning if the peer has another working link", () => {
 
 test("a healthy cluster is OK, even with standby nodes", () => {
   assert.equal(health(clusterState()), "0 CLUSTER OK: 3 nodes online, 6 resource instances configured");
-  const configuration = { ...CONFIGURATION, nodes: { lb3: { attributes: { standby: "on" } } } };
+  const configuration = { ...CONFIGURATION, nodes: { lb3: { attributes: optionsOf({ standby: "on" }) } } };
   assert.equal(
     health(clusterState({ configuration })),
     "0 CLUSTER OK: 2 nodes online, 1 standby node, 6 resource instances configured",
@@ -49,7 +50,7 @@ test("warnings: no DC, an offline node, disabled fencing, a stopped fence device
   assert.match(health(clusterState({ state: { dc: undefined } })), /^1 CLUSTER WARN: No DC$/);
   const left = { ...member([]), state: "left" as const };
   assert.equal(health(clusterState({ nodes: { lb3: left } })), "1 CLUSTER WARN: offline node: lb3");
-  const unsafe = { ...CONFIGURATION, properties: { "stonith-enabled": "false" } };
+  const unsafe = { ...CONFIGURATION, properties: optionsOf({ "stonith-enabled": "false" }) };
   assert.equal(health(clusterState({ configuration: unsafe })), "1 CLUSTER WARN: fencing: off (unsafe)");
   const idle = member([...stopped(FENCE), ...running(VIP, HAPROXY, API)]);
   assert.equal(health(clusterState({ nodes: { lb1: idle } })), "1 CLUSTER WARN: stopped resource: fence-lb1");
@@ -58,7 +59,7 @@ test("warnings: no DC, an offline node, disabled fencing, a stopped fence device
 test("critical: a stopped resource, unless it is disabled", () => {
   const idle = member([...stopped(VIP, HAPROXY), ...running(FENCE, API)]);
   assert.equal(health(clusterState({ nodes: { lb1: idle } })), "2 CLUSTER CRIT: stopped resource: g-web");
-  const disabled = { ...WEB, meta: { "target-role": "Stopped" } };
+  const disabled = { ...WEB, meta: optionsOf({ "target-role": "Stopped" }) };
   const configuration = { ...CONFIGURATION, resources: [FENCE, disabled] };
   assert.match(health(clusterState({ nodes: { lb1: member(running(FENCE)) }, configuration })), /^0/);
 });
@@ -75,8 +76,12 @@ test("critical: a proxy backend with no server up", () => {
 
 test("disabled fencing is OK if addresses are leased and all other resources may run twice", () => {
   const healthWith = (meta: Readonly<Record<string, string>>) => {
-    const properties = { "stonith-enabled": "false" };
-    const configuration = { ...CONFIGURATION, properties, resources: [LEASED_VIP, { ...HAPROXY, meta }] };
+    const properties = optionsOf({ "stonith-enabled": "false" });
+    const configuration = {
+      ...CONFIGURATION,
+      properties,
+      resources: [LEASED_VIP, { ...HAPROXY, meta: optionsOf(meta) }],
+    };
     return health(clusterState({ configuration, nodes: { lb1: member(running(LEASED_VIP, HAPROXY)) } }));
   };
   assert.match(healthWith({ requires: "quorum" }), /^0/);
@@ -131,7 +136,7 @@ test("warnings: fencing untested for 180 days, and a move constraint without exp
 });
 
 test("availability mode warns of what it does not guarantee, but only while two_node is on", () => {
-  const properties = { ...CONFIGURATION.properties, "two-node-mode": "availability" };
+  const properties = optionsOf({ ...effectiveValues(CONFIGURATION.properties), "two-node-mode": "availability" });
   const state = clusterState({ configuration: { ...CONFIGURATION, properties } });
   assert.match(health(state), /^0/);
   const membership = { ...state.membership, quorum: { ...state.membership.quorum, twoNode: true } };

@@ -2,14 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { NodeStatus } from "../../../src/core/cib/status.js";
 import { validateConfiguration } from "../../../src/core/cib/validation/validate.js";
 import { checkHealth } from "../../../src/status/health.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 import { clusterState, member, NOW, primitive, record, running, stopped } from "./cluster-states.js";
 
-const VIP = primitive("vip", "ocf:quorate:vip", { meta: { requires: "lease" } });
-const PROXY = primitive("proxy", "ocf:quorate:haproxy", { meta: { requires: "quorum" } });
+const VIP = primitive("vip", "ocf:quorate:vip", { meta: optionsOf({ requires: "lease" }) });
+const PROXY = primitive("proxy", "ocf:quorate:haproxy", { meta: optionsOf({ requires: "quorum" }) });
 const DB = primitive("db", "ocf:heartbeat:pgsql");
 const WAITS = /db needs fencing and waits for a fence device; .*crm resource meta db set requires quorum/;
 

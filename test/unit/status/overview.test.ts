@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../src/core/model/score.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 import { buildOverview } from "../../../src/status/overview.js";
@@ -25,7 +26,7 @@ function overview(overrides: StateOverrides = {}) {
 }
 
 test("a healthy cluster names the address, its node and the standby", () => {
-  const vip = { ...VIP, params: { ip: "198.18.0.100" } };
+  const vip = { ...VIP, params: optionsOf({ ip: "198.18.0.100" }) };
   const { verdict, resources } = overview({
     configuration: { ...CONFIGURATION, resources: [FENCE, vip] },
     nodes: { lb1: member(running(FENCE, VIP)), lb2: member(stopped(FENCE, VIP)), lb3: member(stopped(FENCE, VIP)) },
@@ -55,7 +56,10 @@ const OBSTACLES: readonly (readonly [StateOverrides, RegExp])[] = [
   [{ nodes: { lb2: UNREADY, lb3: UNREADY } }, /lb1: lb2 is not ready: eth0 has no carrier$/],
   [{ nodes: { lb2: member(IDLE, STANDBY), lb3: member(IDLE, STANDBY) } }, /lb1: no other node is available$/],
   [{ configuration: { ...CONFIGURATION, resources: CONFIGURATION.resources.slice(1) } }, /lb1 cannot be fenced$/],
-  [{ configuration: { ...CONFIGURATION, properties: { "maintenance-mode": "true" } } }, /it is not managed$/],
+  [
+    { configuration: { ...CONFIGURATION, properties: optionsOf({ "maintenance-mode": "true" }) } },
+    /it is not managed$/,
+  ],
 ];
 
 for (const [overrides, reason] of OBSTACLES) {

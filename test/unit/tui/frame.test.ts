@@ -1,6 +1,7 @@
 /** How the live screen reacts to keys, state changes and a lost connection. See snapshots.test.ts for complete frames. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { JournalEntry } from "../../../src/core/journal/entry.js";
 import { DEFAULT_DISPLAY, withSections } from "../../../src/status/display-options.js";
 import { renderFrame } from "../../../src/tui/frame.js";
@@ -177,7 +178,7 @@ test("each display key toggles its section", () => {
   const configuration: typeof CONFIGURATION = {
     ...CONFIGURATION,
     constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1 }],
-    nodes: { lb1: { attributes: { rack: "r1" } } },
+    nodes: { lb1: { attributes: optionsOf({ rack: "r1" }) } },
   };
   const whole = liveModel(60, 200, clusterState({ configuration }));
   const shows: readonly (readonly [string, RegExp])[] = [

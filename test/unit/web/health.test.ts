@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { OperationRecord } from "../../../src/core/cib/status.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { buildStatusModel } from "../../../src/status/model.js";
@@ -51,27 +52,30 @@ test("a failed, starting or stopping resource fails, and so does its group", () 
 });
 
 test("a cloned group needs all of its members", () => {
-  const resources = [{ kind: "clone", id: "cl-web", child: WEB, meta: {} }] as const;
+  const resources = [{ kind: "clone", id: "cl-web", child: WEB, meta: [] }] as const;
   const passes = (state: ClusterState) => ["cl-web", "g-web", "vip"].map((id) => check(state, id) === "ok");
   assert.deepEqual(passes(local(running(VIP, HAPROXY), { resources })), [true, true, true]);
   assert.deepEqual(passes(local(running(VIP), { resources })), [false, false, true]);
 });
 
 test("a promotable clone passes in the requested role", () => {
-  const resources = [{ kind: "clone", id: "db", child: API, meta: { promotable: "true" } }] as const;
+  const resources = [{ kind: "clone", id: "db", child: API, meta: optionsOf({ promotable: "true" }) }] as const;
   const roles = (state: ClusterState) =>
     (["primary", "replica", "any"] as const).map((role) => check(state, "db", role));
   const promoted = [record(API, "start"), record(API, "promote")];
   assert.deepEqual(roles(local(promoted, { resources })), ["ok", "promoted", "ok"]);
   assert.deepEqual(roles(local(running(API), { resources })), ["not promoted", "ok", "ok"]);
   const properties = { "no-quorum-policy": "demote" };
-  assert.equal(check(local(promoted, { resources, properties }, false), "db"), "no quorum");
-  assert.equal(check(local(running(API), { resources, properties }, false), "db", "replica"), "ok");
+  assert.equal(check(local(promoted, { resources, properties: optionsOf(properties) }, false), "db"), "no quorum");
+  assert.equal(
+    check(local(running(API), { resources, properties: optionsOf(properties) }, false), "db", "replica"),
+    "ok",
+  );
 });
 
 test("without quorum, only what the policy keeps running passes, and never a leased address", () => {
   const withPolicy = (policy: string, resource = VIP) =>
-    local(running(resource), { resources: [resource], properties: { "no-quorum-policy": policy } }, false);
+    local(running(resource), { resources: [resource], properties: optionsOf({ "no-quorum-policy": policy }) }, false);
   assert.deepEqual(
     ["stop", "freeze", "ignore"].map((each) => check(withPolicy(each), "vip")),
     ["no quorum", "ok", "ok"],

@@ -110,9 +110,15 @@ const operationConfig = withOptional(
   { name: text, interval: number, options: values },
   { id: text, paramSets: attributeSets, metaSets: attributeSets },
 );
-const templateKeys = { id: text, agent, params: values, meta: values, operations: fc.array(operationConfig, few) };
-const sets = { description: text, paramSets: attributeSets, metaSets: attributeSets };
-const utilization = { utilization: values, utilizationSets: attributeSets };
+const templateKeys = {
+  id: text,
+  agent,
+  params: attributeSets,
+  meta: attributeSets,
+  operations: fc.array(operationConfig, few),
+};
+const sets = { description: text };
+const utilization = { utilization: attributeSets };
 const template: fc.Arbitrary<Template> = withOptional(templateKeys, { ...sets, ...utilization }).map((body) => ({
   kind: "template",
   ...body,
@@ -120,8 +126,8 @@ const template: fc.Arbitrary<Template> = withOptional(templateKeys, { ...sets, .
 const primitiveBody = withOptional(templateKeys, { ...sets, ...utilization, template: text });
 const primitive: fc.Arbitrary<Primitive> = primitiveBody.map((body) => ({ kind: "primitive", ...body }));
 const groupBody = withOptional(
-  { id: text, members: fc.array(primitive, few), meta: values },
-  { ...sets, params: values },
+  { id: text, members: fc.array(primitive, few), meta: attributeSets },
+  { ...sets, params: attributeSets },
 );
 const child = fc.oneof(
   primitive,
@@ -130,7 +136,7 @@ const child = fc.oneof(
 const resource = oneOf<Resource>({
   primitive: primitiveBody,
   group: groupBody,
-  clone: withOptional({ id: text, child, meta: values }, { ...sets, params: values }),
+  clone: withOptional({ id: text, child, meta: attributeSets }, { ...sets, params: attributeSets }),
 });
 const discovery = literals("always", "never", "exclusive");
 const resourceSets = fc.array(
@@ -191,9 +197,9 @@ const constraint = oneOf<Constraint>({
 
 const configuration: fc.Arbitrary<Configuration> = withOptional(
   {
-    properties: values,
+    properties: attributeSets,
     nodes: dictionary(
-      withOptional({ attributes: values }, { ...utilization, attributeSets, type: literals("member", "remote") }),
+      withOptional({ attributes: attributeSets }, { ...utilization, type: literals("member", "remote") }),
     ),
     resources: fc.array(resource, few),
     constraints: fc.array(constraint, few),
@@ -204,13 +210,10 @@ const configuration: fc.Arbitrary<Configuration> = withOptional(
       ),
       few,
     ),
-    rscDefaults: values,
-    opDefaults: values,
+    rscDefaults: attributeSets,
+    opDefaults: attributeSets,
   },
   {
-    propertySets: attributeSets,
-    rscDefaultSets: attributeSets,
-    opDefaultSets: attributeSets,
     templates: fc.array(template, few),
     tags: fc.array(fc.record({ id: text, members: fc.array(text, few) }), few),
     xmlNotes: fc.array(

@@ -1,7 +1,7 @@
 /** Adapts a backup to the cluster that it is restored into. Performs no I/O. */
 
 import type { Backup } from "../../../client/backup-file.js";
-import type { AttributeSet, Configuration, Values } from "../../../core/cib/configuration.js";
+import type { Configuration, Options, Values } from "../../../core/cib/configuration.js";
 import { mapResources } from "../../../core/cib/editing/map-resources.js";
 import { nodeReferences, withoutNode } from "../../../core/cib/editing/node-references.js";
 import { renameNodes } from "../../../core/cib/editing/node-renaming.js";
@@ -11,10 +11,13 @@ import {
   nodesById,
   type TieBreaker,
 } from "../../../core/cib/membership-config.js";
+import { mapSets } from "../../../core/cib/options/attribute-sets.js";
+import { changeOptions } from "../../../core/cib/options/changes.js";
 import { QUORUM_OPTION_NAMES, quorumValues } from "../../../core/cib/options/quorum-options.js";
 import { mapParams } from "../../../core/cib/passwords.js";
 import { fenceDevices } from "../../../core/fencing/device.js";
 import type { NodeName } from "../../../core/model/names.js";
+import { getOwn, mapValues } from "../../../core/model/records.js";
 import { applyMembershipEdits, type MembershipEdit } from "../../../core/quorum/membership-edits.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
@@ -102,26 +105,22 @@ export function planRestore(backup: Backup, target: MembershipConfig, options: R
   return { nodes, configuration, membershipEdits: membership.edits, warnings };
 }
 
-/** Overrides `values` in every set, so that no rule can select others. Adds the set `id` if all sets have a rule. */
-function overrideInSets(sets: readonly AttributeSet[], values: Values, id: string): readonly AttributeSet[] {
-  const fallback = sets.some(({ rule }) => !rule) ? [] : [{ id, score: 0, values }];
-  return [...sets.map((set) => ({ ...set, values: { ...set.values, ...values } })), ...fallback];
+/** Also replaces the values under rules, so that no rule can select others. */
+function forceValues(options: Options, set: Values): Options {
+  const replaced = mapSets(options, (values) => mapValues(values, (value, name) => getOwn(set, name) ?? value));
+  return changeOptions(replaced, { set, remove: [] });
 }
 
 function withProperties(configuration: Configuration, values: Values): Configuration {
-  const { properties, propertySets } = configuration;
-  if (!propertySets?.length) return { ...configuration, properties: { ...properties, ...values } };
-  return { ...configuration, propertySets: overrideInSets(propertySets, values, "restore-options") };
+  return { ...configuration, properties: forceValues(configuration.properties, values) };
 }
 
 function withStopped(configuration: Configuration, ids: readonly string[]): Configuration {
-  const stopped = { "target-role": "Stopped" };
-  return mapResources(configuration, (resource) => {
-    if (!ids.includes(resource.id)) return resource;
-    const { meta, metaSets } = resource;
-    if (!metaSets?.length) return { ...resource, meta: { ...meta, ...stopped } };
-    return { ...resource, metaSets: overrideInSets(metaSets, stopped, `${resource.id}-restore-meta`) };
-  });
+  return mapResources(configuration, (resource) =>
+    ids.includes(resource.id)
+      ? { ...resource, meta: forceValues(resource.meta, { "target-role": "Stopped" }) }
+      : resource,
+  );
 }
 
 /** Reports the parameters that mention a name or address of the saved nodes which the target does not have. */

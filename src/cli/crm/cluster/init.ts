@@ -7,6 +7,7 @@
 
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
+import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { initialConfiguration } from "../../../core/joining/initial-configuration.js";
 import { isHostAddress, parseIpAddress } from "../../../core/model/ip-address.js";
@@ -181,9 +182,12 @@ function timingStep(call: Invocation, timing: string): SetupStep {
 /** Writes the initial configuration, unless the cluster already has one. */
 function configurationStep(session: Session, name: string, adminIp: string | undefined, comment: string): SetupStep {
   const initial = initialConfiguration(adminIp);
-  const configuration = { ...initial, properties: { "cluster-name": name, ...initial.properties } };
-  const [properties, defaults] = [configuration.properties, configuration.rscDefaults].map((values) =>
-    Object.entries(values)
+  const configuration = {
+    ...initial,
+    properties: optionsOf({ "cluster-name": name, ...effectiveValues(initial.properties) }),
+  };
+  const [properties, defaults] = [configuration.properties, configuration.rscDefaults].map((options) =>
+    Object.entries(effectiveValues(options))
       .map(([key, value]) => `${key}=${value}`)
       .join(" "),
   );

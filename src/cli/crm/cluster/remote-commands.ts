@@ -3,6 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
 import { findFile } from "../../../core/cib/managed-files.js";
+import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
@@ -87,8 +88,9 @@ async function checkCopy(file: string, { revision }: ClusterState, session: Sess
     throw new CommandError(ExitCode.unsafe, `${file} is a managed file; to distribute it, run: crm file push ${file}`);
   for (const resource of allResources(revision.configuration)) {
     if (resource.kind !== "primitive" || resource.agent.class !== "ocf") continue;
-    if (!Object.values(resource.params).includes(file)) continue;
-    await validateWithAgent(resource.agent, resource.params, session).catch((error: Error) => {
+    const { params } = primitiveValues(resource, revision.configuration);
+    if (!Object.values(params).includes(file)) continue;
+    await validateWithAgent(resource.agent, params, session).catch((error: Error) => {
       throw new CommandError(ExitCode.invalidConfiguration, `${file} was not copied: ${resource.id}: ${error.message}`);
     });
   }

@@ -5,6 +5,7 @@
  */
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import type { OptionKeyword } from "../../operations/cluster-options.js";
 import { findAgentIssues, findIssues, formatIssue } from "../../operations/configuration-issues.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { edit } from "./edit.js";
@@ -13,7 +14,7 @@ import { history } from "./history.js";
 import { load } from "./load.js";
 import { addStatement, define, defineNode, definitionCommand } from "./objects.js";
 import { addMonitor, defaultTimeouts, validateAll } from "./operations.js";
-import { getProperty, type OptionKeyword, runOptionsCommand } from "./options.js";
+import { getProperty, runOptionsCommand } from "./options.js";
 import { deleteObjects, erase, rename } from "./removal.js";
 import { diff, rollback } from "./revisions.js";
 import { set } from "./set.js";

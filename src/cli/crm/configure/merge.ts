@@ -5,7 +5,6 @@
  * A resource that the update puts into a group or clone is removed from its old position, so ids stay unique.
  */
 import {
-  type AttributeSet,
   allResources,
   type Clone,
   type Configuration,
@@ -13,21 +12,26 @@ import {
   formatLevelTarget,
   type Group,
   type NodeConfig,
+  type Options,
   type Primitive,
   type Resource,
-  type Values,
   type XmlNote,
 } from "../../../core/cib/configuration.js";
-import { applySetChanges } from "../../../core/cib/options/changes.js";
+import {
+  DEFAULT_SET_IDS,
+  effectiveValues,
+  isPlain,
+  type OptionSection,
+  unlessEmpty,
+  withDefaultId,
+} from "../../../core/cib/options/attribute-sets.js";
+import { changeOptions } from "../../../core/cib/options/changes.js";
+import { defined } from "../../../formats/common/defined.js";
 
 export function mergeConfiguration(base: Configuration, update: Configuration): Configuration {
   const updatedFencingTargets = new Set(update.fencingTopology.map(formatLevelTarget));
-  const properties = mergeOptions([base.properties, base.propertySets], [update.properties, update.propertySets]);
-  const rscDefaults = mergeOptions(
-    [base.rscDefaults, base.rscDefaultSets],
-    [update.rscDefaults, update.rscDefaultSets],
-  );
-  const opDefaults = mergeOptions([base.opDefaults, base.opDefaultSets], [update.opDefaults, update.opDefaultSets]);
+  const mergeSection = (section: OptionSection) =>
+    mergeOptions(base[section], update[section], DEFAULT_SET_IDS[section]);
   const templates = replaceById(base.templates ?? [], update.templates ?? []);
   const tags = replaceById(base.tags ?? [], update.tags ?? []);
   const alerts = replaceById(base.alerts ?? [], update.alerts ?? []);
@@ -35,9 +39,9 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
   const aclTargets = replaceById(base.aclTargets ?? [], update.aclTargets ?? []);
   const xmlNotes = mergeNotes(base.xmlNotes ?? [], update.xmlNotes ?? []);
   return {
-    properties: properties.plain,
-    rscDefaults: rscDefaults.plain,
-    opDefaults: opDefaults.plain,
+    properties: mergeSection("properties"),
+    rscDefaults: mergeSection("rscDefaults"),
+    opDefaults: mergeSection("opDefaults"),
     nodes: mergeNodes(base.nodes, update.nodes),
     resources: update.resources.reduce(withResource, base.resources),
     constraints: replaceById(base.constraints, update.constraints),
@@ -45,9 +49,6 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
       ...base.fencingTopology.filter((level) => !updatedFencingTargets.has(formatLevelTarget(level))),
       ...update.fencingTopology,
     ],
-    ...(properties.sets ? { propertySets: properties.sets } : {}),
-    ...(rscDefaults.sets ? { rscDefaultSets: rscDefaults.sets } : {}),
-    ...(opDefaults.sets ? { opDefaultSets: opDefaults.sets } : {}),
     ...(templates.length > 0 ? { templates } : {}),
     ...(tags.length > 0 ? { tags } : {}),
     ...(alerts.length > 0 ? { alerts } : {}),
@@ -57,21 +58,10 @@ export function mergeConfiguration(base: Configuration, update: Configuration): 
   };
 }
 
-type ValuesAndSets = readonly [Values | undefined, readonly AttributeSet[] | undefined];
-
-interface MergedOptions {
-  readonly plain: Values;
-  readonly sets?: readonly AttributeSet[];
-}
-
-/** Plain options are merged individually into the base, or into its sets. Sets replace those with the same id. */
-function mergeOptions([plain = {}, sets]: ValuesAndSets, [newPlain = {}, newSets]: ValuesAndSets): MergedOptions {
-  if (newSets) {
-    const baseSets = sets ?? (Object.keys(plain).length > 0 ? [{ id: "", score: 0, values: plain }] : []);
-    return { plain: {}, sets: replaceById(baseSets, newSets) };
-  }
-  if (sets) return { plain: {}, sets: applySetChanges(sets, { set: newPlain, remove: [] }) };
-  return { plain: { ...plain, ...newPlain } };
+/** Plain options are merged individually into the base. Other sets replace those with the same id. */
+function mergeOptions(base: Options = [], update: Options = [], defaultId = ""): Options {
+  if (isPlain(update)) return changeOptions(base, { set: effectiveValues(update), remove: [] });
+  return replaceById(withDefaultId(base, defaultId), update);
 }
 
 function mergeNodes(base: Configuration["nodes"], update: Configuration["nodes"]): Configuration["nodes"] {
@@ -82,18 +72,12 @@ function mergeNodes(base: Configuration["nodes"], update: Configuration["nodes"]
 
 function mergeNode(base: NodeConfig | undefined, update: NodeConfig): NodeConfig {
   if (!base) return update;
-  const attributes = mergeOptions([base.attributes, base.attributeSets], [update.attributes, update.attributeSets]);
-  const utilization = mergeOptions(
-    [base.utilization, base.utilizationSets],
-    [update.utilization, update.utilizationSets],
-  );
+  const utilization = unlessEmpty(mergeOptions(base.utilization, update.utilization));
   return {
     ...base,
     ...update,
-    attributes: attributes.plain,
-    ...(attributes.sets ? { attributeSets: attributes.sets } : {}),
-    ...(base.utilization || update.utilization ? { utilization: utilization.plain } : {}),
-    ...(utilization.sets ? { utilizationSets: utilization.sets } : {}),
+    attributes: mergeOptions(base.attributes, update.attributes),
+    ...defined({ utilization }),
   };
 }
 

@@ -2,7 +2,7 @@
 import { allResources, type OperationConfig, type Primitive } from "../../../core/cib/configuration.js";
 import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
 import { withOperation } from "../../../core/cib/editing/operation-edits.js";
-import { plainOptions } from "../../../core/cib/options/plain-values.js";
+import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
@@ -49,7 +49,7 @@ export async function defaultTimeouts(call: Invocation): Promise<number> {
 export async function validateAll({ args, session }: Invocation): Promise<number> {
   const state = await session.pendingChanges.state();
   const primitive = requireConfiguredPrimitive(state, args[0] ?? "");
-  const { params } = plainOptions(primitive, state.revision.configuration);
+  const { params } = primitiveValues(primitive, state.revision.configuration);
   return (await import("../ra.js")).validateWithAgent(primitive.agent, params, session);
 }
 

@@ -5,8 +5,8 @@
 
 import type { Configuration, Values } from "../../../core/cib/configuration.js";
 import { translateOption } from "../../../core/cib/legacy/options.js";
+import { DEFAULT_SET_IDS, definedNames } from "../../../core/cib/options/attribute-sets.js";
 import type { ValueChanges } from "../../../core/cib/options/changes.js";
-import { plainProperties, plainValues } from "../../../core/cib/options/plain-values.js";
 import {
   CLUSTER_PROPERTIES,
   canonicalProperty,
@@ -17,25 +17,23 @@ import { parseBoolean } from "../../../core/model/boolean.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { applyOptionChanges, requireProperty } from "../../operations/cluster-options.js";
+import {
+  applyOptionChanges,
+  type OptionKeyword,
+  requireProperty,
+  SECTION_BY_KEYWORD,
+} from "../../operations/cluster-options.js";
+import { currentValues } from "../../operations/current-values.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { addStatement } from "./objects.js";
 
-const DEFAULT_SET_IDS = {
-  property: "cib-bootstrap-options",
-  rsc_defaults: "rsc-options",
-  op_defaults: "op-options",
-} as const;
-
-export type OptionKeyword = keyof typeof DEFAULT_SET_IDS;
-
 export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation): Promise<number> {
-  const settings = call.args[0] === `${DEFAULT_SET_IDS[keyword]}:` ? call.args.slice(1) : call.args;
+  const settings = call.args[0] === `${DEFAULT_SET_IDS[SECTION_BY_KEYWORD[keyword]]}:` ? call.args.slice(1) : call.args;
   const state = await call.session.pendingChanges.state();
   const { configuration } = state.revision;
   if (settings.length === 0) {
-    call.session.print(formatSettings(currentOptions(configuration, keyword)));
+    call.session.print(formatSettings(currentValues(configuration[SECTION_BY_KEYWORD[keyword]])));
     return ExitCode.ok;
   }
   if (settings.some((word) => /^(rule|.*:|\$id=.*)$/.test(word))) return addStatement(keyword, call);
@@ -46,26 +44,15 @@ export async function runOptionsCommand(keyword: OptionKeyword, call: Invocation
 
 /** As in crmsh, a mistyped command fails unless it is forced. The same name in a file gets only a warning. */
 function refuseMisspelledProperties(configuration: Configuration, { set, remove }: ValueChanges): void {
-  const existing = plainProperties(configuration);
+  const existing = definedNames(configuration.properties);
   for (const name of [...Object.keys(set), ...remove]) {
-    const isKnown = Object.hasOwn(existing, name) || translateOption("property", name, "") !== undefined;
+    const isKnown = existing.includes(name) || translateOption("property", name, "") !== undefined;
     if (!isKnown && nearestName(name, propertyNames()) !== undefined) requireProperty(name);
   }
 }
 
 function formatSettings(values: Values): string[] {
   return Object.entries(values).map(([name, value]) => `${name}=${value}`);
-}
-
-function currentOptions(configuration: Configuration, keyword: OptionKeyword): Values {
-  switch (keyword) {
-    case "property":
-      return plainProperties(configuration);
-    case "rsc_defaults":
-      return plainValues(configuration.rscDefaults, configuration.rscDefaultSets);
-    case "op_defaults":
-      return plainValues(configuration.opDefaults, configuration.opDefaultSets);
-  }
 }
 
 /** Parses `NAME=VALUE` arguments. `NAME=` removes the option. */
@@ -92,7 +79,7 @@ export async function getProperty({ args, session, options: commandOptions }: In
   }
   const canonical = canonicalProperty(requireProperty(name));
   const value = effectiveProperty(
-    plainProperties((await session.pendingChanges.state()).revision.configuration),
+    currentValues((await session.pendingChanges.state()).revision.configuration.properties),
     canonical,
   );
   session.print([commandOptions.true ? String(parseBoolean(value ?? "") === true) : (value ?? "")]);

@@ -13,18 +13,18 @@ import {
 import { applyEdit, type Edit } from "../../../core/cib/editing/edits.js";
 import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
 import { currentMetaName } from "../../../core/cib/legacy/options.js";
+import { definedNames } from "../../../core/cib/options/attribute-sets.js";
 import { findOption } from "../../../core/cib/options/option.js";
 import { RESOURCE_META } from "../../../core/cib/options/registry.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
-import { applyOptionChanges } from "../../operations/cluster-options.js";
+import { applyOptionChanges, type OptionKeyword } from "../../operations/cluster-options.js";
 import { unknownObject } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
 import { requireDuration, withOption } from "./operations.js";
-import type { OptionKeyword } from "./options.js";
 
 export async function set(call: Invocation): Promise<number> {
   const [path = "", value = ""] = call.args;
@@ -73,10 +73,8 @@ function applyOrThrow(configuration: Configuration, edit: Edit, nodes: readonly 
 /** Whether `name` is a parameter rather than a meta-attribute. A name that is already set keeps its kind. */
 function isParameter(resource: Resource, name: string): boolean {
   if (resource.kind !== "primitive") return false;
-  const definesName = (values: object | undefined) => values !== undefined && Object.hasOwn(values, name);
-  const { params, paramSets = [], meta, metaSets = [] } = resource;
-  if ([params, ...paramSets.map(({ values }) => values)].some(definesName)) return true;
-  if ([meta, ...metaSets.map(({ values }) => values)].some(definesName)) return false;
+  if (definedNames(resource.params).includes(name)) return true;
+  if (definedNames(resource.meta).includes(name)) return false;
   return findOption(RESOURCE_META, currentMetaName(name)) === undefined;
 }
 

@@ -6,6 +6,7 @@ import {
   EMPTY_CONFIGURATION,
   type Resource,
 } from "../../../core/cib/configuration.js";
+import { filterSections } from "../../../core/cib/editing/removal.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
 import type { Revision } from "../../../core/cib/revision.js";
@@ -103,14 +104,9 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
   const isSelected = ({ id }: { readonly id: string }) => ids.includes(id);
   const resources = allResources(configuration).filter(isSelected);
   const containedIds = new Set(resources.flatMap((resource) => descendants(resource).map(({ id }) => id)));
-  const ifSelected = (id: string, section: Partial<Configuration>) => (ids.includes(id) ? section : {});
-  const { properties, rscDefaults, opDefaults, fencingTopology } = configuration;
   return {
-    ...EMPTY_CONFIGURATION,
-    ...ifSelected("cib-bootstrap-options", { properties }),
-    ...ifSelected("rsc-options", { rscDefaults }),
-    ...ifSelected("op-options", { opDefaults }),
-    ...ifSelected("fencing_topology", { fencingTopology }),
+    ...filterSections(configuration, (id) => ids.includes(id)),
+    fencingTopology: ids.includes("fencing_topology") ? configuration.fencingTopology : [],
     nodes: Object.fromEntries(Object.entries(nodes).filter(([name]) => ids.includes(name))),
     resources: resources.filter(({ id }) => !containedIds.has(id)),
     constraints: configuration.constraints.filter(isSelected),

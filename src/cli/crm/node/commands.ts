@@ -2,12 +2,12 @@
 
 import type { Values } from "../../../core/cib/configuration.js";
 import { allResources } from "../../../core/cib/configuration.js";
-import { plainValues } from "../../../core/cib/options/plain-values.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { currentValues } from "../../operations/current-values.js";
 import {
   permanentAttributeRequest,
   removeAttributeRequests,
@@ -166,8 +166,8 @@ async function endMaintenance({ args, session, line }: Invocation): Promise<numb
 /** Finds the meta-attributes that keep a resource unmanaged regardless of its node's maintenance mode. */
 export function findUnmanagedSettings(state: ClusterState): { readonly id: string; readonly name: string }[] {
   return allResources(state.revision.configuration).flatMap(({ id, meta }) => [
-    ...(parseBoolean(meta["is-managed"] ?? "") === false ? [{ id, name: "is-managed" }] : []),
-    ...(parseBoolean(meta.maintenance ?? "") === true ? [{ id, name: "maintenance" }] : []),
+    ...(parseBoolean(currentValues(meta)["is-managed"] ?? "") === false ? [{ id, name: "is-managed" }] : []),
+    ...(parseBoolean(currentValues(meta).maintenance ?? "") === true ? [{ id, name: "maintenance" }] : []),
   ]);
 }
 
@@ -194,7 +194,7 @@ async function clearState({ args, session }: Invocation): Promise<number> {
 export function formatNode(node: NodeName, state: ClusterState): string[] {
   const status = state.status.nodes[node]?.state;
   const offline = status === "member" ? "" : "(offline)";
-  const attributes = state.revision.configuration.nodes[node]?.attributes ?? {};
+  const attributes = currentValues(state.revision.configuration.nodes[node]?.attributes);
   return [
     `${node}(${state.membership.nodes[node]?.id}): member${offline}`,
     ...sortedKeys(attributes).map((name) => `\t${name}=${attributes[name]}`),
@@ -224,11 +224,11 @@ function attributesInScope({ revision, status }: ClusterState, node: NodeName, s
   const config = revision.configuration.nodes[node];
   switch (scope) {
     case "nodes":
-      return plainValues(config?.attributes, config?.attributeSets);
+      return currentValues(config?.attributes);
     case "status":
       return status.nodes[node]?.attributes ?? {};
     case "utilization":
-      return plainValues(config?.utilization, config?.utilizationSets);
+      return currentValues(config?.utilization);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { allResources, type Resource } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
+import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { INFINITY } from "../../../core/model/score.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
@@ -12,6 +13,7 @@ import { colouredText, plainText } from "../../../status/text/lines.js";
 import { resourceLines } from "../../../status/text/resource-lines.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequest } from "../../operations/fail-counts.js";
 import { requireNode, requireResource } from "../../operations/object-names.js";
@@ -198,7 +200,7 @@ function promotableClone({ revision }: ClusterState, id: string): string {
   const topLevel = resources.find(
     (resource) => resource.id === id || (resource.kind === "clone" && resource.child.id === id),
   );
-  if (topLevel?.kind === "clone" && parseBoolean(topLevel.meta.promotable ?? "")) return topLevel.id;
+  if (topLevel?.kind === "clone" && parseBoolean(currentValues(topLevel.meta).promotable ?? "")) return topLevel.id;
   throw new CommandError(ExitCode.error, `${id} is not a promotable resource; specify a clone with promotable=true`);
 }
 
@@ -236,9 +238,9 @@ export function conflictingChildren(state: ClusterState, id: string, option: str
   const configuration = state.revision.configuration;
   const resource = allResources(configuration).find((candidate) => candidate.id === id);
   if (!resource) return [];
-  const conflicts = (childValue: string | undefined) => childValue !== undefined && !isSameValue(childValue, value);
+  const conflicts = (childValue: string) => !isSameValue(childValue, value);
   return childResources(resource)
-    .filter(({ meta }) => conflicts(meta[option]))
+    .filter(({ meta }) => possibleValues(meta, option).some(conflicts))
     .map((child) => child.id);
 }
 

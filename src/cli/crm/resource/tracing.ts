@@ -6,7 +6,7 @@
  * or clone, it applies to all primitives inside.
  */
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
-import { plainOptions } from "../../../core/cib/options/plain-values.js";
+import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import {
   ALL_RUNS,
   formatTraceSelector,
@@ -92,7 +92,7 @@ function currentSelectors(primitive: Primitive, state: ClusterState): readonly s
 }
 
 function effectiveMeta(primitive: Primitive, { revision }: ClusterState): Values {
-  return plainOptions(primitive, revision.configuration).meta;
+  return primitiveValues(primitive, revision.configuration).meta;
 }
 
 async function setSelectors(

@@ -9,11 +9,15 @@ import {
   type Clone,
   type Configuration,
   type Constraint,
+  type Options,
   type Primitive,
   type Resource,
   type Values,
 } from "../../../core/cib/configuration.js";
+import { optionsOf, possibleValues } from "../../../core/cib/options/attribute-sets.js";
+import { changeOptions } from "../../../core/cib/options/changes.js";
 import { INFINITY } from "../../../core/model/score.js";
+import { defined } from "../../../formats/common/defined.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Mode } from "./mode.js";
@@ -47,7 +51,7 @@ export function planLoadBalancer(current: Configuration, options: LoadBalancerOp
     ...current,
     properties: withValues(current.properties, {
       "two-node-mode": mode.name === "availability" ? "availability" : undefined,
-      timing: options.timing ?? current.properties.timing,
+      ...(options.timing && { timing: options.timing }),
     }),
     resources: replaceById<Resource>(current.resources, [...vipIds, cloneId], [clone, ...vips]),
     constraints: replaceById(current.constraints, constraintIds, constraints),
@@ -57,7 +61,11 @@ export function planLoadBalancer(current: Configuration, options: LoadBalancerOp
 
 /** The addresses of an address resource, in canonical form. */
 export function addressesOf({ params }: Resource): string[] {
-  return (params?.ip ?? params?.ipv6addr ?? "").split(/[ ,]+/).filter(Boolean).map(canonicalAddress);
+  return [...possibleValues(params, "ip"), ...possibleValues(params, "ipv6addr")]
+    .join(" ")
+    .split(/[ ,]+/)
+    .filter(Boolean)
+    .map(canonicalAddress);
 }
 
 function vipId(name: string, version: 4 | 6): string {
@@ -106,7 +114,7 @@ function buildVip(own: readonly Resource[], family: AddressFamily, { name, nic }
   return {
     ...base,
     params: withValues(base.params, { ip: family.addresses.join(" "), cidr_netmask: family.prefix, nic }),
-    meta: { ...base.meta, requires: "lease" },
+    meta: withValues(base.meta, { requires: "lease" }),
   };
 }
 
@@ -115,19 +123,19 @@ function buildClone(own: readonly Resource[], id: string, options: LoadBalancerO
   const child = {
     ...base,
     params: withValues(base.params, { conf: options.config }),
-    meta: { ...base.meta, requires: "quorum" },
+    meta: withValues(base.meta, { requires: "quorum" }),
   };
   const existing = own.find((resource): resource is Clone => resource.kind === "clone" && resource.id === id);
-  return { ...(existing ?? { kind: "clone", id, description: DESCRIPTION, meta: {} }), child };
+  return { ...(existing ?? { kind: "clone", id, description: DESCRIPTION, meta: [] }), child };
 }
 
 /** Parameters are not carried over to another agent. */
 function ownOrNewPrimitive(own: readonly Resource[], id: string, type: string, meta: Values): Primitive {
   const agent = { class: "ocf", provider: "quorate", type } as const;
   const existing = own.find((resource): resource is Primitive => resource.kind === "primitive" && resource.id === id);
-  if (existing) return existing.agent.type === type ? existing : { ...existing, agent, params: {} };
+  if (existing) return existing.agent.type === type ? existing : { ...existing, agent, params: [] };
   const operations = [{ name: "monitor", interval: 2000, options: { timeout: "20s" } }];
-  return { kind: "primitive", id, agent, description: DESCRIPTION, params: {}, meta, operations };
+  return { kind: "primitive", id, agent, description: DESCRIPTION, params: [], meta: optionsOf(meta), operations };
 }
 
 /** An address runs only where the proxy does, and is removed before the proxy stops. */
@@ -159,7 +167,7 @@ function replaceById<T extends { id: string }>(items: readonly T[], ids: readonl
 }
 
 /** An undefined value removes the name. */
-function withValues(values: Values, changes: Readonly<Record<string, string | undefined>>): Values {
-  const entries = Object.entries({ ...values, ...changes });
-  return Object.fromEntries(entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
+function withValues(options: Options, changes: Readonly<Record<string, string | undefined>>): Options {
+  const remove = Object.keys(changes).filter((name) => changes[name] === undefined);
+  return changeOptions(options, { set: defined(changes) as Values, remove });
 }

@@ -1,5 +1,6 @@
 /** Has every node run the readiness checks of a proposed load balancer. See docs/internals/readiness.md. */
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -49,11 +50,18 @@ function withProposal(resource: Primitive, { revision }: ClusterState, { vips, p
         }
       : { CRM_meta_new_addresses: newAddresses.join(" ") };
   const common = { CRM_meta_proposed: "true", CRM_meta_timeout: String(CHECK_TIMEOUT_MS) };
-  return { ...resource, params: { ...resource.params, ...common, ...details } };
+  return { ...resource, params: optionsOf({ ...effectiveValues(resource.params), ...common, ...details }) };
 }
 
 async function checkResource(session: Session, node: NodeName, { id, agent, params }: Primitive): Promise<Finding[]> {
-  const operation = { resource: id, agent, operation: "ready", interval: 0, timeoutMs: CHECK_TIMEOUT_MS, params };
+  const operation = {
+    resource: id,
+    agent,
+    operation: "ready",
+    interval: 0,
+    timeoutMs: CHECK_TIMEOUT_MS,
+    params: effectiveValues(params),
+  };
   try {
     const { rc, reason } = await session.runForcedOperation({ kind: "check-resource", node, operation });
     if (rc === OcfRc.ok) return [];

@@ -1,6 +1,7 @@
 /** `crm setup load-balancer`: checks the nodes, shows a plan, and commits a cloned proxy with its virtual IP. */
 import { isDeepStrictEqual } from "node:util";
 import { buildSchedulerInput } from "../../../client/scheduler-input.js";
+import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView } from "../../../core/scheduler/current.js";
@@ -82,7 +83,7 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
   const vip = vips[0]?.id ?? "";
   const [holder] = nodesOf(vip);
   const standby = proxyNodes.find((node) => node !== holder);
-  const conf = proxy.params.conf ?? defaultConfig(proxy.agent.type);
+  const conf = effectiveValues(proxy.params).conf ?? defaultConfig(proxy.agent.type);
   const isManaged = state.revision.files?.current.some(({ path }) => path === conf);
   session.print([
     `${holder} serves ${vips.flatMap(addressesOf).join(", ")}, and ${proxy.agent.type} runs on ${proxyNodes.join(", ")}.`,
@@ -92,7 +93,7 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
       ...mode.advice,
       "Watch the cluster: crm_mon",
       ...(standby ? [`Try a planned move: crm resource move ${vip} ${standby}`] : []),
-      ...(standby && !state.revision.configuration.properties.timing
+      ...(standby && !effectiveValues(state.revision.configuration.properties).timing
         ? ["Fail over faster: crm cluster timing fast"]
         : []),
       ...(isManaged

@@ -85,6 +85,6 @@ export function rebasedConfiguration(parsed: Configuration, { revision, membersh
 
 /** Removes nodes without settings. A CIB lists every node, but a Configuration does not. */
 export function withoutEmptyNodes(configuration: Configuration): Configuration {
-  const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: {} }));
+  const nodes = Object.entries(configuration.nodes).filter(([, node]) => !isDeepStrictEqual(node, { attributes: [] }));
   return { ...configuration, nodes: Object.fromEntries(nodes) };
 }

@@ -20,7 +20,7 @@ import { versionOf } from "./conversion.js";
 export function withConfiguration(cib: XmlElement, document: CibDocument, configuration: Configuration): XmlElement {
   // The notes were computed with every node present and without node ids, and apply only to the same form.
   const emptyNodes = Object.fromEntries(
-    Object.keys(document.configuration.nodes).map((name) => [name, { attributes: {} }]),
+    Object.keys(document.configuration.nodes).map((name) => [name, { attributes: [] }]),
   );
   const canonical = configurationElement({ ...configuration, nodes: { ...emptyNodes, ...configuration.nodes } }, {});
   const printed = applyNotes(canonical, configuration.xmlNotes ?? document.configuration.xmlNotes ?? []);

@@ -2,7 +2,7 @@
 
 import { hostname } from "node:os";
 import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
-import { plainProperties } from "../../../core/cib/options/plain-values.js";
+import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { idleStatus } from "../../../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
@@ -14,7 +14,7 @@ export function documentState(document: CibDocument): ClusterState {
   const { attributes, configuration, status, quorate, dc } = document;
   const { nodes } = status.imported;
   const members = sortedKeys(status.nodes).filter((name) => status.nodes[name]?.state === "member");
-  const properties = plainProperties(configuration);
+  const properties = effectiveValues(configuration.properties);
   return {
     cluster: properties["cluster-name"] ?? "",
     self: nodes.find(({ name }) => name === hostname().split(".")[0])?.name ?? hostname(),

@@ -1,6 +1,8 @@
 /** Saves the input, the result and the transition graph of a simulation. */
 import { writeFileSync } from "node:fs";
 import type { Configuration } from "../../../core/cib/configuration.js";
+import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
+import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
 import { hasWatchdog, type ScheduleInput } from "../../../core/scheduler/input.js";
 import type { SchedulerRun } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
@@ -54,13 +56,10 @@ async function cibText({ document }: LoadedCluster, input: ScheduleInput): Promi
 
 /** Stores `haveWatchdog` as the cluster property `have-watchdog`, which is how a CIB records it. */
 function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Configuration {
-  const option = { "have-watchdog": String(haveWatchdog) };
-  const [firstSet, ...otherSets] = configuration.propertySets ?? [];
-  const configuredValue = firstSet?.values["have-watchdog"] ?? configuration.properties["have-watchdog"];
-  if (configuredValue === option["have-watchdog"] || (configuredValue === undefined && !haveWatchdog))
+  const set = { "have-watchdog": String(haveWatchdog) };
+  if ((effectiveValues(configuration.properties)["have-watchdog"] ?? "false") === set["have-watchdog"])
     return configuration;
-  if (!firstSet) return { ...configuration, properties: { ...configuration.properties, ...option } };
-  return { ...configuration, propertySets: [{ ...firstSet, values: { ...firstSet.values, ...option } }, ...otherSets] };
+  return { ...configuration, properties: changeUnconditionalSets(configuration.properties, { set, remove: [] }) };
 }
 
 /** Writes to standard output for `-`. Files are private, because a CIB can contain passwords. */

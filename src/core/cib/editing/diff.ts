@@ -4,19 +4,20 @@ import { assertNever } from "../../model/invariant.js";
 import { formatScore } from "../../model/score.js";
 import {
   type Alert,
-  type AttributeSet,
   allResources,
   type Configuration,
   type Constraint,
   formatAgent,
   formatLevelTarget,
   type OperationConfig,
+  type Options,
   type Primitive,
   type Resource,
   type Rule,
   type Template,
   type Values,
 } from "../configuration.js";
+import { isPlain } from "../options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../passwords.js";
 
 /** Formatters for rules and complex constraints, which the core cannot print in crm syntax. The default is JSON. */
@@ -71,35 +72,34 @@ function valueEntries(label: string, values: Values): LabelledValues {
   return new Map(Object.entries(values).map(([name, value]) => [`${label} ${name}`, value]));
 }
 
-/** Labels the values and the rule of each set with the set's id. */
-function setEntries(
-  formatters: DiffFormatters,
-  label: string,
-  plain: Values = {},
-  sets: readonly AttributeSet[] = [],
-): LabelledValues {
-  const fromSets = sets.flatMap(({ id, rule, values }, index) => {
-    const setLabel = `${label} (set ${id || index + 1})`;
-    return [...(rule ? [[`${setLabel} rule`, formatters.rule(rule)] as const] : []), ...valueEntries(setLabel, values)];
-  });
-  return new Map([...valueEntries(label, plain), ...fromSets]);
+/** Labels the values and the rule of each set with the set's id, unless the options are plain. */
+function setEntries(formatters: DiffFormatters, label: string, options: Options = []): LabelledValues {
+  return new Map(
+    options.flatMap(({ id, rule, values }, index) => {
+      const setLabel = isPlain(options) ? label : `${label} (set ${id || index + 1})`;
+      return [
+        ...(rule ? [[`${setLabel} rule`, formatters.rule(rule)] as const] : []),
+        ...valueEntries(setLabel, values),
+      ];
+    }),
+  );
 }
 
 function optionEntries(configuration: Configuration, formatters: DiffFormatters): LabelledValues {
   const { properties, rscDefaults, opDefaults, tags = [] } = configuration;
   return new Map([
-    ...setEntries(formatters, "property", properties, configuration.propertySets),
-    ...setEntries(formatters, "rsc_defaults", rscDefaults, configuration.rscDefaultSets),
-    ...setEntries(formatters, "op_defaults", opDefaults, configuration.opDefaultSets),
+    ...setEntries(formatters, "property", properties),
+    ...setEntries(formatters, "rsc_defaults", rscDefaults),
+    ...setEntries(formatters, "op_defaults", opDefaults),
     ...tags.map(({ id, members }) => [`tag ${id}`, members.join(" ")] as const),
   ]);
 }
 
 function nodeEntries({ nodes }: Configuration, formatters: DiffFormatters): LabelledValues {
   return new Map(
-    Object.entries(nodes).flatMap(([node, { attributes, attributeSets, utilization, utilizationSets }]) => [
-      ...setEntries(formatters, `node ${node}: attribute`, attributes, attributeSets),
-      ...setEntries(formatters, `node ${node}: utilization`, utilization, utilizationSets),
+    Object.entries(nodes).flatMap(([node, { attributes, utilization }]) => [
+      ...setEntries(formatters, `node ${node}: attribute`, attributes),
+      ...setEntries(formatters, `node ${node}: utilization`, utilization),
     ]),
   );
 }
@@ -149,10 +149,10 @@ function childIds(resource: Exclude<Resource, Primitive>): string {
 
 function resourceEntries(resource: Resource | Template, formatters: DiffFormatters): LabelledValues {
   const { id, description } = resource;
-  const params = setEntries(formatters, `${id}: params`, resource.params, resource.paramSets);
+  const params = setEntries(formatters, `${id}: params`, resource.params);
   return new Map([
     ...(description === undefined ? [] : ([[`${id}: description`, description]] as const)),
-    ...setEntries(formatters, `${id}: meta`, resource.meta, resource.metaSets),
+    ...setEntries(formatters, `${id}: meta`, resource.meta),
     ...params,
     ...kindEntries(resource, formatters),
   ]);
@@ -171,12 +171,12 @@ function primitiveEntries(
   definition: Primitive | Template,
   formatters: DiffFormatters,
 ): readonly (readonly [string, string])[] {
-  const { id, utilization, utilizationSets } = definition;
+  const { id, utilization } = definition;
   const template = definition.kind === "primitive" ? definition.template : undefined;
   return [
     [`${id}: agent`, formatAgent(definition.agent)],
     ...(template === undefined ? [] : [[`${id}: template`, template] as const]),
-    ...setEntries(formatters, `${id}: utilization`, utilization, utilizationSets),
+    ...setEntries(formatters, `${id}: utilization`, utilization),
     ...definition.operations.map((operation) => operationEntry(id, operation)),
   ];
 }

@@ -8,6 +8,7 @@
 import { assertNever } from "../../model/invariant.js";
 import { type NodeName, type ResourceId, sortedNames } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
+import { getOwn } from "../../model/records.js";
 import type { RefusalCode } from "../../model/refusal.js";
 import { cliConstraint, isCliConstraint } from "../cli-constraints.js";
 import {
@@ -18,30 +19,47 @@ import {
   type NodeConfig,
   type Primitive,
   type Resource,
+  type Template,
   type Values,
 } from "../configuration.js";
 import { hasExpired } from "../constraint-expiry.js";
-import { areAgentProperties, isAgentPropertySet, withAgentValues } from "../options/agent-properties.js";
-import { applySetChanges, applyValueChanges, type ValueChanges } from "../options/changes.js";
+import { changeProperties } from "../options/agent-properties.js";
+import { changeOptions, OverriddenOptionError, type ValueChanges } from "../options/changes.js";
 import { findOption, optionNames } from "../options/option.js";
-import { CLONE_META, canonicalProperty } from "../options/registry.js";
+import { CLONE_META } from "../options/registry.js";
 import { mapResources, type ResourceChange } from "./map-resources.js";
 
 export type EditResult =
   | { readonly kind: "changed"; readonly configuration: Configuration; readonly message: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
-/** Applies an edit, or refuses it if it names an unknown object. `nodes` lists all nodes of the cluster. */
+/** Applies an edit, or refuses it if it names an unknown object or would not take effect. `nodes` lists all nodes. */
 export function applyEdit(configuration: Configuration, edit: Edit, nodes: readonly NodeName[]): EditResult {
+  try {
+    return dispatchEdit(configuration, edit, nodes);
+  } catch (error) {
+    if (!(error instanceof OverriddenOptionError)) throw error;
+    return { kind: "refused", code: "invalid", message: error.message };
+  }
+}
+
+function dispatchEdit(configuration: Configuration, edit: Edit, nodes: readonly NodeName[]): EditResult {
   switch (edit.kind) {
-    case "property":
-      return editProperties(configuration, edit);
+    case "property": {
+      const properties = changeProperties(configuration.properties, edit, edit.propertySet);
+      return editSucceeded(
+        properties === configuration.properties ? configuration : { ...configuration, properties },
+        "",
+      );
+    }
     case "node-attribute":
       return editNode(configuration, edit, nodes, withAttributes);
     case "node-utilization":
       return editNode(configuration, edit, nodes, withUtilization);
     case "resource-meta":
-      return editResource(configuration, edit.resource, (resource) => withMeta(resource, edit));
+      return editResource(configuration, edit.resource, (resource) =>
+        withMeta(resource, edit, templateOf(resource, configuration)),
+      );
     case "resource-params":
       return editPrimitive(configuration, edit, "has parameters", withParams);
     case "resource-utilization":
@@ -53,10 +71,6 @@ export function applyEdit(configuration: Configuration, edit: Edit, nodes: reado
     default:
       return assertNever(edit);
   }
-}
-
-function getOwn<T>(record: Readonly<Record<string, T>>, name: string): T | undefined {
-  return Object.hasOwn(record, name) ? record[name] : undefined;
 }
 
 function editSucceeded(configuration: Configuration, message: string): EditResult {
@@ -83,31 +97,6 @@ function refuseUnknownResource(id: ResourceId, configuration: Configuration): Ed
 
 // ---- options and attributes ----
 
-/** Setting a property under one name removes its aliases. */
-function editProperties(configuration: Configuration, edit: Extract<Edit, { kind: "property" }>): EditResult {
-  const { properties, propertySets } = configuration;
-  const names = [...Object.keys(edit.set), ...edit.remove];
-  const isAgentEdit = areAgentProperties(names);
-  if (isAgentEdit && edit.propertySet !== undefined)
-    return editSucceeded(withAgentValues(configuration, edit.propertySet, edit), "");
-  const editedProperties = new Set(names.map(canonicalProperty));
-  const existingNames = [properties, ...(propertySets ?? []).map(({ values }) => values)].flatMap((values) =>
-    Object.keys(values),
-  );
-  const aliases = existingNames.filter(
-    (name) => editedProperties.has(canonicalProperty(name)) && !Object.hasOwn(edit.set, name),
-  );
-  const changes = { set: edit.set, remove: [...edit.remove, ...aliases] };
-  if (propertySets) {
-    const targetSets = isAgentEdit ? propertySets : propertySets.filter((set) => !isAgentPropertySet(set));
-    const after = applySetChanges(targetSets, changes);
-    const sets = [...after, ...propertySets.filter((set) => !targetSets.includes(set))];
-    return editSucceeded(after === targetSets ? configuration : { ...configuration, propertySets: sets }, "");
-  }
-  const after = applyValueChanges(properties, changes);
-  return editSucceeded(after === properties ? configuration : { ...configuration, properties: after }, "");
-}
-
 function editNode(
   configuration: Configuration,
   edit: ValueChanges & { readonly node: NodeName },
@@ -115,37 +104,30 @@ function editNode(
   change: (node: NodeConfig, edit: ValueChanges) => NodeConfig,
 ): EditResult {
   if (!nodes.includes(edit.node)) return refuseUnknownNode(edit.node, nodes);
-  const before = getOwn(configuration.nodes, edit.node) ?? { attributes: {} };
+  const before = getOwn(configuration.nodes, edit.node) ?? { attributes: [] };
   const after = change(before, edit);
   if (after === before) return editSucceeded(configuration, "");
   const { [edit.node]: _replaced, ...others } = configuration.nodes;
   const { attributes, ...otherFields } = after;
-  const isEmpty = Object.keys(attributes).length === 0 && Object.keys(otherFields).length === 0;
+  const isEmpty = attributes.length === 0 && Object.keys(otherFields).length === 0;
   return editSucceeded({ ...configuration, nodes: isEmpty ? others : { ...others, [edit.node]: after } }, "");
 }
 
 function withAttributes(node: NodeConfig, edit: ValueChanges): NodeConfig {
-  if (node.attributeSets) {
-    const attributeSets = applySetChanges(node.attributeSets, edit);
-    return attributeSets === node.attributeSets ? node : { ...node, attributeSets };
-  }
-  const attributes = applyValueChanges(node.attributes, edit);
+  const attributes = changeOptions(node.attributes, edit);
   return attributes === node.attributes ? node : { ...node, attributes };
 }
 
 /** Edits the utilization of a node or a primitive. */
-function withUtilization<Body extends Pick<NodeConfig, "utilization" | "utilizationSets">>(
-  owner: Body,
+function withUtilization<Owner extends NodeConfig | Primitive>(
+  owner: Owner,
   edit: ValueChanges,
-): Body {
-  const { utilization: before = {}, utilizationSets, ...others } = owner;
-  if (utilizationSets) {
-    const sets = applySetChanges(utilizationSets, edit);
-    return sets === utilizationSets ? owner : { ...owner, utilizationSets: sets };
-  }
-  const utilization = applyValueChanges(before, edit);
+  template?: Template,
+): Owner {
+  const { utilization: before = [], ...others } = owner;
+  const utilization = changeOptions(before, edit, template?.utilization);
   if (utilization === before) return owner;
-  return (Object.keys(utilization).length > 0 ? { ...others, utilization } : others) as Body;
+  return (utilization.length > 0 ? { ...others, utilization } : others) as Owner;
 }
 
 // ---- resources ----
@@ -163,7 +145,7 @@ function editPrimitive(
   configuration: Configuration,
   edit: ValueChanges & { readonly resource: ResourceId },
   capability: string,
-  change: (primitive: Primitive, edit: ValueChanges) => Primitive,
+  change: (primitive: Primitive, edit: ValueChanges, template?: Template) => Primitive,
 ): EditResult {
   const resource = allResources(configuration).find(({ id }) => id === edit.resource);
   if (resource && resource.kind !== "primitive") {
@@ -171,23 +153,23 @@ function editPrimitive(
     return { kind: "refused", code: "invalid", message };
   }
   return editResource(configuration, edit.resource, (target) =>
-    target.kind === "primitive" ? change(target, edit) : target,
+    target.kind === "primitive" ? change(target, edit, templateOf(target, configuration)) : target,
   );
 }
 
 /** Setting or removing an option under one name removes its aliases. */
-function withMeta(resource: Resource, { set, remove }: ValueChanges): Resource {
+function withMeta(resource: Resource, { set, remove }: ValueChanges, template?: Template): Resource {
   const names = [...Object.keys(set), ...remove];
   const aliases = names.flatMap((name) => findOption(CLONE_META, name) ?? []).flatMap(optionNames);
-  const changes = { set, remove: [...remove, ...aliases] };
-  if (resource.metaSets) return { ...resource, metaSets: applySetChanges(resource.metaSets, changes) };
-  return { ...resource, meta: applyValueChanges(resource.meta, changes) };
+  return { ...resource, meta: changeOptions(resource.meta, { set, remove: [...remove, ...aliases] }, template?.meta) };
 }
 
-function withParams(primitive: Primitive, edit: ValueChanges): Primitive {
-  const { params, paramSets } = primitive;
-  if (paramSets) return { ...primitive, paramSets: applySetChanges(paramSets, edit) };
-  return { ...primitive, params: applyValueChanges(params, edit) };
+function withParams(primitive: Primitive, edit: ValueChanges, template?: Template): Primitive {
+  return { ...primitive, params: changeOptions(primitive.params, edit, template?.params) };
+}
+
+function templateOf(resource: Resource, { templates }: Configuration): Template | undefined {
+  return resource.kind === "primitive" ? templates?.find(({ id }) => id === resource.template) : undefined;
 }
 
 // ---- constraints made by move and ban ----

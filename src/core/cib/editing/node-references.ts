@@ -13,6 +13,7 @@ import {
   type Template,
   type Values,
 } from "../configuration.js";
+import { definedNames, mapSets, possibleValues } from "../options/attribute-sets.js";
 import { parseHostMap, parseHosts } from "../options/host-map.js";
 import { mapResources } from "./map-resources.js";
 import { removeObjects } from "./removal.js";
@@ -25,7 +26,7 @@ const HOST_PARAMS = [...TARGET_PARAMS, "pcmk_delay_base"];
 /** Lists the objects that would be deleted with the node, such as `location l-web`. */
 export function nodeReferences(configuration: Configuration, node: string): readonly string[] {
   const { nodes, constraints, fencingTopology } = configuration;
-  const attributes = Object.keys(nodes[node]?.attributes ?? {}).sort();
+  const attributes = definedNames(nodes[node]?.attributes).toSorted();
   const topology = fencingTopology.filter((level) => level.target === node);
   return [
     ...(attributes.length > 0 ? [`attributes of ${node} (${attributes.join(", ")})`] : []),
@@ -85,9 +86,8 @@ function fenceDeviceDefinitions(configuration: Configuration): readonly FenceDev
   return [...primitives, ...(configuration.templates ?? [])].filter(({ agent }) => agent.class === "stonith");
 }
 
-function paramHosts({ params, paramSets = [] }: FenceDeviceDefinition, name: string): readonly string[] {
-  const valueSets = [params, ...paramSets.map(({ values }) => values)];
-  return valueSets.flatMap((values) => parseHostEntries(name, values[name] ?? "").map(({ host }) => host));
+function paramHosts({ params }: FenceDeviceDefinition, name: string): readonly string[] {
+  return possibleValues(params, name).flatMap((value) => parseHostEntries(name, value).map(({ host }) => host));
 }
 
 function parseHostEntries(name: string, value: string): readonly { readonly host: string; readonly text: string }[] {
@@ -97,8 +97,7 @@ function parseHostEntries(name: string, value: string): readonly { readonly host
 
 function withoutHost<D extends FenceDeviceDefinition>(device: D, node: string): D {
   if (device.agent.class !== "stonith") return device;
-  const paramSets = device.paramSets?.map((set) => ({ ...set, values: paramsWithoutHost(set.values, node) }));
-  return { ...device, params: paramsWithoutHost(device.params, node), ...(paramSets && { paramSets }) };
+  return { ...device, params: mapSets(device.params, (values) => paramsWithoutHost(values, node)) };
 }
 
 function paramsWithoutHost(params: Values, node: string): Values {

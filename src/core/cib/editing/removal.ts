@@ -5,22 +5,16 @@
  * empty is removed. Constraints, tags and fencing levels that are affected are reported to the caller.
  */
 import { type Configuration, formatLevelTarget, type Resource } from "../configuration.js";
-import { BOOTSTRAP_SET } from "../options/plain-values.js";
+import { DEFAULT_SET_IDS, OPTION_SECTIONS, type OptionSection } from "../options/attribute-sets.js";
 import { constraintReferences, levelReferences, rewriteReferences } from "./references.js";
 
-const OPTION_SECTIONS = [
-  ["properties", "propertySets", BOOTSTRAP_SET],
-  ["rscDefaults", "rscDefaultSets", "rsc-options"],
-  ["opDefaults", "opDefaultSets", "op-options"],
-] as const;
 const TOPOLOGY_ID = "fencing_topology";
 
 /** The ids by which property sets, defaults and the fencing topology are shown and can be deleted. */
 export function sectionIds(configuration: Configuration): readonly string[] {
-  const sets = OPTION_SECTIONS.flatMap(([plainField, sets, defaultId]) => {
-    if (configuration[sets]) return configuration[sets].map(({ id }) => id || defaultId);
-    return Object.keys(configuration[plainField]).length > 0 ? [defaultId] : [];
-  });
+  const sets = OPTION_SECTIONS.flatMap((section) =>
+    configuration[section].map(({ id }) => id || DEFAULT_SET_IDS[section]),
+  );
   return [...sets, ...(configuration.fencingTopology.length > 0 ? [TOPOLOGY_ID] : [])];
 }
 
@@ -57,14 +51,21 @@ export function removeObjects(configuration: Configuration, ids: readonly string
 }
 
 function withoutSections(configuration: Configuration, removed: ReadonlySet<string>): Configuration {
-  let result = removed.has(TOPOLOGY_ID) ? { ...configuration, fencingTopology: [] } : configuration;
-  for (const [plainField, sets, defaultId] of OPTION_SECTIONS) {
-    const { [sets]: oldSets, ...others } = result;
-    const remainingSets = oldSets?.filter(({ id }) => !removed.has(id || defaultId)) ?? [];
-    if (remainingSets.length > 0) result = { ...others, [sets]: remainingSets };
-    else if (oldSets || removed.has(defaultId)) result = { ...others, [plainField]: {} };
-  }
-  return result;
+  return {
+    ...configuration,
+    ...filterSections(configuration, (id) => !removed.has(id)),
+    ...(removed.has(TOPOLOGY_ID) && { fencingTopology: [] }),
+  };
+}
+
+/** The property sets and defaults whose ids, as in `sectionIds`, satisfy `isKept`. */
+export function filterSections(
+  configuration: Configuration,
+  isKept: (id: string) => boolean,
+): Pick<Configuration, OptionSection> {
+  const filter = (section: OptionSection) =>
+    configuration[section].filter(({ id }) => isKept(id || DEFAULT_SET_IDS[section]));
+  return { properties: filter("properties"), rscDefaults: filter("rscDefaults"), opDefaults: filter("opDefaults") };
 }
 
 function withoutEmptyLists(configuration: Configuration): Configuration {

@@ -7,11 +7,13 @@ import type {
   Configuration,
   FencingLevel,
   OperationConfig,
+  Options,
   Primitive,
   Resource,
   Template,
 } from "../configuration.js";
 import { allResources, formatLevelTarget } from "../configuration.js";
+import { isPlain, OPTION_SECTIONS, type OptionSection } from "../options/attribute-sets.js";
 
 /** Returns `configuration` with each element that differs from `base` only in omitted ids replaced by the original. */
 export function restoreIds(configuration: Configuration, base: Configuration): Configuration {
@@ -20,11 +22,11 @@ export function restoreIds(configuration: Configuration, base: Configuration): C
   const oldTemplates = new Map((base.templates ?? []).map((template) => [template.id, template]));
   return {
     ...configuration,
-    ...restoreSets(configuration, base, ["propertySets", "rscDefaultSets", "opDefaultSets"]),
+    ...restoreSets(configuration, base, OPTION_SECTIONS),
     nodes: Object.fromEntries(
       Object.entries(configuration.nodes).map(([name, node]) => [
         name,
-        { ...node, ...restoreSets(node, base.nodes[name] ?? {}, ["attributeSets", "utilizationSets"]) },
+        { ...node, ...restoreSets(node, base.nodes[name] ?? {}, ["attributes", "utilization"]) },
       ]),
     ),
     ...(templates ? { templates: templates.map((each) => restoreDefinition(each, oldTemplates.get(each.id))) } : {}),
@@ -48,21 +50,14 @@ function restoreList<T>(list: readonly T[], base: readonly T[], nameOf: (item: T
   });
 }
 
-type SetKey =
-  | "propertySets"
-  | "rscDefaultSets"
-  | "opDefaultSets"
-  | "attributeSets"
-  | "utilizationSets"
-  | "paramSets"
-  | "metaSets";
-type WithSets = { readonly [K in SetKey]?: readonly AttributeSet[] };
+type SetKey = OptionSection | "attributes" | "utilization" | "params" | "meta";
+type WithSets = { readonly [K in SetKey]?: Options };
 
 function restoreSets<T extends WithSets>(owner: T, base: WithSets, keys: readonly SetKey[]): WithSets {
   return Object.fromEntries(
     keys.flatMap((key) => {
       const sets = owner[key];
-      if (!sets) return [];
+      if (!sets || isPlain(sets)) return [];
       const original = base[key] ?? [];
       return [[key, sets.map((set, index) => restoreSet(set, original, index))]];
     }),
@@ -82,13 +77,13 @@ function restoreResource(resource: Resource, originals: ReadonlyMap<string, Reso
     case "group":
       return {
         ...resource,
-        ...restoreSets(resource, original?.kind === "group" ? original : {}, ["paramSets", "metaSets"]),
+        ...restoreSets(resource, original?.kind === "group" ? original : {}, ["params", "meta"]),
         members: resource.members.map((member) => restoreResource(member, originals) as Primitive),
       };
     case "clone":
       return {
         ...resource,
-        ...restoreSets(resource, original?.kind === "clone" ? original : {}, ["paramSets", "metaSets"]),
+        ...restoreSets(resource, original?.kind === "clone" ? original : {}, ["params", "meta"]),
         child: restoreResource(resource.child, originals) as typeof resource.child,
       };
   }
@@ -98,7 +93,7 @@ function restoreDefinition<T extends Primitive | Template>(definition: T, origin
   if (!original) return definition;
   return {
     ...definition,
-    ...restoreSets(definition, original, ["paramSets", "metaSets", "utilizationSets"]),
+    ...restoreSets(definition, original, ["params", "meta", "utilization"]),
     operations: restoreList(
       numberOperations(definition.operations),
       numberOperations(original.operations),

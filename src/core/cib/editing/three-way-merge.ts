@@ -5,7 +5,9 @@
  * reports the conflicting paths.
  */
 import { deepEqual } from "../../model/deep-equal.js";
-import type { Configuration } from "../configuration.js";
+import { getOwn } from "../../model/records.js";
+import type { Configuration, Options, Values } from "../configuration.js";
+import { effectiveValues, isPlain, optionsOf } from "../options/attribute-sets.js";
 import type { Path } from "../path.js";
 
 export type MergeResult =
@@ -23,6 +25,10 @@ function mergeValue(base: unknown, ours: unknown, theirs: unknown, path: Path, c
   if (deepEqual(ours, base) || deepEqual(ours, theirs)) return theirs;
   if (deepEqual(theirs, base)) return ours;
   if (isRecord(ours) && isRecord(theirs) && isRecord(base)) return mergeRecord(base, ours, theirs, path, conflicts);
+  if (isPlainOptions(ours) && isPlainOptions(theirs) && isPlainOptions(base))
+    return optionsOf(
+      mergeRecord(effectiveValues(base), effectiveValues(ours), effectiveValues(theirs), path, conflicts) as Values,
+    );
   if (hasUniqueIds(ours) && hasUniqueIds(theirs) && hasUniqueIds(base))
     return mergeList(base, ours, theirs, path, conflicts);
   conflicts.push(path);
@@ -43,7 +49,6 @@ function mergeRecord(
   conflicts: Path[],
 ): PlainObject {
   const names = new Set([...Object.keys(theirs), ...Object.keys(ours)]);
-  const getOwn = (fields: PlainObject, name: string) => (Object.hasOwn(fields, name) ? fields[name] : undefined);
   return Object.fromEntries(
     [...names].flatMap((name) => {
       const value = mergeValue(
@@ -56,6 +61,10 @@ function mergeRecord(
       return value === undefined ? [] : [[name, value]];
     }),
   );
+}
+
+function isPlainOptions(value: unknown): value is Options {
+  return Array.isArray(value) && value.every((item) => isRecord(item) && isRecord(item.values)) && isPlain(value);
 }
 
 interface WithId {

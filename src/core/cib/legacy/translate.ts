@@ -6,17 +6,18 @@ import { parseBoolean } from "../../model/boolean.js";
 import { formatDuration } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import type {
-  AttributeSet,
   Configuration,
   Constraint,
   OperationConfig,
+  Options,
   Primitive,
   Resource,
   Template,
   Values,
 } from "../configuration.js";
-import { applySetChanges, applyValueChanges } from "../options/changes.js";
-import type { Path } from "../path.js";
+import { mapSets } from "../options/attribute-sets.js";
+import { applyValueChanges, changeUnconditionalSets } from "../options/changes.js";
+import { type Path, setPath } from "../path.js";
 import { type Issue, Issues } from "../validation/issue.js";
 import { operationPaths } from "../validation/resource-paths.js";
 import type { OptionScope } from "../validation/unsupported.js";
@@ -57,13 +58,6 @@ export function translateChange(before: Configuration, after: Configuration, con
   return translated.notes.every((note) => existing.has(key(note))) ? { configuration: after, notes: [] } : translated;
 }
 
-/** Plain values, or sets, with their path. */
-interface Options {
-  readonly path: Path;
-  readonly plain: Values;
-  readonly sets: readonly AttributeSet[] | undefined;
-}
-
 /** An option on its way to another section. `from` is the path of `original`. */
 interface Move extends Replacement {
   readonly from: Path;
@@ -77,20 +71,18 @@ class Translator {
   constructor(private readonly context: LegacyContext) {}
 
   configuration(input: Configuration): Configuration {
-    const properties = this.options("property", ["properties"], input.properties, input.propertySets);
-    const ownOpDefaults = this.options("operation", ["op_defaults"], input.opDefaults, input.opDefaultSets);
-    const opDefaults = this.receive(ownOpDefaults, "op_defaults");
-    const ownRscDefaults = this.options("resource-meta", ["rsc_defaults"], input.rscDefaults, input.rscDefaultSets);
+    const properties = this.options("property", ["properties"], input.properties);
+    const ownOpDefaults = this.options("operation", ["op_defaults"], input.opDefaults);
+    const opDefaults = this.receive(["op_defaults"], ownOpDefaults, "op_defaults");
+    const path = ["rsc_defaults"];
+    const ownRscDefaults = this.options("resource-meta", path, input.rscDefaults);
     // The defaults of operations pass their `requires` to the defaults of resources.
-    const rscDefaults = this.receive(this.receive(ownRscDefaults, "rsc_defaults"), "meta");
+    const rscDefaults = this.receive(path, this.receive(path, ownRscDefaults, "rsc_defaults"), "meta");
     return {
       ...input,
-      properties: properties.plain,
-      rscDefaults: rscDefaults.plain,
-      opDefaults: opDefaults.plain,
-      ...(properties.sets && { propertySets: properties.sets }),
-      ...(rscDefaults.sets && { rscDefaultSets: rscDefaults.sets }),
-      ...(opDefaults.sets && { opDefaultSets: opDefaults.sets }),
+      properties,
+      rscDefaults,
+      opDefaults,
       ...(input.templates && {
         templates: input.templates.map((each) => this.definition(["templates", each.id], each)),
       }),
@@ -106,7 +98,7 @@ class Translator {
       resource.kind === "group"
         ? { members: resource.members.map((member) => this.resource(path, member)) }
         : { child: this.resource(path, resource.child) };
-    return { ...resource, ...contents, ...this.meta(path, resource) };
+    return { ...resource, ...contents, meta: this.meta([...path, "meta"], resource.meta) };
   }
 
   private definition<D extends Primitive | Template>(path: Path, definition: D): D {
@@ -119,24 +111,17 @@ class Translator {
       this.issues.warning(operationPath, `op ${each.name} of ${definition.id} was removed: ${reason}`);
       return [];
     });
-    const params =
-      definition.agent.class === "stonith" &&
-      this.options("fence-device", [...path, "params"], definition.params, definition.paramSets);
-    return {
-      ...definition,
-      operations,
-      ...(params && { params: params.plain, ...(params.sets && { paramSets: params.sets }) }),
-      ...this.meta(path, definition),
-    };
+    const isDevice = definition.agent.class === "stonith";
+    const params = isDevice ? this.options("fence-device", [...path, "params"], definition.params) : definition.params;
+    return { ...definition, operations, params, meta: this.meta([...path, "meta"], definition.meta) };
   }
 
-  private meta(path: Path, { meta, metaSets }: Resource | Template) {
-    const { plain, sets } = this.receive(this.options("resource-meta", [...path, "meta"], meta, metaSets), "meta");
-    return { meta: plain, ...(sets && { metaSets: sets }) };
+  private meta(path: Path, meta: Options): Options {
+    return this.receive(path, this.options("resource-meta", path, meta), "meta");
   }
 
   private operation(path: Path, operation: OperationConfig): OperationConfig {
-    const { sets } = this.options("operation", [...path, "meta"], {}, operation.metaSets);
+    const metaSets = operation.metaSets && this.options("operation", [...path, "meta"], operation.metaSets);
     const options = this.values("operation", path, operation.options);
     // Pacemaker 1 took a resource's requirement from its start operation.
     if (operation.name !== "start") {
@@ -145,7 +130,7 @@ class Translator {
         this.moves = this.moves.filter((move) => move.from !== from);
       }
     }
-    return { ...operation, options, ...(sets && { metaSets: sets }) };
+    return { ...operation, options, ...(metaSets && { metaSets }) };
   }
 
   private constraint(constraint: Constraint): Constraint {
@@ -166,15 +151,10 @@ class Translator {
     return member;
   }
 
-  private options(scope: OptionScope, path: Path, plain: Values, sets: Options["sets"]): Options {
-    return {
-      path,
-      plain: this.values(scope, path, plain),
-      sets: sets?.map((set, index) => ({
-        ...set,
-        values: this.values(scope, [...path, String(index)], set.values, set.rule !== undefined),
-      })),
-    };
+  private options(scope: OptionScope, path: Path, options: Options): Options {
+    return mapSets(options, (values, index) =>
+      this.values(scope, setPath(path, options, index), values, options[index]?.rule !== undefined),
+    );
   }
 
   /** An option under a rule stays in its section, because it would lose the rule. Validation then warns of it. */
@@ -200,19 +180,16 @@ class Translator {
   }
 
   /** Adds the options that were moved to `destination`. */
-  private receive(options: Options, destination: Destination): Options {
-    const { path, plain, sets } = options;
+  private receive(path: Path, options: Options, destination: Destination): Options {
     const arrivals = this.moves.filter((move) => move.destination === destination);
     if (arrivals.length === 0) return options;
     this.moves = this.moves.filter((move) => move.destination !== destination);
-    const unconditional = (sets ?? []).flatMap(({ rule, values }, index) =>
-      rule ? [] : [[[...path, String(index)], values] as const],
+    const unconditional = options.flatMap(({ rule, values }, index) =>
+      rule ? [] : [[setPath(path, options, index), values] as const],
     );
-    const accepted = arrivals.filter((move) => this.accept(move, [[path, plain], ...unconditional]));
-    const changes = { set: Object.fromEntries(accepted.map(({ name, value }) => [name, value])), remove: [] };
-    if (accepted.length === 0) return options;
-    if (sets) return { path, plain, sets: applySetChanges(sets, changes) };
-    return { path, plain: applyValueChanges(plain, changes), sets };
+    const accepted = arrivals.filter((move) => this.accept(move, unconditional));
+    const set = Object.fromEntries(accepted.map(({ name, value }) => [name, value]));
+    return changeUnconditionalSets(options, { set, remove: [] });
   }
 
   /** Notes a replacement. Returns false if the input also sets the current name in one of `rivals`. */

@@ -3,41 +3,51 @@
  * as the node that was promoted last. The cluster does not interpret them, so any name is valid. A set that contains a
  * cluster property is not an agent's set.
  */
-import type { AttributeSet, Configuration, Values } from "../configuration.js";
-import { applyValueChanges, type ValueChanges } from "./changes.js";
-import { BOOTSTRAP_SET } from "./plain-values.js";
-import { propertyNames } from "./registry.js";
+import type { AttributeSet, Options } from "../configuration.js";
+import { BOOTSTRAP_SET, definedNames, isPlain, withDefaultId, withoutDefaultId } from "./attribute-sets.js";
+import { applyValueChanges, changeOptions, type ValueChanges } from "./changes.js";
+import { canonicalProperty, propertyNames } from "./registry.js";
 
 export function isAgentPropertySet({ id, rule, values }: AttributeSet): boolean {
   return id !== BOOTSTRAP_SET && !rule && Object.keys(values).length > 0 && areAgentProperties(Object.keys(values));
 }
 
 /** Whether none of the names is a cluster property. */
-export function areAgentProperties(names: readonly string[]): boolean {
+function areAgentProperties(names: readonly string[]): boolean {
   const options = propertyNames();
   return !names.some((name) => options.includes(name));
 }
 
-/** Applies changes to an agent's set, and removes the set if it becomes empty. Returns the same object if unchanged. */
-export function withAgentValues(configuration: Configuration, setId: string, changes: ValueChanges): Configuration {
-  const currentSets = propertySetsOrDefault(configuration);
-  const agentSet = currentSets.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
+/**
+ * Like `changeOptions`, for the properties of the cluster. Setting a property under one name removes its aliases.
+ * Values that are not cluster properties go into the set `agentSetId`, if it is given.
+ */
+export function changeProperties(properties: Options, changes: ValueChanges, agentSetId?: string): Options {
+  const names = [...Object.keys(changes.set), ...changes.remove];
+  if (areAgentProperties(names))
+    return agentSetId === undefined
+      ? changeOptions(properties, changes)
+      : changeAgentSet(properties, agentSetId, changes);
+  const edited = new Set(names.map(canonicalProperty));
+  const aliases = definedNames(properties).filter(
+    (name) => edited.has(canonicalProperty(name)) && !names.includes(name),
+  );
+  const agentSets = isPlain(properties) ? [] : properties.filter(isAgentPropertySet);
+  const before = properties.filter((set) => !agentSets.includes(set));
+  const after = changeOptions(before, { set: changes.set, remove: [...changes.remove, ...aliases] });
+  if (after === before) return properties;
+  return agentSets.length === 0 ? after : [...withDefaultId(after, BOOTSTRAP_SET), ...agentSets];
+}
+
+/** Removes the set if it becomes empty. */
+function changeAgentSet(properties: Options, setId: string, changes: ValueChanges): Options {
+  const sets = withDefaultId(properties, BOOTSTRAP_SET);
+  const agentSet = sets.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
   const values = applyValueChanges(agentSet.values, changes);
-  if (values === agentSet.values) return configuration;
-  const otherSets = currentSets.filter(({ id }) => id !== setId);
-  const sets = Object.keys(values).length > 0 ? [...otherSets, { ...agentSet, values }] : otherSets;
-  return withSets(configuration, sets);
-}
-
-function propertySetsOrDefault({ properties, propertySets }: Configuration): readonly AttributeSet[] {
-  return propertySets ?? [{ id: BOOTSTRAP_SET, score: 0, values: properties }];
-}
-
-/** Stores the sets, as plain `properties` if only the bootstrap set is left. */
-function withSets(configuration: Configuration, sets: readonly AttributeSet[]): Configuration {
-  const { propertySets: _sets, ...withoutSets } = configuration;
-  const [firstSet, ...laterSets] = sets;
-  const properties: Values | undefined =
-    firstSet && laterSets.length === 0 && firstSet.id === BOOTSTRAP_SET && !firstSet.rule ? firstSet.values : undefined;
-  return properties ? { ...withoutSets, properties } : { ...withoutSets, properties: {}, propertySets: sets };
+  if (values === agentSet.values) return properties;
+  const otherSets = sets.filter(({ id }) => id !== setId);
+  return withoutDefaultId(
+    Object.keys(values).length > 0 ? [...otherSets, { ...agentSet, values }] : otherSets,
+    BOOTSTRAP_SET,
+  );
 }

@@ -9,6 +9,7 @@
 
 import type { Configuration, Values } from "../configuration.js";
 import { LIMITS } from "../validation/limits.js";
+import { effectiveValues } from "./attribute-sets.js";
 import {
   BOOLEAN,
   COUNT,
@@ -25,7 +26,6 @@ import {
   TIMEOUT,
   type ValueKind,
 } from "./option.js";
-import { plainProperties } from "./plain-values.js";
 
 function option<Name extends string, const Kind extends ValueKind, Default extends string>(
   name: Name,
@@ -655,7 +655,7 @@ export type PropertyName = (typeof CLUSTER_PROPERTIES)[number]["name"];
 
 /** The typed value of a cluster property. Property sets with rules are not considered. */
 export function clusterProperty<Name extends PropertyName>(configuration: Configuration, name: Name) {
-  return readOption(CLUSTER_PROPERTIES, plainProperties(configuration), name);
+  return readOption(CLUSTER_PROPERTIES, effectiveValues(configuration.properties), name);
 }
 
 export function usesWatchdogFencing(configuration: Configuration): boolean {

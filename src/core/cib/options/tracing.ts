@@ -8,7 +8,7 @@
 import { formatDuration, type Millis, parseDuration } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { allResources, type Configuration } from "../configuration.js";
-import { plainOptions } from "./plain-values.js";
+import { primitiveValues } from "./attribute-sets.js";
 import { OPERATION_NAMES } from "./registry.js";
 
 export const TRACE = "trace";
@@ -57,7 +57,7 @@ function readTraceConfigs(configuration: Configuration): ReadonlyMap<ResourceId,
   const configs = new Map<ResourceId, TraceConfig>();
   for (const resource of allResources(configuration)) {
     if (resource.kind !== "primitive") continue;
-    const { [TRACE]: text, [TRACE_DIRECTORY]: directory } = plainOptions(resource, configuration).meta;
+    const { [TRACE]: text, [TRACE_DIRECTORY]: directory } = primitiveValues(resource, configuration).meta;
     if (text) configs.set(resource.id, { selectors: parseTraceSelectors(text), trace: directory ? { directory } : {} });
   }
   return configs;

@@ -1,16 +1,10 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
 import { implementsLease, LEASE_AGENTS } from "../address-agents.js";
-import {
-  type AttributeSet,
-  type Configuration,
-  formatAgent,
-  type Primitive,
-  type Resource,
-  type Values,
-} from "../configuration.js";
+import { type Configuration, formatAgent, type Options, type Primitive, type Resource } from "../configuration.js";
+import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js";
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
-import type { Path } from "../path.js";
+import { type Path, setPath } from "../path.js";
 import type { Issues } from "./issue.js";
 
 /** A value of `requires`, in lower case, and the place where it is written. */
@@ -27,9 +21,9 @@ interface Requirement {
 }
 
 export function checkRequirements(issues: Issues, configuration: Configuration): void {
-  const { resources, rscDefaults, rscDefaultSets } = configuration;
+  const { resources, rscDefaults } = configuration;
   // A rule in rsc_defaults can select resources by their agent, and only the scheduler evaluates it.
-  const defaults = findRequires(["rsc_defaults"], rscDefaults, rscDefaultSets).filter(({ hasRule }) => !hasRule);
+  const defaults = findRequires(["rsc_defaults"], rscDefaults).filter(({ hasRule }) => !hasRule);
   const all = resources.flatMap((resource) => requirements(configuration, ["resources"], resource, defaults));
   for (const requirement of all) checkLease(issues, requirement);
   warnOfMissingFencing(issues, configuration, all);
@@ -46,7 +40,7 @@ function checkLease(issues: Issues, { primitive, candidates }: Requirement): voi
 }
 
 function warnOfMissingFencing(issues: Issues, configuration: Configuration, all: readonly Requirement[]): void {
-  const properties = merge(configuration.properties, configuration.propertySets);
+  const properties = effectiveValues(configuration.properties);
   if (!readOption(CLUSTER_PROPERTIES, properties, "stonith-enabled") || usesWatchdogFencing(configuration)) return;
   if (all.length === 0 || all.some(({ primitive }) => primitive.agent.class === "stonith")) return;
   if (!all.some(isLeased)) {
@@ -83,32 +77,25 @@ function requirements(
   inherited: readonly Requires[],
 ): Requirement[] {
   const path = [...parent, resource.id];
-  const own = findRequires([...path, "meta"], resource.meta, resource.metaSets);
+  const own = findRequires([...path, "meta"], resource.meta);
   if (resource.kind !== "primitive") {
     const children = resource.kind === "group" ? resource.members : [resource.child];
     return children.flatMap((child) => requirements(configuration, path, child, [...own, ...inherited]));
   }
   const template = configuration.templates?.find(({ id }) => id === resource.template);
-  const fromTemplate = template
-    ? findRequires(["templates", template.id, "meta"], template.meta, template.metaSets)
-    : [];
+  const fromTemplate = template ? findRequires(["templates", template.id, "meta"], template.meta) : [];
   const values = [...own, ...fromTemplate, ...inherited];
   const last = values.findIndex(({ hasRule }) => !hasRule);
   return [{ primitive: resource, candidates: last < 0 ? values : values.slice(0, last + 1) }];
 }
 
-function findRequires(path: Path, values: Values = {}, sets?: readonly AttributeSet[]): Requires[] {
-  const places = sets?.map((set, index) => ({ ...set, path: [...path, String(index)] })) ?? [
-    { values, path, rule: undefined },
-  ];
-  return places.flatMap(({ values: { requires }, path, rule }) =>
-    requires === undefined
-      ? []
-      : { value: requires.toLowerCase(), path: [...path, "requires"], hasRule: rule !== undefined },
-  );
-}
-
-/** Disregards rules, which only the scheduler evaluates. */
-function merge(values: Values = {}, sets: readonly { readonly values: Values }[] = []): Values {
-  return Object.assign({}, values, ...sets.toReversed().map((set) => set.values));
+/** In order of decreasing precedence. */
+function findRequires(path: Path, options: Options): Requires[] {
+  return inPrecedenceOrder(options)
+    .toReversed()
+    .flatMap((set) => {
+      const value = set.values.requires?.toLowerCase();
+      const at = [...setPath(path, options, options.indexOf(set)), "requires"];
+      return value === undefined ? [] : { value, path: at, hasRule: set.rule !== undefined };
+    });
 }

@@ -6,6 +6,7 @@
  */
 import { patternSize } from "../../model/pattern.js";
 import { type Configuration, type Constraint, primitivesOf, type Resource, type Values } from "../configuration.js";
+import { effectiveValues, possibleValues } from "../options/attribute-sets.js";
 import { type Issue, Issues, quoteInput } from "./issue.js";
 
 const KIB = 1024;
@@ -91,8 +92,8 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
 type LimitCheck = (path: readonly string[], subject: string, actual: number, limit: number) => void;
 
 function checkResources(check: LimitCheck, configuration: Configuration, nodeCount: number): void {
-  const { resources, templates = [], rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  const defaultBytes = estimateBytes([rscDefaults, rscDefaultSets, opDefaults, opDefaultSets]);
+  const { resources, templates = [], rscDefaults, opDefaults } = configuration;
+  const defaultBytes = estimateBytes([rscDefaults, opDefaults]);
   const templateBytes = new Map(templates.map((template) => [template.id, estimateBytes(template)]));
   for (const { id, operations } of templates)
     check(["templates", id], `operations in ${id}`, operations.length, LIMITS.operations);
@@ -117,10 +118,9 @@ function checkResources(check: LimitCheck, configuration: Configuration, nodeCou
 /** The highest instance count that any rule could select. */
 function instanceCount(resource: Resource, nodeCount: number): number {
   if (resource.kind !== "clone") return 1;
-  const sets = [resource.meta, ...(resource.metaSets ?? []).map(({ values }) => values)];
-  const baseCount = resource.meta["clone-max"] === undefined ? nodeCount : 1;
-  return sets.reduce(
-    (highest, meta) => Math.max(highest, Number.parseInt(meta["clone-max"] ?? "", 10) || 0),
+  const baseCount = effectiveValues(resource.meta)["clone-max"] === undefined ? nodeCount : 1;
+  return possibleValues(resource.meta, "clone-max").reduce(
+    (highest, text) => Math.max(highest, Number.parseInt(text, 10) || 0),
     baseCount,
   );
 }

@@ -4,16 +4,17 @@
  * elements that depended on it.
  */
 import type {
-  AttributeSet,
   Configuration,
   NodeConfig,
   OperationConfig,
+  Options,
   Primitive,
   Resource,
   Template,
-  Values,
 } from "../configuration.js";
 import { allResources, EMPTY_CONFIGURATION, formatLevelTarget } from "../configuration.js";
+import { isPlain, mapSets } from "../options/attribute-sets.js";
+import { applyValueChanges } from "../options/changes.js";
 import { formatPath, type Path } from "../path.js";
 import type { Issue } from "./issue.js";
 import { type ValidationContext, validateConfiguration } from "./validate.js";
@@ -82,11 +83,11 @@ function removeAt(configuration: Configuration, [section, name = "", ...rest]: P
   const subpath = [name, ...rest];
   switch (section) {
     case "properties":
-      return { ...configuration, ...optionsWithout(configuration, "properties", "propertySets", subpath) };
+      return { ...configuration, properties: optionsWithout(configuration.properties, subpath) };
     case "rsc_defaults":
-      return { ...configuration, ...optionsWithout(configuration, "rscDefaults", "rscDefaultSets", subpath) };
+      return { ...configuration, rscDefaults: optionsWithout(configuration.rscDefaults, subpath) };
     case "op_defaults":
-      return { ...configuration, ...optionsWithout(configuration, "opDefaults", "opDefaultSets", subpath) };
+      return { ...configuration, opDefaults: optionsWithout(configuration.opDefaults, subpath) };
     case "nodes":
       return { ...configuration, nodes: updateEntry(nodes, name, (node) => nodeWithout(node, rest)) };
     case "resources":
@@ -135,32 +136,22 @@ function updateItem<T extends { readonly id: string }>(
   return list.flatMap((item) => (item.id === id ? (change(item, rest) ?? []) : [item]));
 }
 
-/** Removes one plain value, one value of a set, or a whole set if its rule is invalid. */
-function optionsWithout<P extends string, S extends string>(
-  owner: { readonly [K in P]?: Values } & { readonly [K in S]?: readonly AttributeSet[] },
-  plainField: P,
-  setsField: S,
-  [nameOrSetIndex = "", nameInSet]: Path,
-): { readonly [K in P | S]?: never } {
-  const existingSets: readonly AttributeSet[] | undefined = owner[setsField];
-  if (nameInSet === undefined || !existingSets) {
-    const { [nameOrSetIndex]: _, ...values } = (owner[plainField] ?? {}) as Values;
-    return { [plainField]: values } as never;
-  }
-  const remainingSets = existingSets.flatMap((set, index) => {
-    if (String(index) !== nameOrSetIndex) return [set];
-    const { [nameInSet]: _, ...values } = set.values;
-    return nameInSet === "rule" ? [] : [{ ...set, values }];
-  });
-  return { [setsField]: remainingSets } as never;
+/** Removes one value, or a whole set if its rule is invalid. The path is relative to the options; see `setPath`. */
+function optionsWithout(options: Options | undefined, path: Path): Options {
+  const sets = options ?? [];
+  const [position, name = ""] = isPlain(sets) ? ["0", ...path] : path;
+  if (name === "rule" && sets[Number(position)]?.rule) return sets.toSpliced(Number(position), 1);
+  return mapSets(sets, (values, index) =>
+    String(index) === position ? applyValueChanges(values, { set: {}, remove: [name] }) : values,
+  );
 }
 
 function nodeWithout(node: NodeConfig, [field, ...rest]: Path): NodeConfig | undefined {
   switch (field) {
     case "attributes":
-      return { ...node, ...optionsWithout(node, "attributes", "attributeSets", rest) };
+      return { ...node, attributes: optionsWithout(node.attributes, rest) };
     case "utilization":
-      return { ...node, ...optionsWithout(node, "utilization", "utilizationSets", rest) };
+      return { ...node, utilization: optionsWithout(node.utilization, rest) };
     default:
       return undefined;
   }
@@ -168,18 +159,18 @@ function nodeWithout(node: NodeConfig, [field, ...rest]: Path): NodeConfig | und
 
 function resourceWithout(resource: Resource, path: Path): Resource | undefined {
   const [field = "", ...rest] = path;
-  if (field === "meta") return { ...resource, ...optionsWithout(resource, "meta", "metaSets", rest) };
+  if (field === "meta") return { ...resource, meta: optionsWithout(resource.meta, rest) };
   if (field === "description") return withoutDescription(resource);
   switch (resource.kind) {
     case "primitive":
       return definitionWithout(resource, path);
     case "group":
-      if (field === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
+      if (field === "params") return { ...resource, params: optionsWithout(resource.params, rest) };
       return path.length === 0
         ? undefined
         : { ...resource, members: updateItem(resource.members, path, definitionWithout) };
     case "clone": {
-      if (field === "params") return { ...resource, ...optionsWithout(resource, "params", "paramSets", rest) };
+      if (field === "params") return { ...resource, params: optionsWithout(resource.params, rest) };
       const child = resource.child.id === field ? resourceWithout(resource.child, rest) : undefined;
       return child?.kind === "primitive" || child?.kind === "group" ? { ...resource, child } : undefined;
     }
@@ -194,11 +185,11 @@ function withoutDescription<T extends Resource | Template>(resource: T): T {
 function definitionWithout<T extends Primitive | Template>(definition: T, [field, ...rest]: Path): T | undefined {
   switch (field) {
     case "meta":
-      return { ...definition, ...optionsWithout(definition, "meta", "metaSets", rest) };
+      return { ...definition, meta: optionsWithout(definition.meta, rest) };
     case "params":
-      return { ...definition, ...optionsWithout(definition, "params", "paramSets", rest) };
+      return { ...definition, params: optionsWithout(definition.params, rest) };
     case "utilization":
-      return { ...definition, ...optionsWithout(definition, "utilization", "utilizationSets", rest) };
+      return { ...definition, utilization: optionsWithout(definition.utilization, rest) };
     case "op":
       return { ...definition, operations: operationsWithout(definition.operations, rest) };
     case "description":
@@ -221,7 +212,7 @@ function operationWithout(operation: OperationConfig, [field, ...rest]: Path): r
   if (field === undefined || field === "interval") return [];
   if (field === "params" || field === "meta") {
     const sets = field === "params" ? "paramSets" : "metaSets";
-    return [{ ...operation, ...optionsWithout(operation, "options", sets, rest) }];
+    return [{ ...operation, [sets]: optionsWithout(operation[sets], rest) }];
   }
   const { [field]: _, ...options } = operation.options;
   return [{ ...operation, options }];

@@ -25,15 +25,15 @@ import { type Issues, likelyName, quoteInput, reportUnknownName, warnOfUnknownNo
 import { checkMeta } from "./meta.js";
 import { checkId, checkName, checkOption, checkOptions, checkText, checkUserDefinedValues } from "./options.js";
 import { operationPaths } from "./resource-paths.js";
-import { checkValuesOrSets } from "./rules.js";
+import { checkAttributeSets } from "./rules.js";
 
 export function checkResource(issues: Issues, path: Path, resource: Resource, known: KnownNames): void {
   checkId(issues, path, "resource", resource.id);
   if (resource.description !== undefined)
     checkText(issues, [...path, "description"], "description", resource.description);
-  checkValuesOrSets(issues, [...path, "meta"], resource.meta, resource.metaSets, (itemPath, values, set) => {
+  checkAttributeSets(issues, [...path, "meta"], resource.meta, (itemPath, values, set) => {
     checkMeta(issues, itemPath, resource.kind, values);
-    if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set?.rule);
+    if (resource.kind === "primitive") checkTracing(issues, itemPath, values, resource.agent, set.rule);
   });
   switch (resource.kind) {
     case "primitive":
@@ -66,9 +66,9 @@ function checkPrimitive(issues: Issues, path: Path, primitive: Primitive, known:
 
 export function checkTemplate(issues: Issues, path: Path, template: Template, nodes: readonly string[]): void {
   checkId(issues, path, "template", template.id);
-  checkValuesOrSets(issues, [...path, "meta"], template.meta, template.metaSets, (itemPath, values, set) => {
+  checkAttributeSets(issues, [...path, "meta"], template.meta, (itemPath, values, set) => {
     checkMeta(issues, itemPath, "primitive", values);
-    checkTracing(issues, itemPath, values, template.agent, set?.rule);
+    checkTracing(issues, itemPath, values, template.agent, set.rule);
   });
   checkDefinition(issues, path, template, nodes);
 }
@@ -82,9 +82,9 @@ function checkDefinition(issues: Issues, path: Path, definition: Primitive | Tem
     );
   checkParams(issues, path, definition);
   if (definition.agent.class === "stonith") {
-    checkValuesOrSets(issues, [...path, "params"], definition.params, definition.paramSets, (itemPath, params, set) => {
+    checkAttributeSets(issues, [...path, "params"], definition.params, (itemPath, params, set) => {
       checkFenceDevice(issues, itemPath, params, nodes);
-      if (set?.rule)
+      if (set.rule)
         issues.warning(itemPath, `fencing ignores parameters under a rule: ${Object.keys(params).join(", ")}`);
     });
   }
@@ -123,12 +123,8 @@ function checkAgent(issues: Issues, path: Path, agent: AgentName): void {
   }
 }
 
-function checkParams(
-  issues: Issues,
-  path: Path,
-  { params, paramSets }: Partial<Pick<Primitive, "params" | "paramSets">>,
-) {
-  checkValuesOrSets(issues, [...path, "params"], params, paramSets, (itemPath, values) => {
+function checkParams(issues: Issues, path: Path, { params }: Partial<Pick<Primitive, "params">>) {
+  checkAttributeSets(issues, [...path, "params"], params, (itemPath, values) => {
     checkUserDefinedValues(issues, itemPath, values);
     for (const [name, value] of Object.entries(values)) {
       if (isSecretName(name) && value === OBSCURED)
@@ -138,12 +134,8 @@ function checkParams(
 }
 
 /** Validates the utilization of a node or a resource. */
-export function checkUtilization(
-  issues: Issues,
-  path: Path,
-  { utilization, utilizationSets }: Pick<Primitive, "utilization" | "utilizationSets">,
-): void {
-  checkValuesOrSets(issues, [...path, "utilization"], utilization, utilizationSets, (itemPath, values) => {
+export function checkUtilization(issues: Issues, path: Path, { utilization }: Pick<Primitive, "utilization">): void {
+  checkAttributeSets(issues, [...path, "utilization"], utilization, (itemPath, values) => {
     for (const [name, value] of Object.entries(values)) {
       if (!checkName(issues, [...itemPath, name], name) || /^\d{1,9}$/.test(value)) continue;
       issues.error([...itemPath, name], `${name} is ${quoteInput(value)}, but must be a whole number`);
@@ -238,10 +230,10 @@ function checkOperation(issues: Issues, path: Path, operation: OperationConfig):
   else if (name !== "monitor" && interval > 0)
     issues.error([...path, "interval"], `only a monitor can have an interval, not ${name}`);
   checkOptions(issues, path, "operation", OPERATION_OPTIONS, options);
-  checkValuesOrSets(issues, [...path, "params"], undefined, operation.paramSets, (itemPath, values) =>
+  checkAttributeSets(issues, [...path, "params"], operation.paramSets, (itemPath, values) =>
     checkUserDefinedValues(issues, itemPath, values),
   );
-  checkValuesOrSets(issues, [...path, "meta"], undefined, operation.metaSets, (itemPath, values) =>
+  checkAttributeSets(issues, [...path, "meta"], operation.metaSets, (itemPath, values) =>
     checkOptions(issues, itemPath, "operation", OPERATION_OPTIONS, values),
   );
 }

@@ -1,29 +1,20 @@
 /** Validates attribute sets and rules. */
 import { calendarFields, DURATION_FIELDS, parseTime } from "../../model/iso8601.js";
-import type { AttributeSet, Condition, DateCondition, Rule, Values } from "../configuration.js";
-import type { Path } from "../path.js";
+import type { AttributeSet, Condition, DateCondition, Options, Rule, Values } from "../configuration.js";
+import { type Path, setPath } from "../path.js";
 import { type Issues, quoteInput } from "./issue.js";
 import { checkText } from "./options.js";
 
-/** Validates a group of options. `set` is the attribute set that contains them, if any. */
-export type CheckValues = (path: Path, values: Values, set?: AttributeSet) => void;
+/** Validates the values of one set. */
+export type CheckValues = (path: Path, values: Values, set: AttributeSet) => void;
 
-/** Calls `check` for the plain values and for each set. A set's path ends in its index. */
-export function checkValuesOrSets(
-  issues: Issues,
-  path: Path,
-  plain: Values | undefined,
-  sets: readonly AttributeSet[] | undefined,
-  check: CheckValues,
-): void {
-  if (plain) check(path, plain);
-  if (sets && Object.keys(plain ?? {}).length > 0)
-    issues.error(path, "has both plain values and sets: move the plain values into a set");
-  for (const [index, set] of (sets ?? []).entries()) {
-    const setPath = [...path, String(index)];
-    if (set.rule) checkRule(issues, [...setPath, "rule"], set.rule);
-    check(setPath, set.values, set);
-  }
+/** Validates the rule of each set, and calls `check` for its values. */
+export function checkAttributeSets(issues: Issues, path: Path, options: Options | undefined, check: CheckValues): void {
+  options?.forEach((set, index) => {
+    const itemPath = setPath(path, options, index);
+    if (set.rule) checkRule(issues, [...itemPath, "rule"], set.rule);
+    check(itemPath, set.values, set);
+  });
 }
 
 export function checkRule(issues: Issues, path: Path, rule: Rule): void {

@@ -11,6 +11,7 @@ import type { Configuration } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
 import { mentionedNodes } from "../mentioned-nodes.js";
 import { isAgentPropertySet } from "../options/agent-properties.js";
+import { isPlain } from "../options/attribute-sets.js";
 import { findOption } from "../options/option.js";
 import {
   CLUSTER_PROPERTIES,
@@ -39,7 +40,7 @@ import {
 } from "./options.js";
 import { resourcesWithPaths } from "./resource-paths.js";
 import { checkResource, checkTemplate, checkUtilization } from "./resources.js";
-import { checkValuesOrSets } from "./rules.js";
+import { checkAttributeSets } from "./rules.js";
 import { checkSelfColocations } from "./self-colocation.js";
 
 export interface ValidationContext {
@@ -103,9 +104,9 @@ function issueKey({ path, message }: Issue): string {
   return JSON.stringify([path.filter((key) => !/^\d+$/.test(key)), message]);
 }
 
-function checkProperties(issues: Issues, { properties, propertySets }: Configuration): void {
-  checkValuesOrSets(issues, ["properties"], properties, propertySets, (path, values, set) => {
-    if (set && isAgentPropertySet(set)) {
+function checkProperties(issues: Issues, { properties }: Configuration): void {
+  checkAttributeSets(issues, ["properties"], properties, (path, values, set) => {
+    if (!isPlain(properties) && isAgentPropertySet(set)) {
       if (set.id !== "") checkId(issues, path, "property set", set.id);
       for (const entry of Object.entries(values))
         checkCustomOption(issues, [...path, entry[0]], "property", CLUSTER_PROPERTIES, entry);
@@ -116,21 +117,21 @@ function checkProperties(issues: Issues, { properties, propertySets }: Configura
       const isIgnored = IGNORED_PROPERTIES.includes(name);
       if (isIgnored || INFORMATIONAL_PROPERTIES.includes(name)) checkText(issues, itemPath, name, value);
       else checkOption(issues, itemPath, "property", CLUSTER_PROPERTIES, name, values);
-      if (set?.rule && "destination" in (translateOption("property", name, value) ?? {}))
+      if (set.rule && "destination" in (translateOption("property", name, value) ?? {}))
         issues.keyError(itemPath, `${name} is obsolete: move it and its rule to rsc_defaults or op_defaults`);
       if (isIgnored) issues.warning(itemPath, `${name} has no effect: it configures Pacemaker's own daemons`);
-      if (set?.rule && findOption(CLUSTER_PROPERTIES, name)?.ignoresRules)
+      if (set.rule && findOption(CLUSTER_PROPERTIES, name)?.ignoresRules)
         issues.warning(itemPath, `${name} does not take full effect under a rule: set it without one`);
     }
   });
 }
 
 function checkDefaults(issues: Issues, configuration: Configuration): void {
-  const { rscDefaults, rscDefaultSets, opDefaults, opDefaultSets } = configuration;
-  checkValuesOrSets(issues, ["rsc_defaults"], rscDefaults, rscDefaultSets, (path, values) =>
+  const { rscDefaults, opDefaults } = configuration;
+  checkAttributeSets(issues, ["rsc_defaults"], rscDefaults, (path, values) =>
     checkMeta(issues, path, "rsc_defaults", values),
   );
-  checkValuesOrSets(issues, ["op_defaults"], opDefaults, opDefaultSets, (path, values) => {
+  checkAttributeSets(issues, ["op_defaults"], opDefaults, (path, values) => {
     checkOptions(issues, path, "operation", OPERATION_OPTIONS, values);
     for (const name of ["enabled", "role", "interval", "OCF_CHECK_LEVEL"].filter((each) => Object.hasOwn(values, each)))
       issues.warning([...path, name], `${name} has no effect in op_defaults: set it on the operation`);
@@ -142,7 +143,7 @@ function checkNodes(issues: Issues, { nodes }: Configuration, names: readonly No
     const path = ["nodes", name];
     if (node.type === "remote") issues.unsupported(path, `${name}: remote nodes are not supported yet`);
     else if (!names.includes(name)) reportUnknownName(issues, path, "key", "node", name, names);
-    checkValuesOrSets(issues, [...path, "attributes"], node.attributes, node.attributeSets, (itemPath, values) => {
+    checkAttributeSets(issues, [...path, "attributes"], node.attributes, (itemPath, values) => {
       checkUserDefinedValues(issues, itemPath, values);
       for (const [attribute, value] of Object.entries(values)) {
         const spec = findOption(NODE_ATTRIBUTES, attribute);

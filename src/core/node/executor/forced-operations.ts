@@ -7,8 +7,8 @@
 
 import { allResources, type Configuration, type Primitive } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
+import { effectiveValues, primitiveValues } from "../../cib/options/attribute-sets.js";
 import { readOption } from "../../cib/options/option.js";
-import { plainOptions, plainValues } from "../../cib/options/plain-values.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { ResourceId } from "../../model/names.js";
 import type { Request } from "../../protocol/client-api.js";
@@ -43,7 +43,7 @@ export function runForcedOperation(
   setExecutorState(context, {
     forcedOperations: { ...context.state.executor.forcedOperations, [correlationId]: requestId },
   });
-  const { params } = plainOptions(primitive, configuration);
+  const { params } = primitiveValues(primitive, configuration);
   context.emit({
     kind: "run-operation",
     correlationId,
@@ -78,11 +78,10 @@ function buildOperationSpec(
 }
 
 export function configuredTimeoutMs(configuration: Configuration, id: ResourceId, operationName: string): number {
-  const { opDefaults, opDefaultSets } = configuration;
   const resource = allResources(configuration).find((each) => each.id === id);
   const operations = resource?.kind === "primitive" ? resource.operations : [];
   const options = operations.find((each) => each.name === operationName)?.options;
-  return readOption(OPERATION_OPTIONS, { ...plainValues(opDefaults, opDefaultSets), ...options }, "timeout");
+  return readOption(OPERATION_OPTIONS, { ...effectiveValues(configuration.opDefaults), ...options }, "timeout");
 }
 
 /** Replies to the client. Returns false if the finished operation was not a forced one. */

@@ -4,7 +4,7 @@ import type { Values } from "../../cib/configuration.js";
 import { addScores, INFINITY, type Score } from "../../model/score.js";
 import { clusterNodes, type ScheduleInput } from "../input.js";
 import { nodeReports } from "../node-reports.js";
-import { evaluateSets, toAttributeSets } from "./attribute-sets.js";
+import { evaluateSets } from "./attribute-sets.js";
 import type { ClusterOptions, NodeSettings } from "./settings.js";
 import { lenientScore, readUtilization } from "./typed-values.js";
 
@@ -14,8 +14,8 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
   const states = nodeReports(input);
   return clusterNodes(input).map(({ name, id }, index) => {
     const [config, state] = [configuration.nodes[name], states.get(name)];
-    const permanent = evaluateSets(toAttributeSets(config?.attributes, config?.attributeSets), { now });
-    const capacity = evaluateSets(toAttributeSets(config?.utilization, config?.utilizationSets), { now });
+    const permanent = evaluateSets(config?.attributes, { now });
+    const capacity = evaluateSets(config?.utilization, { now });
     const attributes: Record<string, string> = Object.assign(Object.create(null), permanent, state?.attributes);
     Object.assign(
       attributes,

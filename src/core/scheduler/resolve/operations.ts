@@ -1,18 +1,12 @@
 /** Effective options of a primitive's operations (Pacemaker Explained, "Operation Properties"). */
-import type { AgentName, AttributeSet, OperationConfig, Values } from "../../cib/configuration.js";
+import type { AgentName, OperationConfig, Options, Values } from "../../cib/configuration.js";
+import { NO_VALUES, optionsOf, override } from "../../cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../cib/options/operation-attributes.js";
 import { OPERATION_OPTIONS } from "../../cib/options/registry.js";
 import type { Millis } from "../../model/duration.js";
 import { pick } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";
-import {
-  evaluatePerNode,
-  evaluateSets,
-  NO_VALUES,
-  override,
-  toAttributeSets,
-  type ValuesOnNode,
-} from "./attribute-sets.js";
+import { evaluatePerNode, evaluateSets, type ValuesOnNode } from "./attribute-sets.js";
 import type { OnFail, OperationSettings, PrimitiveSettings } from "./settings.js";
 import { optionReader } from "./typed-values.js";
 
@@ -20,7 +14,7 @@ import { optionReader } from "./typed-values.js";
 export interface OperationScope {
   readonly now: number;
   readonly fencingEnabled: boolean;
-  readonly defaults: readonly AttributeSet[];
+  readonly defaults: Options;
   readonly splitOptions: OptionSplitter;
   readonly agent: AgentName;
   readonly parametersOn: ValuesOnNode;
@@ -34,7 +28,7 @@ interface OperationDefinition {
   readonly interval: Millis;
   readonly role: Role | undefined;
   readonly meta: Values;
-  readonly parameters: readonly AttributeSet[];
+  readonly parameters: Options;
 }
 
 const readOperationOptions = optionReader(OPERATION_OPTIONS);
@@ -85,7 +79,7 @@ function isEnabled({ meta }: OperationDefinition): boolean {
 }
 
 function buildDefinition(config: OperationConfig, { now, agent, splitOptions }: OperationScope): OperationDefinition {
-  const { name, interval, options, metaSets = [], paramSets } = config;
+  const { name, interval, options, metaSets, paramSets = [] } = config;
   const { properties, parameters } = splitOptions(options);
   const meta = override(evaluateSets(metaSets, { now, agent, operation: config }), properties);
   return {
@@ -93,7 +87,7 @@ function buildDefinition(config: OperationConfig, { now, agent, splitOptions }: 
     interval,
     role: readOperationOptions(properties).role,
     meta,
-    parameters: toAttributeSets(parameters, paramSets),
+    parameters: [...optionsOf(parameters), ...paramSets],
   };
 }
 
@@ -146,7 +140,7 @@ function resolveOperation(
 }
 
 function resolveParameters(
-  operationSets: readonly AttributeSet[],
+  operationSets: Options,
   { parametersOn, now }: OperationScope,
 ): Pick<OperationSettings, "parametersOn" | "digestedParametersOn"> {
   if (operationSets.length === 0) return { parametersOn, digestedParametersOn: parametersOn };

@@ -1,6 +1,5 @@
 /** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
 import { hasWatchdog, type ScheduleInput } from "../input.js";
-import { toAttributeSets } from "./attribute-sets.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
 import { optionSplitter } from "./operations.js";
@@ -18,8 +17,8 @@ export function resolve(input: ScheduleInput): Settings {
     input,
     options,
     templates: new Map(configuration.templates?.map((template) => [template.id, template])),
-    resourceDefaults: toAttributeSets(configuration.rscDefaults, configuration.rscDefaultSets),
-    operationDefaults: toAttributeSets(configuration.opDefaults, configuration.opDefaultSets),
+    resourceDefaults: configuration.rscDefaults,
+    operationDefaults: configuration.opDefaults,
     splitOptions: optionSplitter(),
     unfencing: false,
     leasesReplaceFencing: false,
@@ -40,7 +39,7 @@ export function resolve(input: ScheduleInput): Settings {
     unfencing: scope.unfencing,
     nextRuleChange: nextRuleChange(configuration, now),
     orphan: (id, agent) => ({
-      ...resolvePrimitive({ kind: "primitive", id, agent, params: {}, meta: {}, operations: [] }, scope),
+      ...resolvePrimitive({ kind: "primitive", id, agent, params: [], meta: [], operations: [] }, scope),
       orphan: true,
     }),
   };

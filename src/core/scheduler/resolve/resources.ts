@@ -5,12 +5,22 @@
  * (Pacemaker Explained, "Resource Options").
  */
 import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
-import type { AttributeSet, Clone, Group, Primitive, Resource, Template, Values } from "../../cib/configuration.js";
+import type {
+  AttributeSet,
+  Clone,
+  Group,
+  Options,
+  Primitive,
+  Resource,
+  Template,
+  Values,
+} from "../../cib/configuration.js";
+import { NO_VALUES, override } from "../../cib/options/attribute-sets.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
 import { clusterNodes, type ScheduleInput } from "../input.js";
-import { evaluatePerNode, evaluateSets, NO_VALUES, override, toAttributeSets } from "./attribute-sets.js";
+import { evaluatePerNode, evaluateSets } from "./attribute-sets.js";
 import { type OptionSplitter, resolveOperations, withTemplateOperations } from "./operations.js";
 import type {
   CloneSettings,
@@ -28,8 +38,8 @@ export interface ClusterScope {
   readonly input: ScheduleInput;
   readonly options: ClusterOptions;
   readonly templates: ReadonlyMap<string, Template>;
-  readonly resourceDefaults: readonly AttributeSet[];
-  readonly operationDefaults: readonly AttributeSet[];
+  readonly resourceDefaults: Options;
+  readonly operationDefaults: Options;
   readonly splitOptions: OptionSplitter;
   readonly unfencing: boolean;
   readonly leasesReplaceFencing: boolean;
@@ -41,7 +51,7 @@ interface OptionLayer {
   readonly template: Template | undefined;
   readonly meta: Values;
   readonly metaWithoutTemplate: Values;
-  readonly parameters: readonly AttributeSet[];
+  readonly parameters: Options;
 }
 
 /** The containers of a resource. Layers are ordered from the outermost inwards. */
@@ -68,18 +78,14 @@ function buildLayer(resource: Resource, { templates, input: { now } }: ClusterSc
   const primitive = resource.kind === "primitive" ? resource : undefined;
   const template = templates.get(primitive?.template ?? "");
   const context = { now, agent: primitive?.agent };
-  const metaSets = toAttributeSets(resource.meta, resource.metaSets).map(withoutPlaceholders);
-  const metaWithoutTemplate = evaluateSets(metaSets, context);
+  const ownMeta = resource.meta.map(withoutPlaceholders);
+  const metaWithoutTemplate = evaluateSets(ownMeta, context);
   return {
     id: resource.id,
     template,
-    meta: template
-      ? evaluateSets(toAttributeSets(template.meta, template.metaSets).concat(metaSets), context)
-      : metaWithoutTemplate,
+    meta: template ? evaluateSets(template.meta.concat(ownMeta), context) : metaWithoutTemplate,
     metaWithoutTemplate,
-    parameters: toAttributeSets(template?.params, template?.paramSets).concat(
-      toAttributeSets(resource.params, resource.paramSets),
-    ),
+    parameters: (template?.params ?? []).concat(resource.params ?? []),
   };
 }
 
@@ -143,9 +149,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const deviceParameters = isFenceDevice
     ? layers.map(({ parameters }) => evaluateSets(parameters, { now })).reduce(override)
     : NO_VALUES;
-  const utilization = toAttributeSets(template?.utilization, template?.utilizationSets).concat(
-    toAttributeSets(primitive.utilization, primitive.utilizationSets),
-  );
+  const utilization = (template?.utilization ?? []).concat(primitive.utilization ?? []);
   const operations = resolveOperations(withTemplateOperations(primitive.operations, template?.operations ?? []), {
     now,
     agent,

@@ -1,9 +1,9 @@
 /** Finds the next time at which the configuration can change its meaning without being edited. */
 import {
-  type AttributeSet,
   allResources,
   type Configuration,
   type Constraint,
+  type Options,
   type Resource,
   type Rule,
   type Template,
@@ -29,12 +29,12 @@ export function nextRuleChange(configuration: Configuration, now: number): numbe
 }
 
 const dateConditions = memoize((configuration: Configuration) => {
-  const { propertySets, rscDefaultSets, opDefaultSets, nodes, templates = [], constraints } = configuration;
+  const { properties, rscDefaults, opDefaults, nodes, templates = [], constraints } = configuration;
   const setLists = [
-    propertySets,
-    rscDefaultSets,
-    opDefaultSets,
-    ...Object.values(nodes).flatMap((node) => [node.attributeSets, node.utilizationSets]),
+    properties,
+    rscDefaults,
+    opDefaults,
+    ...Object.values(nodes).flatMap((node) => [node.attributes, node.utilization]),
     ...[...allResources(configuration), ...templates].flatMap(setListsOf),
   ];
   const sets = setLists.filter((list) => list !== undefined).flat();
@@ -42,10 +42,10 @@ const dateConditions = memoize((configuration: Configuration) => {
   return rules.flatMap(leafConditions).filter((condition) => condition.kind === "date");
 });
 
-function setListsOf(resource: Resource | Template): readonly (readonly AttributeSet[] | undefined)[] {
-  const lists = [resource.metaSets, resource.paramSets];
+function setListsOf(resource: Resource | Template): readonly (Options | undefined)[] {
+  const lists = [resource.meta, resource.params];
   if (!("operations" in resource)) return lists;
-  lists.push(resource.utilizationSets);
+  lists.push(resource.utilization);
   for (const { metaSets, paramSets } of resource.operations) lists.push(metaSets, paramSets);
   return lists;
 }

@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Constraint, Primitive, Resource } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { at } from "../../../../src/core/model/collections.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
@@ -69,12 +70,12 @@ class RandomCluster {
     const stickiness = random.pick([0, 1, 40, 200]);
     this.reference = withStickiness(this.builder, stickiness);
     const settings = (node: number) => ({
-      attributes: at(this.attributes, node),
-      utilization: { cpu: `${available[node]}` },
+      attributes: optionsOf(at(this.attributes, node)),
+      utilization: optionsOf({ cpu: `${available[node]}` }),
     });
     this.cluster = small.cluster(this.nodes, {
-      properties: { "stonith-enabled": "false", "placement-strategy": strategy },
-      rscDefaults: { "resource-stickiness": `${stickiness}` },
+      properties: optionsOf({ "stonith-enabled": "false", "placement-strategy": strategy }),
+      rscDefaults: optionsOf({ "resource-stickiness": `${stickiness}` }),
       nodes: Object.fromEntries(this.nodes.map((name, node) => [name, settings(node)])),
       resources: this.resources,
       constraints: this.constraints,
@@ -112,7 +113,7 @@ class RandomCluster {
     if (kind === "clone") return this.addClone(id, scores);
     const priority = random.pick([0, 0, 0, 5]);
     const meta = { priority: `${priority}` };
-    if (kind === "primitive") this.resources.push({ ...this.addPrimitive(id), meta });
+    if (kind === "primitive") this.resources.push({ ...this.addPrimitive(id), meta: optionsOf(meta) });
     else this.resources.push(small.group(id, [this.addPrimitive(`${id}a`), this.addPrimitive(`${id}b`)], meta));
     const first = builder.group(kind === "group" ? 2 : 1, scores, { priority });
     if (kind === "group") this.copyBans(scores);
@@ -143,7 +144,7 @@ class RandomCluster {
   private addPrimitive(id: string, nodes: readonly (number | undefined)[] = [undefined]): Primitive {
     const demand = this.random.integer(4);
     for (const node of nodes) this.instances.push({ id, demand, node });
-    return { ...small.primitive(id), utilization: { cpu: `${demand}` } };
+    return { ...small.primitive(id), utilization: optionsOf({ cpu: `${demand}` }) };
   }
 
   /** Colocations may form cycles. Orders do not, because a cycle of orders blocks actions. */

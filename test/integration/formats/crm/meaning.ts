@@ -1,17 +1,16 @@
 /** Reduces a configuration to its meaning, so that equivalent ones compare equal. */
 import {
-  type AttributeSet,
   allResources,
   type Configuration,
   formatLevelTarget,
   type OperationConfig,
+  type Options,
   type Resource,
   type Rule,
   type Template,
-  type Values,
 } from "../../../../src/core/cib/configuration.js";
+import { inPrecedenceOrder, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../../../src/core/cib/options/operation-attributes.js";
-import { byPrecedence } from "../../../../src/core/cib/options/plain-values.js";
 
 /** Describes each object, keyed by its id. */
 export function meaningOf(configuration: Configuration): ReadonlyMap<string, unknown> {
@@ -21,7 +20,7 @@ export function meaningOf(configuration: Configuration): ReadonlyMap<string, unk
   );
   const entries: (readonly [string, unknown])[] = [
     ...Object.entries(nodes).flatMap(([name, node]) => {
-      const options = [layers(node.attributes, node.attributeSets), layers(node.utilization, node.utilizationSets)];
+      const options = [layers(node.attributes), layers(node.utilization)];
       return options.flat().length > 0 ? [[name, options] as const] : [];
     }),
     ...[...templates, ...allResources(configuration)].map((each) => [each.id, resourceMeaning(each)] as const),
@@ -29,9 +28,9 @@ export function meaningOf(configuration: Configuration): ReadonlyMap<string, unk
     ...aclRoles.map(({ id, permissions }) => [id, permissions.toSorted()] as const),
     ...alerts.map((alert) => [alert.id, { ...alert, select: alert.select?.toSorted() }] as const),
     ["fencing_topology", levels.sort()],
-    ["property", layers(configuration.properties, configuration.propertySets)],
-    ["rsc_defaults", layers(configuration.rscDefaults, configuration.rscDefaultSets)],
-    ["op_defaults", layers(configuration.opDefaults, configuration.opDefaultSets)],
+    ["property", layers(configuration.properties)],
+    ["rsc_defaults", layers(configuration.rscDefaults)],
+    ["op_defaults", layers(configuration.opDefaults)],
   ];
   return new Map(entries.map(([id, meaning]) => [id, JSON.parse(JSON.stringify(meaning, omitIds))]));
 }
@@ -42,15 +41,15 @@ function omitIds(this: { readonly kind?: string }, key: string, value: unknown):
 }
 
 function resourceMeaning(resource: Resource | Template): object {
-  const { kind, description, params, paramSets, meta, metaSets } = resource;
-  const common = { kind, description, params: layers(params, paramSets), meta: layers(meta, metaSets) };
+  const { kind, description, params, meta } = resource;
+  const common = { kind, description, params: layers(params), meta: layers(meta) };
   if (resource.kind === "group") return { ...common, members: resource.members.map(({ id }) => id) };
   if (resource.kind === "clone") return { ...common, child: resource.child.id };
   return {
     ...common,
     agent: resource.agent,
     template: resource.kind === "primitive" ? resource.template : undefined,
-    utilization: layers(resource.utilization, resource.utilizationSets),
+    utilization: layers(resource.utilization),
     operations: resource.operations.map(operationMeaning),
   };
 }
@@ -59,17 +58,17 @@ function resourceMeaning(resource: Resource | Template): object {
 function operationMeaning({ name, interval, options, paramSets, metaSets = [] }: OperationConfig): object {
   const select = (isProperty: boolean) =>
     Object.fromEntries(Object.entries(options).filter(([key]) => OPERATION_ATTRIBUTES.has(key) === isProperty));
-  const meta = layers({}, [...metaSets, { id: "", score: Number.POSITIVE_INFINITY, values: select(true) }]);
-  return { name, interval, params: layers(select(false), paramSets), meta };
+  const meta = layers([...metaSets, { id: "", score: Number.POSITIVE_INFINITY, values: select(true) }]);
+  return { name, interval, params: layers([...optionsOf(select(false)), ...(paramSets ?? [])]), meta };
 }
 
 /**
  * For each name, the values that it can take in order of increasing precedence, each with its condition. A value
  * without a condition hides all before it.
  */
-function layers(plain: Values = {}, sets: readonly AttributeSet[] = []): readonly unknown[] {
+function layers(sets: Options = []): readonly unknown[] {
   const byName = new Map<string, { value: string; rule?: Omit<Rule, "score"> }[]>();
-  for (const { rule, values } of [{ id: "", score: 0, values: plain }, ...sets.toSorted(byPrecedence)]) {
+  for (const { rule, values } of inPrecedenceOrder(sets)) {
     for (const [name, value] of Object.entries(values)) {
       const { score: _, ...condition } = rule ?? {};
       byName.set(name, rule ? [...(byName.get(name) ?? []), { value, rule: condition as Rule }] : [{ value }]);

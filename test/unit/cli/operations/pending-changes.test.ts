@@ -5,6 +5,7 @@ import { CommandError } from "../../../../src/cli/common/command-error.js";
 import { ExitCode } from "../../../../src/cli/common/exit-codes.js";
 import { PendingChanges } from "../../../../src/cli/operations/pending-changes.js";
 import type { Values } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { compareVersions } from "../../../../src/core/cib/revision.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { CONFIGURATION, clusterState } from "../../status/cluster-states.js";
@@ -21,13 +22,13 @@ class Cluster {
     assert.ok(request.kind === "replace-configuration" && request.base);
     if (compareVersions(request.base, this.now.revision.version) !== 0)
       throw new CommandError(ExitCode.outdated, "the configuration has changed since");
-    this.set(request.configuration.properties, request.comment);
+    this.set(effectiveValues(request.configuration.properties), request.comment);
     return "";
   }
 
   set(properties: Values, comment = "concurrent change"): void {
     const { epoch, number } = this.now.revision.version;
-    const configuration = { ...CONFIGURATION, properties };
+    const configuration = { ...CONFIGURATION, properties: optionsOf(properties) };
     const revision = { ...this.now.revision, configuration, comment, version: { epoch, number: number + 1 } };
     this.now = { ...this.now, revision };
   }
@@ -37,7 +38,7 @@ async function commitAfterConcurrentChange(whole: boolean, theirs: Values): Prom
   const cluster = new Cluster();
   const pending = new PendingChanges(cluster);
   const from = await pending.state();
-  pending.stage(from, { ...CONFIGURATION, properties: { "batch-limit": "5" } }, "mine", whole);
+  pending.stage(from, { ...CONFIGURATION, properties: optionsOf({ "batch-limit": "5" }) }, "mine", whole);
   cluster.set(theirs);
   await pending.commit();
   return cluster;
@@ -46,7 +47,7 @@ async function commitAfterConcurrentChange(whole: boolean, theirs: Values): Prom
 test("changes are rebased onto a concurrent commit", async () => {
   const { revision } = (await commitAfterConcurrentChange(false, { "stonith-enabled": "true", "migration-limit": "2" }))
     .now;
-  assert.deepEqual(revision.configuration.properties, { "batch-limit": "5", "migration-limit": "2" });
+  assert.deepEqual(revision.configuration.properties, optionsOf({ "batch-limit": "5", "migration-limit": "2" }));
   assert.equal(revision.comment, "mine");
 });
 

@@ -5,6 +5,7 @@ import { reportProjection } from "../../../../src/core/access/redaction.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
 import { summariseCommand } from "../../../../src/core/node/journal/dc-events.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
@@ -23,7 +24,7 @@ const secretValues = { anything: "LEAK" };
 const sets = [{ id: "set", score: 0, values: secretValues }];
 const operations = [{ name: "start", interval: 0, options: { description: "LEAK" }, paramSets: sets }];
 const DB = primitive("db", "stonith:fence_apc", {
-  params: { ...secretValues, pcmk_host_list: "lb1" },
+  params: optionsOf({ ...secretValues, pcmk_host_list: "lb1" }),
   description: "LEAK",
   operations,
   ...secretValues,
@@ -31,9 +32,9 @@ const DB = primitive("db", "stonith:fence_apc", {
 const configuration: Configuration = {
   ...CONFIGURATION,
   ...secretValues,
-  propertySets: sets,
-  nodes: { lb1: { attributes: { ...secretValues, rack: "r1" } } },
-  resources: [DB, { kind: "group", id: "g", meta: secretValues, paramSets: sets, members: [DB] }],
+  properties: sets,
+  nodes: { lb1: { attributes: optionsOf({ ...secretValues, rack: "r1" }) } },
+  resources: [DB, { kind: "group", id: "g", meta: optionsOf(secretValues), params: sets, members: [DB] }],
   templates: [{ ...DB, kind: "template" }],
   constraints: [{ kind: "colocation", id: "c", score: 1, resource: "db", with: "g", nodeAttribute: "rack" }],
   alerts: [

@@ -6,6 +6,7 @@ import { accessAt, filterReadable, findDeniedChange, userPermissions } from "../
 import { type Permission, parsePermission } from "../../../../src/core/cib/acl/permission.js";
 import type { CibElement } from "../../../../src/core/cib/acl/xpath.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 
 function element(tag: string, attributes: CibElement["attributes"] = {}, ...children: CibElement[]): CibElement {
   return { tag, attributes, children };
@@ -107,7 +108,7 @@ test("unreadable elements are hidden, and ancestors of readable ones keep only t
 test("with enable-acl, only root and hacluster have access without a role", () => {
   const configuration = {
     ...EMPTY_CONFIGURATION,
-    properties: { "enable-acl": "true" },
+    properties: optionsOf({ "enable-acl": "true" }),
     aclRoles: [
       { id: "reader", permissions: ["read cib"] },
       { id: "other", permissions: ["write cib"] },
@@ -122,5 +123,5 @@ test("with enable-acl, only root and hacluster have access without a role", () =
     ["joe", "eve", "ann", "root", "hacluster"].map((user) => statusAccess(user)),
     ["read", "deny", "deny", undefined, undefined],
   );
-  assert.equal(statusAccess("joe", { properties: {} }), undefined);
+  assert.equal(statusAccess("joe", { properties: [] }), undefined);
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Values } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import {
   changeSecret,
   referencedSecrets,
@@ -10,12 +11,12 @@ import {
 
 function withDbParams(params: Values): Configuration {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
-  const db = { kind: "primitive", id: "db", agent, params, meta: {}, operations: [] } as const;
+  const db = { kind: "primitive", id: "db", agent, params: optionsOf(params), meta: [], operations: [] } as const;
   return { ...EMPTY_CONFIGURATION, resources: [db] };
 }
 
 function dbParams({ resources: [db] }: Configuration): Values | undefined {
-  return db?.kind === "primitive" ? db.params : undefined;
+  return db?.kind === "primitive" ? effectiveValues(db.params) : undefined;
 }
 
 /** Returns the stored parameters, the agent's parameters and the secrets after a change, or the refusal. */

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { lockAttribute } from "../../../../src/core/cib/shutdown-locks.js";
 import type { NodeState } from "../../../../src/core/cib/status.js";
 import { checkedView } from "../../../../src/core/scheduler/checked-view.js";
@@ -8,7 +9,7 @@ import { CONFIGURATION, member } from "../../status/cluster-states.js";
 
 function flagsOfVip(state: NodeState): readonly string[] {
   const view = checkedView({
-    configuration: { ...CONFIGURATION, properties: { "shutdown-lock": "true" } },
+    configuration: { ...CONFIGURATION, properties: optionsOf({ "shutdown-lock": "true" }) },
     status: {
       nodes: { lb1: member([], { state, attributes: { [lockAttribute("vip")]: "1000" } }), lb2: member([]) },
       fencing: [],

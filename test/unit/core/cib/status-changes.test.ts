@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterStatus, NodeStatus, OperationRecord } from "../../../../src/core/cib/status.js";
 import { applyChanges } from "../../../../src/core/cib/status-changes.js";
 import { failureChanges } from "../../../../src/core/node/controller/fail-counts.js";
@@ -85,7 +86,7 @@ for (const { why: title, record: changes, options = {}, count } of FAILURES) {
   test(`fail counts: ${title}`, () => {
     const result = record(changes);
     const statusChanges = failureChanges(
-      { ...EMPTY_CONFIGURATION, properties: options },
+      { ...EMPTY_CONFIGURATION, properties: optionsOf(options) },
       "a",
       clusterStatus().nodes.a,
       result,

@@ -4,6 +4,7 @@ import {
   type Primitive,
   type Values,
 } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { FencingRecord } from "../../../../src/core/cib/status.js";
 import type { FenceAgentSpec } from "../../../../src/core/fencing/agent-call.js";
 import { stepFencer } from "../../../../src/core/fencing/fencer.js";
@@ -17,7 +18,14 @@ import {
 } from "../../../../src/core/fencing/fencer-state.js";
 
 export function device(id: string, params: Values = { pcmk_host_list: "a b c" }): Primitive {
-  return { kind: "primitive", id, agent: { class: "stonith", type: "fence_x" }, params, meta: {}, operations: [] };
+  return {
+    kind: "primitive",
+    id,
+    agent: { class: "stonith", type: "fence_x" },
+    params: optionsOf(params),
+    meta: [],
+    operations: [],
+  };
 }
 
 /** Drives a fencer, and records each agent run and outcome as a line of text. */

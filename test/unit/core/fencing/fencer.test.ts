@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Primitive } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { fencerDeadline, resetFencer } from "../../../../src/core/fencing/fencer.js";
 import { device, FencerHarness } from "./fencer-harness.js";
 
@@ -46,7 +47,7 @@ test("a view change resends the running command, and its result is handled once"
 test("a command whose result never arrives times out", () => {
   const fencer = new FencerHarness({
     resources: [device("power")],
-    properties: { "stonith-timeout": "20s" },
+    properties: optionsOf({ "stonith-timeout": "20s" }),
   });
   fencer.fence("c");
   assert.equal(fencerDeadline(fencer.state), 30_000);
@@ -139,7 +140,7 @@ test("levels match by pattern or attribute if none matches by name", () => {
     { target: "", targetPattern: "^[[:alpha:]]$", index: 1, devices: ["matched"] },
     { target: "c", index: 1, devices: ["named"] },
   ];
-  const nodes = { c4: { attributes: { rack: "r1" } }, c5: { attributes: { rack: "r2" } } };
+  const nodes = { c4: { attributes: optionsOf({ rack: "r1" }) }, c5: { attributes: optionsOf({ rack: "r2" }) } };
   const firstLine = (target: string) => new FencerHarness({ resources, fencingTopology, nodes }).fence(target).lines[0];
   assert.equal(firstLine("c"), "a runs named reboot c");
   assert.equal(firstLine("d"), "a runs matched reboot d");
@@ -227,7 +228,7 @@ test("another member runs the device when its executor leaves the view", () => {
 test("the on action of a power device runs on another member, and that of an unfencing device on the target", () => {
   const powerFencer = new FencerHarness({ resources: [device("power")] }, ["a", "b", "c"]);
   assert.deepEqual(powerFencer.fence("c", { action: "on" }).agentExits(0).lines, ["a runs power on c", "c fenced"]);
-  const scsi: Primitive = { ...device("scsi"), meta: { provides: "unfencing" } };
+  const scsi: Primitive = { ...device("scsi"), meta: optionsOf({ provides: "unfencing" }) };
   const fabricFencer = new FencerHarness({ resources: [device("power"), scsi] }, ["a", "b", "c"]);
   assert.deepEqual(fabricFencer.fence("c", { action: "on" }).agentExits(0).lines, ["c runs scsi on c", "c fenced"]);
 });

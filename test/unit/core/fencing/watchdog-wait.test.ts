@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Primitive } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { fencerDeadline, stepFencer } from "../../../../src/core/fencing/fencer.js";
 import {
@@ -17,8 +18,8 @@ const POWER: Primitive = {
   kind: "primitive",
   id: "power",
   agent: { class: "stonith", type: "fence_x" },
-  params: { pcmk_host_list: "c", pcmk_reboot_retries: "1" },
-  meta: {},
+  params: optionsOf({ pcmk_host_list: "c", pcmk_reboot_retries: "1" }),
+  meta: [],
   operations: [],
 };
 
@@ -27,7 +28,7 @@ class WatchdogHarness {
   private state: FencerState = newFencer(1);
   readonly lines: string[] = [];
   env: FencerEnvironment = {
-    configuration: { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "20s" } },
+    configuration: { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-watchdog-timeout": "20s" }) },
     status: { nodes: { c: { ...NEW_NODE_STATUS, state: "lost", watchdogMs: 5000 } }, fencing: [], oneShotRequests: [] },
     members: ["a", "b"],
     tokenMs: 1000,
@@ -81,7 +82,7 @@ test("devices are tried first, and their time counts towards the wait", () => {
   const configuration = {
     ...EMPTY_CONFIGURATION,
     resources: [POWER],
-    properties: { "stonith-watchdog-timeout": "20s" },
+    properties: optionsOf({ "stonith-watchdog-timeout": "20s" }),
   };
   const fencer = new WatchdogHarness({ configuration }).step(FENCE, 3000);
   assert.deepEqual(fencer.lines, []);
@@ -120,7 +121,7 @@ test("a watchdog is not relied on if it was not armed, with two_node, or with un
   );
   assert.match(new WatchdogHarness({ twoNode: true }).step(FENCE, 3000).lines.join(), /unsafe with two_node/);
   assert.match(new WatchdogHarness({ tokenMs: 9000 }).step(FENCE, 3000).lines.join(), /would reset a healthy node/);
-  const withShortTimeout = { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "12s" } };
+  const withShortTimeout = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-watchdog-timeout": "12s" }) };
   assert.match(
     new WatchdogHarness({ configuration: withShortTimeout }).step(FENCE, 3000).lines.join(),
     /requires at least 12075ms/,

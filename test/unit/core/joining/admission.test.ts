@@ -6,6 +6,7 @@ import {
   type MembershipConfig,
   type QuorumOptions,
 } from "../../../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { admitNode, quorumForSize } from "../../../../src/core/joining/admission.js";
 import { applyMembershipEdits } from "../../../../src/core/quorum/membership-edits.js";
 
@@ -42,7 +43,7 @@ test("a repeated join is accepted, and a duplicate name with other addresses is 
 
 test("two_node is enabled only for two nodes without another tie-breaker", () => {
   assert.deepEqual(quorumForSize(membershipOfSize(2), EMPTY_CONFIGURATION), { two_node: "true" });
-  const withWatchdog = { ...EMPTY_CONFIGURATION, properties: { "stonith-watchdog-timeout": "-1" } };
+  const withWatchdog = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-watchdog-timeout": "-1" }) };
   assert.equal(quorumForSize(membershipOfSize(2), withWatchdog), undefined);
   const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
   const needNoChange = [

@@ -4,6 +4,7 @@
  */
 import fc from "fast-check";
 import type { Configuration, Constraint, Primitive, Resource, Values } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { NodeState, OperationOutcome } from "../../../../src/core/cib/status.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import {
@@ -48,7 +49,7 @@ function anyPrimitive(id: string): fc.Arbitrary<Primitive> {
       onFail: fc.constantFrom("restart", "stop", "block", "fence", "standby"),
     })
     .map(({ meta, hasMonitor, onFail }) =>
-      primitive(id, { meta, operations: hasMonitor ? [monitor(10_000, { "on-fail": onFail })] : [] }),
+      primitive(id, { meta: optionsOf(meta), operations: hasMonitor ? [monitor(10_000, { "on-fail": onFail })] : [] }),
     );
 }
 
@@ -100,18 +101,20 @@ const anyConfiguration: fc.Arbitrary<Configuration> = anyResources.chain((resour
   fc.record({
     resources: fc.constant(resources),
     constraints: fc.array(anyConstraint(resources.map((resource) => resource.id)), { maxLength: 5 }).map(withUniqueIds),
-    properties: fc.record(
-      {
-        "no-quorum-policy": fc.constantFrom("stop", "freeze", "ignore", "demote", "suicide"),
-        "symmetric-cluster": fc.constantFrom("true", "true", "true", "false"),
-        "maintenance-mode": fc.constantFrom("false", "false", "false", "true"),
-      },
-      { requiredKeys: [] },
-    ),
+    properties: fc
+      .record(
+        {
+          "no-quorum-policy": fc.constantFrom("stop", "freeze", "ignore", "demote", "suicide"),
+          "symmetric-cluster": fc.constantFrom("true", "true", "true", "false"),
+          "maintenance-mode": fc.constantFrom("false", "false", "false", "true"),
+        },
+        { requiredKeys: [] },
+      )
+      .map(optionsOf),
     nodes: fc.constant({}),
     fencingTopology: fc.constant([]),
-    rscDefaults: fc.constant({}),
-    opDefaults: fc.constant({}),
+    rscDefaults: fc.constant([]),
+    opDefaults: fc.constant([]),
   }),
 );
 

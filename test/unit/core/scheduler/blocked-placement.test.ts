@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { transitionSummary } from "../../../../src/core/scheduler/explain/summary.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
@@ -39,7 +40,7 @@ for (const [purpose, score] of [
       location("db", "lb1", 9),
       location("app", "lb1", 9),
     ];
-    const running = converged(cluster(NODES, { properties, resources, constraints }));
+    const running = converged(cluster(NODES, { properties: optionsOf(properties), resources, constraints }));
     const failed = withOperation(running, "lb1", "app", "stop", { rc: 1 });
     const run = runSchedulerOn(
       withConfiguration(failed, { constraints: [...constraints, location("db", "lb2", 500)] }),
@@ -54,17 +55,20 @@ for (const [purpose, score] of [
 
 test("a warning names only the colocations that contradict each other", () => {
   const consistent = [colocation("other", "vip"), colocation("vip", "app"), colocation("app", "db", -INFINITY)];
-  assert.deepEqual(runSchedulerOn(cluster(NODES, { properties, resources, constraints: consistent })).warnings, []);
+  assert.deepEqual(
+    runSchedulerOn(cluster(NODES, { properties: optionsOf(properties), resources, constraints: consistent })).warnings,
+    [],
+  );
   const constraints = [...consistent, colocation("vip", "db")];
   assert.match(
-    runSchedulerOn(cluster(NODES, { properties, resources, constraints })).warnings.join(),
+    runSchedulerOn(cluster(NODES, { properties: optionsOf(properties), resources, constraints })).warnings.join(),
     /in constraint c-app-db, constraint c-vip-app and constraint c-vip-db contradict/,
   );
 });
 
 test("the summary says why no surviving replica is promoted", () => {
   const unscored = cluster(NODES, {
-    properties,
+    properties: optionsOf(properties),
     resources: [clone("cl", primitive("db"), { promotable: "true" }), primitive("vip")],
     constraints: [order("cl", "vip", { firstAction: "promote", thenAction: "start" })],
   });
@@ -76,7 +80,7 @@ test("the summary says why no surviving replica is promoted", () => {
 test("a clone instance is not stopped to follow a resource in an ordering cycle", () => {
   const constraints = [order("db", "app"), colocation("cl", "db"), location("db", "lb1", 9)];
   const withClone = [...resources, clone("cl", primitive("api"))];
-  const running = converged(cluster(NODES, { properties, resources: withClone, constraints }));
+  const running = converged(cluster(NODES, { properties: optionsOf(properties), resources: withClone, constraints }));
   const run = runSchedulerOn(
     withConfiguration(running, { constraints: [...constraints, order("app", "db"), location("db", "lb2", 500)] }),
   );

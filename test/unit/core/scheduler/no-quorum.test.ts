@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Primitive, Resource } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { currentView } from "../../../../src/core/scheduler/current.js";
 import { converged } from "./run-transitions.js";
 import {
@@ -44,7 +45,7 @@ function inquoratePartition(
   const before = cluster(NODES, {
     resources: [fenceDevice(), ...primitives, app, ...extraResources],
     constraints: [...locations, location("app", "lb3", 10)],
-    properties: { "no-quorum-policy": policy },
+    properties: optionsOf({ "no-quorum-policy": policy }),
   });
   return withoutQuorum(converged(before));
 }
@@ -79,8 +80,8 @@ describe("running, lost and new resources", () => {
 });
 
 describe("requires", () => {
-  const requiresNothing = primitive("free", { meta: { requires: "nothing" } });
-  const requiresQuorum = primitive("simple", { meta: { requires: "quorum" } });
+  const requiresNothing = primitive("free", { meta: optionsOf({ requires: "nothing" }) });
+  const requiresQuorum = primitive("simple", { meta: optionsOf({ requires: "quorum" }) });
 
   test("requires=nothing: the resource starts and keeps running under stop, freeze and demote", () => {
     for (const policy of ["stop", "freeze", "demote"] as const) {
@@ -123,11 +124,11 @@ describe("freeze", () => {
   });
 
   test("a resource of the other partition is not recovered, even if it needs no fencing", () => {
-    const requiresQuorum = primitive("simple", { meta: { requires: "quorum" } });
+    const requiresQuorum = primitive("simple", { meta: optionsOf({ requires: "quorum" }) });
     const before = cluster(NODES, {
       resources: [fenceDevice(), requiresQuorum],
       constraints: [location("simple", "lb3", 10)],
-      properties: { "no-quorum-policy": "freeze" },
+      properties: optionsOf({ "no-quorum-policy": "freeze" }),
     });
     const lines = actionNames(scheduleFor(withoutQuorum(converged(before))));
     assert.ok(!lines.some((line) => line.startsWith("start")), lines.join(", "));

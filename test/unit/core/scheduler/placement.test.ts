@@ -1,6 +1,7 @@
 /** Placement of instances: location, stickiness, colocation, priority, groups, clones, failures, and node states. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../src/core/model/score.js";
 import { placementReasons } from "../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../src/core/scheduler/pipeline.js";
@@ -62,7 +63,7 @@ describe("location", () => {
 
   test("in an asymmetric cluster a resource runs only where a constraint lets it", () => {
     const before = cluster(NODES, {
-      properties: { "symmetric-cluster": "false" },
+      properties: optionsOf({ "symmetric-cluster": "false" }),
       resources: [fenceDevice(), vip],
       constraints: [location("fence", "lb2", 0)],
     });
@@ -73,7 +74,7 @@ describe("location", () => {
 
 test("in an asymmetric cluster a dependent's preference does not enable a node", () => {
   const before = cluster(NODES, {
-    properties: { "symmetric-cluster": "false" },
+    properties: optionsOf({ "symmetric-cluster": "false" }),
     resources: [fenceDevice(), primitive("db"), vip],
     constraints: [location("fence", "lb2", 0), location("vip", "lb1", 100), colocation("vip", "db", 50)],
   });
@@ -81,7 +82,7 @@ test("in an asymmetric cluster a dependent's preference does not enable a node",
 });
 
 describe("stickiness and moves", () => {
-  const sticky = primitive("vip", { meta: { "resource-stickiness": "100" } });
+  const sticky = primitive("vip", { meta: optionsOf({ "resource-stickiness": "100" }) });
 
   test("stickiness outweighs a smaller preference elsewhere", () => {
     const initial = converged(
@@ -142,7 +143,7 @@ describe("stickiness and moves", () => {
 });
 
 describe("failures", () => {
-  const withThreshold = primitive("vip", { meta: { "migration-threshold": "2", "failure-timeout": "60s" } });
+  const withThreshold = primitive("vip", { meta: optionsOf({ "migration-threshold": "2", "failure-timeout": "60s" }) });
   const failureAttributes = (count: string, secondsAgo: number) => ({
     "fail-count-vip#monitor_10000": count,
     "last-failure-vip#monitor_10000": String(NOW / 1000 - secondsAgo),
@@ -256,7 +257,7 @@ describe("colocation", () => {
 
   test("of two mutually exclusive resources, the one with the higher priority runs", () => {
     const low = primitive("low");
-    const high = primitive("high", { meta: { priority: "10" } });
+    const high = primitive("high", { meta: optionsOf({ priority: "10" }) });
     const before = cluster(["lb1"], {
       resources: [fenceDevice(), low, high],
       constraints: [colocation("low", "high", -INFINITY)],
@@ -279,7 +280,7 @@ describe("groups and clones", () => {
   test("group members after a stopped member stay stopped", () => {
     const web = group("web", [
       primitive("ip"),
-      primitive("proxy", { meta: { "target-role": "Stopped" } }),
+      primitive("proxy", { meta: optionsOf({ "target-role": "Stopped" }) }),
       primitive("log"),
     ]);
     assert.deepEqual(summary(scheduleFor(cluster(NODES, { resources: [fenceDevice(), web] }))), [

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
 import { currentView, instanceViews } from "../../../../src/core/scheduler/current.js";
 import type { Schedule } from "../../../../src/core/scheduler/schedule.js";
 import { anyConsistentEvent, anyEvent, anyNewCluster, type ClusterEvent } from "./any-cluster.js";
@@ -134,7 +135,8 @@ test("a resource that could be active on an unclean node is not started elsewher
         for (const action of result.graph.actions) {
           if (action.kind !== "resource" || action.operation !== "start" || action.agent.class === "stonith") continue;
           if (action.instance !== action.resource) continue;
-          const frozen = !state.quorate && state.configuration.properties["no-quorum-policy"] === "freeze";
+          const frozen =
+            !state.quorate && effectiveValues(state.configuration.properties)["no-quorum-policy"] === "freeze";
           const runsElsewhere = view.nodes.some(
             (other) => (!other.unclean || (frozen && other.online)) && runsOn(action.resource, other),
           );

@@ -15,6 +15,7 @@ import type {
   Values,
 } from "../../../../src/core/cib/configuration.js";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type {
   ClusterStatus,
   NodeState,
@@ -38,8 +39,8 @@ export function primitive(
     kind: "primitive",
     id,
     agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
-    params: {},
-    meta: {},
+    params: [],
+    meta: [],
     operations: [],
     ...overrides,
   };
@@ -58,11 +59,11 @@ export function operation(name: string, options: Values): OperationConfig {
 }
 
 export function group(id: string, members: readonly Primitive[], meta: Values = {}): Group {
-  return { kind: "group", id, members, meta };
+  return { kind: "group", id, members, meta: optionsOf(meta) };
 }
 
 export function clone(id: string, child: Primitive | Group, meta: Values = {}): Clone {
-  return { kind: "clone", id, child, meta };
+  return { kind: "clone", id, child, meta: optionsOf(meta) };
 }
 
 export function location(resource: string, node: string, score: Score, until?: string): Constraint {
@@ -120,16 +121,20 @@ export function withConfiguration(before: Cluster, change: Partial<Configuration
 }
 
 export function withProperty(before: Cluster, properties: Values): Cluster {
-  return withConfiguration(before, { properties: { ...before.configuration.properties, ...properties } });
+  return withConfiguration(before, {
+    properties: optionsOf({ ...effectiveValues(before.configuration.properties), ...properties }),
+  });
 }
 
 export function withNodeAttribute(before: Cluster, node: string, attributes: Values): Cluster {
-  return withConfiguration(before, { nodes: { ...before.configuration.nodes, [node]: { attributes } } });
+  return withConfiguration(before, {
+    nodes: { ...before.configuration.nodes, [node]: { attributes: optionsOf(attributes) } },
+  });
 }
 
 export function withMeta(before: Cluster, id: string, meta: Values): Cluster {
   const resources = before.configuration.resources.map((resource) =>
-    resource.id === id ? { ...resource, meta: { ...resource.meta, ...meta } } : resource,
+    resource.id === id ? { ...resource, meta: optionsOf({ ...effectiveValues(resource.meta), ...meta }) } : resource,
   );
   return withConfiguration(before, { resources });
 }

@@ -1,6 +1,7 @@
 /** The actions of a transition and their order: stops and starts, probes, monitors, recovery and fencing. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { currentView } from "../../../../src/core/scheduler/current.js";
 import { schedule } from "../../../../src/core/scheduler/schedule.js";
 import { converged } from "./run-transitions.js";
@@ -75,7 +76,7 @@ describe("probes", () => {
 
   test("multiple-active: stop_unexpected stops the extra instance, stop_only stops all, and block stops none", () => {
     const scheduleFoundTwice = (policy: string) => {
-      const resources = [fenceDevice(), primitive("vip", { meta: { "multiple-active": policy } })];
+      const resources = [fenceDevice(), primitive("vip", { meta: optionsOf({ "multiple-active": policy }) })];
       const start = converged(cluster(NODES, { resources, constraints: [location("vip", "lb2", 100)] }));
       return scheduleFor(withOperation(start, "lb3", "vip", "monitor", { expectedRc: 7 }));
     };
@@ -139,7 +140,7 @@ describe("monitors", () => {
 
   test("timeout, check level and interval reach the agent", () => {
     const withDeepCheck = primitive("vip", {
-      params: { ip: "198.18.0.10" },
+      params: optionsOf({ ip: "198.18.0.10" }),
       operations: [monitor(10_000, { timeout: "5s", OCF_CHECK_LEVEL: "10" }), operation("start", { timeout: "60s" })],
     });
     const { graph } = scheduleFor(cluster(["lb1"], { resources: [fenceDevice(), withDeepCheck] }));
@@ -218,7 +219,7 @@ describe("recovery", () => {
   });
 
   test("a failure older than the failure-timeout is ignored", () => {
-    const expiring = { ...vip, meta: { "failure-timeout": "60s" } };
+    const expiring = { ...vip, meta: optionsOf({ "failure-timeout": "60s" }) };
     const start = converged(cluster(NODES, { resources: [fenceDevice(), expiring] }));
     const failed = failsOnLb2(start);
     assert.deepEqual(summary(scheduleFor(failed)), ["recover vip lb2"]);
@@ -238,7 +239,7 @@ describe("recovery", () => {
   });
 
   test("changed parameters restart the resource", () => {
-    const changed = { ...vip, params: { ip: "198.18.0.11" } };
+    const changed = { ...vip, params: optionsOf({ ip: "198.18.0.11" }) };
     const later = withConfiguration(runningCluster(), { resources: [fenceDevice(), changed] });
     assert.deepEqual(summary(scheduleFor(later)), ["restart vip lb2"]);
     assert.deepEqual(reasonsFor(later, "vip"), ["the parameters of vip have changed"]);
@@ -362,8 +363,8 @@ describe("orders", () => {
 
   test("a dependent in a mandatory colocation does not start where its primary cannot", () => {
     const before = cluster(["lb1"], {
-      properties: { "no-quorum-policy": "stop" },
-      resources: [fenceDevice(), db, { ...web, meta: { requires: "nothing" } }],
+      properties: optionsOf({ "no-quorum-policy": "stop" }),
+      resources: [fenceDevice(), db, { ...web, meta: optionsOf({ requires: "nothing" }) }],
       constraints: [colocation("web", "db")],
     });
     assert.deepEqual(summary(scheduleFor({ ...before, quorate: false })), []);

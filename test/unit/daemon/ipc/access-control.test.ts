@@ -8,6 +8,7 @@ import {
 } from "../../../../src/cli/operations/backends/conversion.js";
 import { createElement } from "../../../../src/cli/tools/cib-xml/edits.js";
 import { allResources, type Configuration } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { withServerStates } from "../../../../src/core/cib/server-states.js";
 import type { ClusterState, Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
@@ -15,10 +16,10 @@ import { readCib } from "../../../../src/formats/cib-xml/reader.js";
 import { element } from "../../../../src/formats/xml/element.js";
 import { CONFIGURATION, clusterState, HAPROXY, VIP, WEB } from "../../status/cluster-states.js";
 
-const SECRET = { ...VIP, params: { ip: "192.0.2.1", password: "secret" } };
+const SECRET = { ...VIP, params: optionsOf({ ip: "192.0.2.1", password: "secret" }) };
 const WITH_ACLS: Configuration = {
   ...CONFIGURATION,
-  properties: { "stonith-enabled": "true", "enable-acl": "true" },
+  properties: optionsOf({ "stonith-enabled": "true", "enable-acl": "true" }),
   resources: [
     ...CONFIGURATION.resources.slice(0, 1),
     { ...WEB, members: [SECRET, HAPROXY] },
@@ -103,7 +104,7 @@ test("an edit is forwarded as the complete checked configuration with its base r
   const { base, configuration, comment } = decision.request;
   assert.deepEqual([base, comment], [STATE.revision.version, "stop"]);
   const changed = configuration.resources.find(({ id }) => id === "g-web");
-  assert.deepEqual(changed?.meta, { "target-role": "Stopped" });
+  assert.deepEqual(changed?.meta, optionsOf({ "target-role": "Stopped" }));
 });
 
 function seenBy(name: string): ClusterState {
@@ -124,7 +125,7 @@ test("hidden objects are left out of responses and preserved on write-back", () 
   assert.equal(seenBy("hacluster"), STATE);
 
   const resources = shown.resources.map((each) =>
-    each.id === "g-web" ? { ...each, meta: { "target-role": "Stopped" } } : each,
+    each.id === "g-web" ? { ...each, meta: optionsOf({ "target-role": "Stopped" }) } : each,
   );
   const request = { kind: "replace-configuration", configuration: { ...shown, resources }, comment: "" } as const;
   const decision = access.authorize(joe, request);

@@ -137,8 +137,8 @@ test("a privileged setting cannot be removed, overridden or switched off", () =>
 
 test("the bootstrap set cannot lose its precedence by losing its id", () => {
   const configuration = parse(BASE);
-  const propertySets = configuration.propertySets?.map((set, index) => (index === 0 ? { ...set, id: "" } : set)) ?? [];
-  assert.match(withRole("write meta:web").submit({ ...configuration, propertySets }), /not part of the CIB/);
+  const properties = configuration.properties.map((set, index) => (index === 0 ? { ...set, id: "" } : set));
+  assert.match(withRole("write meta:web").submit({ ...configuration, properties }), /write cib/);
 });
 
 test("a location permission cannot read parameters, stop probes, or reach root's constraints and other resources", () => {

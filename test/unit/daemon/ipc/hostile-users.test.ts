@@ -3,19 +3,19 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive } from "../../../../src/core/cib/configuration.js";
 import type { Edit } from "../../../../src/core/cib/editing/edits.js";
-import { validateConfiguration } from "../../../../src/core/cib/validation/validate.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
 import { CONFIGURATION, clusterState, member, primitive, record } from "../../status/cluster-states.js";
 
-const DB = primitive("db", "ocf:quorate:Dummy", { params: { pin: "hidden-pin", key: "lrm://" } });
+const DB = primitive("db", "ocf:quorate:Dummy", { params: optionsOf({ pin: "hidden-pin", key: "lrm://" }) });
 const JOB = primitive("job", "ocf:quorate:Dummy", { template: "base" });
 const ALICE = { name: "alice", isAuthenticated: true };
 
 function withRole(...permissions: string[]) {
   const configuration: Configuration = {
     ...CONFIGURATION,
-    properties: { "enable-acl": "true" },
+    properties: optionsOf({ "enable-acl": "true" }),
     templates: [{ ...primitive("base", "ocf:quorate:Dummy"), kind: "template" }],
     resources: [DB, JOB],
     constraints: [{ kind: "location", id: "cli-prefer-db", resource: "db", node: "lb2", score: 1_000_000 }],
@@ -41,25 +41,17 @@ function withRole(...permissions: string[]) {
 
 test("a change that has no representation in the CIB is refused", () => {
   const { replace } = withRole("read cib", "write meta:db");
-  const withParamsAndSets: Primitive = {
-    ...DB,
-    paramSets: [{ id: "", score: 0, values: DB.params }],
-    params: { state: "/x" },
-  };
-  assert.match(replace({ resources: [withParamsAndSets, JOB] }), /not part of the CIB/);
   assert.match(replace({ resources: [DB, { ...JOB, agent: { class: "lsb", type: "halt" } }] }), /job\.agent/);
   assert.match(replace({ resources: [DB, { ...JOB, addedLater: "x" } as Primitive] }), /job\.addedLater/);
-  const metaSets = [{ id: "", score: 0, values: { "target-role": "Stopped" } }];
-  assert.equal(replace({ resources: [{ ...DB, metaSets }, JOB] }), "allowed");
-  const issues = validateConfiguration({ ...CONFIGURATION, resources: [withParamsAndSets] }, { nodes: [] });
-  assert.ok(issues.some(({ message }) => message.includes("both plain values and sets")));
+  const meta = [{ id: "", score: 0, values: { "target-role": "Stopped" } }];
+  assert.equal(replace({ resources: [{ ...DB, meta }, JOB] }), "allowed");
 });
 
 test("a permission for an id does not cover another element that is given this id", () => {
   for (const id of ["cli-prefer-db", "unused"]) {
     const { replace } = withRole("read cib", `write ref:${id}`);
-    const paramSets = [{ id, score: 0, values: { state: "/x" } }];
-    assert.match(replace({ resources: [DB, { ...JOB, paramSets }] }), /may not change/);
+    const params = [{ id, score: 0, values: { state: "/x" } }];
+    assert.match(replace({ resources: [DB, { ...JOB, params }] }), /may not change/);
     assert.match(replace({ resources: [DB, JOB, primitive(id, "lsb:halt")] }), /write xpath:\/\/primitive/);
   }
   assert.equal(withRole("read cib", "write ref:cli-prefer-db").replace({ constraints: [] }), "allowed");
@@ -93,7 +85,7 @@ test("the response does not reveal whether a guess at a hidden value is right", 
   const { edit, replace } = withRole("read cib", "write meta:db", "deny params:db:pin");
   const guess = (pin: string) => [
     edit({ kind: "resource-params", resource: "db", set: { pin }, remove: [] }),
-    replace({ resources: [{ ...DB, params: { ...DB.params, pin } }, JOB] }),
+    replace({ resources: [{ ...DB, params: optionsOf({ ...effectiveValues(DB.params), pin }) }, JOB] }),
   ];
   assert.deepEqual(guess("hidden-pin"), guess("wrong"));
 });
@@ -102,7 +94,7 @@ test("secrets, digests and denied values are in neither state nor history", () =
   const visibleText = (...permissions: string[]) => {
     const { access, state } = withRole(...permissions);
     const resources = [
-      { ...DB, params: { key: "the-secret" } },
+      { ...DB, params: optionsOf({ key: "the-secret" }) },
       { ...DB, id: "old-name" },
     ];
     const configuration = { ...state.revision.configuration, resources };
@@ -120,7 +112,10 @@ test("secrets, digests and denied values are in neither state nor history", () =
 });
 
 test("a redacted configuration cannot be loaded back", () => {
-  assert.match(withRole("write cib").replace({ resources: [{ ...DB, params: { pin: "******" } }] }), /hidden value/);
+  assert.match(
+    withRole("write cib").replace({ resources: [{ ...DB, params: optionsOf({ pin: "******" }) }] }),
+    /hidden value/,
+  );
 });
 
 test("an object with a hidden part cannot be deleted", () => {

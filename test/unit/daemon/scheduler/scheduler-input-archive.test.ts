@@ -11,7 +11,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 
 const START = 1_800_000_000_000;
 const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
-const vip = { kind: "primitive", id: "vip", agent, params: {}, meta: {}, operations: [] } as const;
+const vip = { kind: "primitive", id: "vip", agent, params: [], meta: [], operations: [] } as const;
 
 /** A resource makes the scheduler produce an action: its probe. */
 function job(now: number, resources: readonly (typeof vip)[] = [vip]): SchedulerJob {

@@ -12,7 +12,7 @@ const NODES = ["lb1", "lb2", "lb3"];
 function job(resources: number): SchedulerJob {
   const agent = { class: "ocf", provider: "heartbeat", type: "Dummy" } as const;
   const primitives = Array.from({ length: resources }, (_, index): Primitive => {
-    return { kind: "primitive", id: `rsc${index}`, agent, params: {}, meta: {}, operations: [] };
+    return { kind: "primitive", id: `rsc${index}`, agent, params: [], meta: [], operations: [] };
   });
   const row: NodeStatus = { state: "member", incarnation: 1, epoch: 1, attributes: {}, operations: {} };
   return {

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { compareVersions, type Revision } from "../../../../src/core/cib/revision.js";
 import type { DiskState } from "../../../../src/core/protocol/host-io.js";
 import { StateDirectoryError } from "../../../../src/daemon/store/state-owner.js";
@@ -19,7 +20,7 @@ const FILES = ["epoch", "history", "incarnation"] as const;
 const EPOCH = 9;
 
 const WRITTEN: readonly Revision[] = [1, 2, 3, 4].map((number) => {
-  const configuration = { ...EMPTY_CONFIGURATION, properties: { "cluster-name": `web ${number}` } };
+  const configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "cluster-name": `web ${number}` }) };
   return { version: { epoch: number, number }, author: "root", time: 0, comment: "", configuration };
 });
 

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { HISTORY_LIMIT } from "../../../../src/core/cib/history.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { Revision } from "../../../../src/core/cib/revision.js";
 import { Store } from "../../../../src/daemon/store/store.js";
 import { processStartTime } from "../../../../src/daemon/system/process-start-time.js";
@@ -15,7 +16,7 @@ import { temporaryDirectory } from "../temporary-directory.js";
 const WALL = 1_795_000_000_000;
 
 function revision(number: number): Revision {
-  const configuration = { ...EMPTY_CONFIGURATION, properties: { "cluster-name": `web\n${number} "ü"` } };
+  const configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "cluster-name": `web\n${number} "ü"` }) };
   return { version: { epoch: 1, number }, author: "root", time: WALL, comment: "", configuration };
 }
 

@@ -1,19 +1,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { exportForPacemaker } from "../../../../src/formats/cib-xml/pacemaker-export.js";
 
 test("an export for Pacemaker translates or drops what only Quorate has, and leaves agent parameters alone", () => {
   const configuration: Configuration = {
     ...EMPTY_CONFIGURATION,
-    properties: { timing: "fast", "fencing-enabled": "false", "no-quorum-policy": "fence" },
+    properties: optionsOf({ timing: "fast", "fencing-enabled": "false", "no-quorum-policy": "fence" }),
     resources: [
       {
         kind: "primitive",
         id: "vip",
         agent: { class: "ocf", provider: "quorate", type: "vip" },
-        params: { trace: "kept", password: "lrm://" },
-        meta: { requires: "lease" },
+        params: optionsOf({ trace: "kept", password: "lrm://" }),
+        meta: optionsOf({ requires: "lease" }),
         operations: [{ name: "monitor", interval: 1000, options: { fails: "3", timeout: "5s" } }],
       },
     ],

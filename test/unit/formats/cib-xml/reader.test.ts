@@ -1,6 +1,7 @@
 /** Parsing of valid and invalid CIBs. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { NEW_NODE_STATUS } from "../../../../src/core/cib/status.js";
 import { readCib, toSchedulerInput } from "../../../../src/formats/cib-xml/reader.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
@@ -36,9 +37,8 @@ test("a single set without a rule becomes plain values; other sets stay sets", (
     )}</resources>`,
   );
   const [a, b] = configuration.resources;
-  assert.deepEqual([a?.meta, a?.kind === "primitive" && a.metaSets], [{ priority: "5" }, undefined]);
-  assert.deepEqual(b?.meta, {});
-  assert.deepEqual(b?.kind === "primitive" && b.metaSets, [
+  assert.deepEqual(a?.meta, optionsOf({ priority: "5" }));
+  assert.deepEqual(b?.meta, [
     {
       id: "b1",
       score: 10,
@@ -68,9 +68,9 @@ test("id-ref is replaced by its target", () => {
   );
   const [, b, c] = read(`<resources>${first}${second}${third}</resources>`).configuration.resources;
   assert.ok(b?.kind === "primitive" && c?.kind === "primitive");
-  assert.deepEqual(b.params, { ip: "192.0.2.1" });
+  assert.deepEqual(b.params, optionsOf({ ip: "192.0.2.1" }));
   assert.deepEqual(b.operations, [{ name: "monitor", interval: 10_000, options: { timeout: "5s" } }]);
-  assert.deepEqual(c.params, { address: "192.0.2.1" });
+  assert.deepEqual(c.params, optionsOf({ address: "192.0.2.1" }));
 });
 
 test("intervals are converted to milliseconds, and OCF_CHECK_LEVEL becomes an operation option", () => {
@@ -269,17 +269,17 @@ test("upgrades older schemas", () => {
   const resources = `<resources>${primitive("a", inner)}<master id="ms"><meta_attributes id="mm">
     <nvpair id="m1" name="master-max" value="2"/></meta_attributes>${primitive("b")}</master></resources>`;
   const { configuration } = read(properties + resources, { attributes: 'validate-with="pacemaker-1.2"' });
-  assert.deepEqual(configuration.properties, { "no-quorum-policy": "ignore" });
-  assert.deepEqual(configuration.rscDefaults, { "resource-stickiness": "100" });
-  assert.deepEqual(configuration.opDefaults, { timeout: "30s" });
+  assert.deepEqual(configuration.properties, optionsOf({ "no-quorum-policy": "ignore" }));
+  assert.deepEqual(configuration.rscDefaults, optionsOf({ "resource-stickiness": "100" }));
+  assert.deepEqual(configuration.opDefaults, optionsOf({ timeout: "30s" }));
   const [a, ms] = configuration.resources;
   assert.ok(a?.kind === "primitive" && ms?.kind === "clone");
-  assert.deepEqual(a.meta, { requires: "nothing" });
+  assert.deepEqual(a.meta, optionsOf({ requires: "nothing" }));
   assert.deepEqual(
     a.operations.map(({ options }) => options),
     [{}, { timeout: "7s" }],
   );
-  assert.deepEqual(ms.meta, { "promoted-max": "2", promotable: "true" });
+  assert.deepEqual(ms.meta, optionsOf({ "promoted-max": "2", promotable: "true" }));
 });
 
 test("distinguishes text that is not a CIB from an invalid configuration", () => {
@@ -345,5 +345,5 @@ test("a master whose only meta-attributes have a rule becomes promotable", () =>
   const rule = '<rule id="r" score="0"><expression id="e" attribute="x" operation="defined"/></rule>';
   const master = `<master id="m"><meta_attributes id="m-meta_attributes">${rule}</meta_attributes>${primitive("a")}</master>`;
   const [clone] = read(`<resources>${master}</resources>`).configuration.resources;
-  assert.deepEqual(clone?.metaSets?.[0]?.values, { promotable: "true" });
+  assert.deepEqual(clone?.meta[0]?.values, { promotable: "true" });
 });

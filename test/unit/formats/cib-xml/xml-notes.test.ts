@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Values } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { printCib } from "../../../../src/formats/cib-xml/printer.js";
 import { configurationShape, readValidCib } from "./cib-comparison.js";
 
@@ -9,7 +10,7 @@ import { configurationShape, readValidCib } from "./cib-comparison.js";
 function withParams(configuration: Configuration, params: Values): Configuration {
   const [first, ...others] = configuration.resources;
   assert.ok(first?.kind === "primitive");
-  return { ...configuration, resources: [{ ...first, params }, ...others] };
+  return { ...configuration, resources: [{ ...first, params: optionsOf(params) }, ...others] };
 }
 
 const UNUSUAL = `<cib validate-with="pacemaker-3.9"><configuration>
@@ -41,8 +42,8 @@ test("prints changed parts with their new values and preserves the rest", () => 
   const printed = printCib({
     ...before,
     constraints: [{ ...location, score: -5 }, ...constraints],
-    properties: { "cluster-name": "x" },
-    resources: [a, { ...b, params: { ip: "192.0.2.1" } }],
+    properties: optionsOf({ "cluster-name": "x" }),
+    resources: [a, { ...b, params: optionsOf({ ip: "192.0.2.1" }) }],
   });
   assert.match(printed, /<rsc_location id="l" rsc="a" node="n" score="-5" description="why"\/>/);
   assert.match(printed, /name="cluster-name" value="x"/);
@@ -52,14 +53,14 @@ test("prints changed parts with their new values and preserves the rest", () => 
   );
   assert.match(printed, /<meta_attributes id="odd"\/>/);
   assert.match(printed, /<op id="q" name="start" interval="0x"\/>/);
-  assert.deepEqual(readValidCib(printed).properties, { "cluster-name": "x" });
+  assert.deepEqual(readValidCib(printed).properties, optionsOf({ "cluster-name": "x" }));
 });
 
 test("replaces an id-ref with a copy when its target changes", () => {
   const before = readValidCib(UNUSUAL);
   const [, b] = readValidCib(printCib(withParams(before, { b: "2", 1: "" }))).resources;
   assert.ok(b?.kind === "primitive");
-  assert.deepEqual(b.params, { b: "1", 1: "" });
+  assert.deepEqual(b.params, optionsOf({ b: "1", 1: "" }));
 });
 
 const PCS_STYLE = `<cib><configuration><crm_config/><nodes/><resources>
@@ -88,17 +89,17 @@ test("notes do not undo a new order of a group's members", () => {
 
 test("a resource keeps its ids when it leaves its group and when its empty set gets a value", () => {
   const { configuration, a } = readGroup();
-  const printed = printCib({ ...configuration, resources: [{ ...a, meta: { priority: "1" } }] });
+  const printed = printCib({ ...configuration, resources: [{ ...a, meta: optionsOf({ priority: "1" }) }] });
   assert.match(printed, /id="a-set".*id="a-y".*<meta_attributes id="a-empty">/s);
 });
 
 test("deleting a parameter also deletes its duplicate", () => {
   const { configuration, a } = readGroup();
-  assert.doesNotMatch(printCib({ ...configuration, resources: [{ ...a, params: { y: "3" } }] }), /name="x"/);
+  assert.doesNotMatch(printCib({ ...configuration, resources: [{ ...a, params: optionsOf({ y: "3" }) }] }), /name="x"/);
 });
 
 test("filling one section neither adds nor removes others", () => {
-  const printed = printCib({ ...readValidCib(PCS_STYLE), rscDefaults: { priority: "1" } });
+  const printed = printCib({ ...readValidCib(PCS_STYLE), rscDefaults: optionsOf({ priority: "1" }) });
   const sections = [...printed.matchAll(/^ {4}<([\w-]+)/gm)].map(([, tag]) => tag);
   assert.deepEqual(sections, ["crm_config", "nodes", "resources", "constraints", "rsc_defaults", "alerts"]);
 });
@@ -106,7 +107,7 @@ test("filling one section neither adds nor removes others", () => {
 test("generated ids never collide", () => {
   const { configuration, a, b } = readGroup();
   const resources = [
-    { ...b, params: { "x y": "1", x_y: "2" } },
+    { ...b, params: optionsOf({ "x y": "1", x_y: "2" }) },
     { ...a, id: "b-instance_attributes" },
   ];
   const ids = readValidCib(printCib({ ...configuration, resources })).resources.map(({ id }) => id);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { parseClusterYaml, printClusterYaml } from "../../../../src/formats/cluster-yaml/parser.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
@@ -65,7 +66,7 @@ fencing_topology:
 describe("cluster YAML", () => {
   it("parses a configuration and keeps values as strings", () => {
     const all = read(EXAMPLE);
-    assert.deepEqual(all.nodes, { lb1: { attributes: { rack: "010" } } });
+    assert.deepEqual(all.nodes, { lb1: { attributes: optionsOf({ rack: "010" }) } });
     assert.deepEqual(
       all.resources.map(({ id, kind }) => `${kind} ${id}`),
       ["primitive power", "group web", "clone cl-api"],
@@ -77,7 +78,7 @@ describe("cluster YAML", () => {
       { name: "monitor", interval: 1000, options: { timeout: "10s" } },
       { name: "monitor", interval: 500, options: { OCF_CHECK_LEVEL: "10" } },
     ]);
-    assert.equal(all.resources[2]?.meta.interleave, "yes");
+    assert.equal(effectiveValues(all.resources[2]?.meta).interleave, "yes");
     assert.deepEqual(all.constraints[0], { kind: "location", id: "l-web", resource: "web", node: "lb1", score: 100 });
     assert.deepEqual(all.constraints[3], {
       kind: "order",

@@ -10,6 +10,7 @@ import type {
   FencingLevel,
   Group,
   OperationConfig,
+  Options,
   Primitive,
   Resource,
   ResourceSet,
@@ -18,6 +19,7 @@ import type {
   Values,
 } from "../../../../src/core/cib/configuration.js";
 import { allResources, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { knownNames } from "../../../../src/core/cib/validation/constraints.js";
 import { checkCycles } from "../../../../src/core/cib/validation/cycles.js";
 import { Issues } from "../../../../src/core/cib/validation/issue.js";
@@ -203,38 +205,21 @@ function primitive(id: string): fc.Arbitrary<Primitive> {
     { class: "ocf", provider: "quorate", type: "vip" } as const,
     { class: "ocf", provider: "heartbeat", type: "IPaddr2" } as const,
   );
-  const plain = fc.record({
+  const body = fc.record({
     kind: fc.constant("primitive" as const),
     id: fc.constant(id),
     agent,
-    params,
-    meta,
+    params: options(params),
+    meta: options(meta),
     operations,
   });
-  return described(fc.tuple(plain, optionalParts).map(([body, more]) => withSets(body, more)));
+  const demand = optional({ utilization: utilization.map(optionsOf) });
+  return described(fc.tuple(body, demand).map(([fields, more]) => ({ ...fields, ...more })));
 }
 
-const optionalParts = fc.record({
-  paramSets: fc.option(sets(params), { nil: undefined, freq: 5 }),
-  metaSets: fc.option(sets(meta), { nil: undefined, freq: 5 }),
-  utilization: fc.option(utilization, { nil: undefined, freq: 3 }),
-});
-
-/** Plain values and sets are mutually exclusive, so sets replace the plain values. */
-function withSets<T extends { readonly params?: Values; readonly meta: Values }>(
-  body: T,
-  more: {
-    paramSets?: AttributeSet[] | undefined;
-    metaSets?: AttributeSet[] | undefined;
-    utilization?: Values | undefined;
-  },
-): T {
-  return {
-    ...body,
-    ...(more.paramSets ? { params: {}, paramSets: more.paramSets } : {}),
-    ...(more.metaSets ? { meta: {}, metaSets: more.metaSets } : {}),
-    ...(more.utilization ? { utilization: more.utilization } : {}),
-  };
+/** Plain values or sets. */
+function options(values: fc.Arbitrary<Values>, rule?: fc.Arbitrary<Rule>): fc.Arbitrary<Options> {
+  return fc.oneof(values.map(optionsOf), sets(values, rule));
 }
 
 function template(id: string): fc.Arbitrary<Template> {
@@ -247,22 +232,24 @@ function fenceDevice(id: string): Primitive {
     kind: "primitive",
     id,
     agent: { class: "stonith", type: "fence_lab" },
-    params: own,
-    meta: {},
+    params: optionsOf(own),
+    meta: [],
     operations: [],
   };
 }
 
 function group(id: string, size: number): fc.Arbitrary<Group> {
   const members = fc.tuple(...Array.from({ length: size }, (_, index) => primitive(`${id}.m${index}`)));
-  return described(fc.record({ kind: fc.constant("group" as const), id: fc.constant(id), members, meta }));
+  return described(
+    fc.record({ kind: fc.constant("group" as const), id: fc.constant(id), members, meta: options(meta) }),
+  );
 }
 
 function clone(id: string): fc.Arbitrary<Clone> {
   const child: fc.Arbitrary<Primitive | Group> = fc.oneof(primitive(`${id}-p`), group(`${id}-g`, 2));
   const more = fc.record({ interleave: fc.constant("true"), "clone-max": fc.constant("2") }, { requiredKeys: [] });
   const both = fc.tuple(meta, more).map(([a, b]) => ({ ...a, ...b }));
-  return described(fc.record({ kind: fc.constant("clone" as const), id: fc.constant(id), child, meta: both }));
+  return described(fc.record({ kind: fc.constant("clone" as const), id: fc.constant(id), child, meta: options(both) }));
 }
 
 function resource(id: string): fc.Arbitrary<Resource> {
@@ -431,13 +418,13 @@ const nodes = fc
     Object.fromEntries(
       entries
         .filter(([, attributes]) => Object.keys(attributes).length > 0)
-        .map(([key, attributes]) => [key, { attributes: { ...attributes, standby: "on" } }]),
+        .map(([key, attributes]) => [key, { attributes: optionsOf({ ...attributes, standby: "on" }) }]),
     ),
   )
   .chain((plain) =>
     fc.tuple(node, sets(params), fc.option(utilization)).map(([key, attributeSets, capacity]) => ({
       ...plain,
-      ...(capacity ? { [key]: { attributes: {}, attributeSets, utilization: capacity } } : {}),
+      ...(capacity ? { [key]: { attributes: attributeSets, utilization: optionsOf(capacity) } } : {}),
     })),
   );
 
@@ -446,35 +433,32 @@ export const configuration: fc.Arbitrary<Configuration> = fc
   .chain((ids) => fc.tuple(...ids.map(resource)))
   .chain((resources) =>
     fc.record({
-      properties: fc.record(
-        {
-          "stonith-enabled": fc.constantFrom("true", "no"),
-          "cluster-name": text,
-          "no-quorum-policy": fc.constant("stop"),
-        },
-        { requiredKeys: [] },
-      ),
+      properties: fc
+        .record(
+          {
+            "stonith-enabled": fc.constantFrom("true", "no"),
+            "cluster-name": text,
+            "no-quorum-policy": fc.constant("stop"),
+          },
+          { requiredKeys: [] },
+        )
+        .map(optionsOf),
       nodes,
       resources: fc.constant(resources),
       constraints: constraints(resources),
       fencingTopology: topology(resources),
-      rscDefaults: meta,
-      opDefaults: fc.record({ timeout: fc.constant("20s") }, { requiredKeys: [] }),
+      rscDefaults: options(meta, arbitraryRule(fc.oneof(leaf, defaultsCondition), fc.constant({}))),
+      opDefaults: fc.record({ timeout: fc.constant("20s") }, { requiredKeys: [] }).map(optionsOf),
       templates: fc.option(template("t-1"), { nil: undefined }),
       tagged: fc.boolean(),
       alerts: fc.option(alert, { nil: undefined, freq: 2 }),
       permissions: fc.option(fc.subarray(PERMISSIONS, { minLength: 1 }), { nil: undefined, freq: 2 }),
-      rscDefaultSets: fc.option(sets(meta, arbitraryRule(fc.oneof(leaf, defaultsCondition), fc.constant({}))), {
-        nil: undefined,
-        freq: 3,
-      }),
     }),
   )
-  .map(({ templates, tagged, alerts, permissions, rscDefaultSets, ...value }): Configuration => {
+  .map(({ templates, tagged, alerts, permissions, ...value }): Configuration => {
     const [first] = value.resources;
     return {
       ...value,
-      ...(rscDefaultSets ? { rscDefaults: {}, rscDefaultSets } : {}),
       ...(templates ? { templates: [templates], resources: withTemplate(value.resources, templates) } : {}),
       ...(alerts ? { alerts: [alerts] } : {}),
       ...(permissions

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { fenceDevices } from "../../../../src/core/fencing/device.js";
 import { parseCibXml } from "../../../../src/formats/cib-xml/parser.js";
 import { printCib } from "../../../../src/formats/cib-xml/printer.js";
@@ -49,9 +50,9 @@ primitive a Dummy meta target_role=Stopped`),
   ];
   for (const { configuration, warnings } of results) {
     assert.deepEqual(options(configuration), {
-      properties: { "stonith-enabled": "false", "stonith-action": "off" },
-      rscDefaults: { "resource-stickiness": "100" },
-      meta: { "target-role": "Stopped" },
+      properties: optionsOf({ "stonith-enabled": "false", "stonith-action": "off" }),
+      rscDefaults: optionsOf({ "resource-stickiness": "100" }),
+      meta: optionsOf({ "target-role": "Stopped" }),
     });
     assert.deepEqual(warnings, [
       "default-resource-stickiness=100 was translated to rsc_defaults resource-stickiness=100",
@@ -68,9 +69,9 @@ primitive a Dummy meta target_role=Stopped`),
 test("an obsolete name gains no effect in a CIB of Pacemaker 2, which ignored it", () => {
   const { configuration, warnings } = accepted(parseCibXml(cib("pacemaker-3.9"), "c.xml", CONTEXT));
   assert.deepEqual(options(configuration), {
-    properties: { "stonith-enabled": "false", "stonith-action": "off" },
-    rscDefaults: {},
-    meta: {},
+    properties: optionsOf({ "stonith-enabled": "false", "stonith-action": "off" }),
+    rscDefaults: [],
+    meta: [],
   });
   assert.match(warnings.join("\n"), /target_role=Stopped was removed: .* to apply it, set target-role=Stopped/);
 });
@@ -78,11 +79,14 @@ test("an obsolete name gains no effect in a CIB of Pacemaker 2, which ignored it
 test("a legacy name loses against its successor in the same text, but changes an existing value", () => {
   const legacy = "property default-resource-stickiness=5\n";
   const { configuration: base, warnings } = crm(`${legacy}rsc_defaults resource-stickiness=7`);
-  assert.deepEqual(base.rscDefaults, { "resource-stickiness": "7" });
+  assert.deepEqual(base.rscDefaults, optionsOf({ "resource-stickiness": "7" }));
   assert.match(warnings.join(), /its successor resource-stickiness is also set/);
-  assert.deepEqual(crm(legacy, { base, merge: (parsed) => parsed }).configuration.rscDefaults, {
-    "resource-stickiness": "5",
-  });
+  assert.deepEqual(
+    crm(legacy, { base, merge: (parsed) => parsed }).configuration.rscDefaults,
+    optionsOf({
+      "resource-stickiness": "5",
+    }),
+  );
 });
 
 test("options of operations and fence devices are translated, also inside a clone", () => {

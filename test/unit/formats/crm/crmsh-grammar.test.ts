@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { definedIds, parseCrmText, printCrmText, readCrmText } from "../../../../src/formats/crm/parser.js";
 
@@ -94,7 +95,7 @@ describe("the last statement is printed as", () => {
 
 it("accepts every form of a node", () => {
   for (const head of ['$id="a-b" bob', "a-b: bob", "7: bob:normal", "bob description=d"])
-    assert.deepEqual(read(`node ${head} attributes p=1`).nodes, { bob: { attributes: { p: "1" } } });
+    assert.deepEqual(read(`node ${head} attributes p=1`).nodes, { bob: { attributes: optionsOf({ p: "1" }) } });
 });
 
 it("continues the levels of a repeated fencing target", () => {

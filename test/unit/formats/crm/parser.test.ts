@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseCrmText, printCrmText } from "../../../../src/formats/crm/parser.js";
 import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
@@ -102,8 +103,8 @@ property $id="x"
         kind: "primitive",
         id: "b",
         agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
-        params: {},
-        meta: { "is-managed": "false" },
+        params: [],
+        meta: optionsOf({ "is-managed": "false" }),
         operations: [],
         description: 'The "second" one',
       },
@@ -115,12 +116,12 @@ property $id="x"
             kind: "primitive",
             id: "a",
             agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
-            params: { state: "it is" },
-            meta: {},
+            params: optionsOf({ state: "it is" }),
+            meta: [],
             operations: [{ name: "monitor", interval: 10_000, options: { OCF_CHECK_LEVEL: "10" } }],
           },
         ],
-        meta: { "target-role": "Stopped" },
+        meta: optionsOf({ "target-role": "Stopped" }),
       },
     ]);
     assert.deepEqual(
@@ -160,7 +161,7 @@ property $id="x"
         printCrmText(config, {}, { ids: ["b", "l", "g"] }),
         "primitive b Y\ngroup g b c\nlocation l a 7: lb2\n",
       );
-      assert.deepEqual(config.properties, { "cluster-name": "x", "stonith-enabled": "no" });
+      assert.deepEqual(config.properties, optionsOf({ "cluster-name": "x", "stonith-enabled": "no" }));
     });
 
     it("can use existing resources in groups and clones, and keeps former members", () => {

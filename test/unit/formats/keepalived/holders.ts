@@ -1,4 +1,5 @@
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues } from "../../../../src/core/cib/options/attribute-sets.js";
 import { productionCore } from "../../../../src/sim/node-core.js";
 import { runScenario } from "../../../../src/sim/scenario/run.js";
 
@@ -11,7 +12,7 @@ export function simulateHolders(configuration: Configuration, resource: string, 
     each.kind === "clone" &&
     each.child.kind === "primitive" &&
     each.child.agent.type === "check" &&
-    !each.child.params.init_fail
+    !effectiveValues(each.child.params).init_fail
       ? [each.child.id]
       : [],
   );

@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { Revision } from "../../../../src/core/cib/revision.js";
 import { Invariants, MARK_PREFIX } from "../../../../src/sim/checks/invariants.js";
 
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" } as const;
-const DB = { kind: "primitive", id: "db", agent: AGENT, params: {}, meta: {}, operations: [] } as const;
+const DB = { kind: "primitive", id: "db", agent: AGENT, params: [], meta: [], operations: [] } as const;
 
 /** A fake world whose true state the test sets directly. */
 class World {
@@ -56,7 +57,7 @@ class World {
   }
 
   write(node: string, epoch: number, number: number, ...marks: readonly string[]): Revision {
-    const attributes = Object.fromEntries(marks.map((mark) => [MARK_PREFIX + mark, "1"]));
+    const attributes = optionsOf(Object.fromEntries(marks.map((mark) => [MARK_PREFIX + mark, "1"])));
     const configuration = { ...EMPTY_CONFIGURATION, nodes: { a: { attributes } } };
     const revision = { version: { epoch, number }, author: "root", time: 0, comment: "", configuration };
     this.invariants.persists(node, revision);
@@ -86,28 +87,28 @@ describe("S1", () => {
   });
 
   it("at most promoted-max instances of a clone are promoted", () => {
-    const clone = { kind: "clone", id: "dbs", child: DB, meta: { promotable: "true" } } as const;
+    const clone = { kind: "clone", id: "dbs", child: DB, meta: optionsOf({ promotable: "true" }) } as const;
     const one = new World(false, { ...EMPTY_CONFIGURATION, resources: [clone] });
     one.promote("a");
     assert.throws(() => one.promote("b"), violates(/^S1: promoted on two nodes/));
     one.cutPower("a");
     one.promoted.clear();
     assert.throws(() => one.promote("c"), violates(/^S1: promoted before fencing/));
-    const resources = [{ ...clone, meta: { promotable: "true", "promoted-max": "2" } }];
+    const resources = [{ ...clone, meta: optionsOf({ promotable: "true", "promoted-max": "2" }) }];
     const two = new World(false, { ...EMPTY_CONFIGURATION, resources });
     two.promote("a");
     two.promote("b");
   });
 
   it("clone instances may run on several nodes, and so may any resource without fencing", () => {
-    const clone = { kind: "clone", id: "dbs", child: DB, meta: {} } as const;
+    const clone = { kind: "clone", id: "dbs", child: DB, meta: [] } as const;
     const cloned = new World(false, { ...EMPTY_CONFIGURATION, resources: [clone] });
     cloned.start("a");
     cloned.start("b");
     const unfenced = new World(false, {
       ...EMPTY_CONFIGURATION,
       resources: [DB],
-      properties: { "stonith-enabled": "false" },
+      properties: optionsOf({ "stonith-enabled": "false" }),
     });
     unfenced.start("a");
     unfenced.start("b");

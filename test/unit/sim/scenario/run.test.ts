@@ -18,13 +18,13 @@ holders db
 `;
 
 const EMPTY = {
-  properties: {},
+  properties: [],
   nodes: {},
   resources: [],
   constraints: [],
   fencingTopology: [],
-  rscDefaults: {},
-  opDefaults: {},
+  rscDefaults: [],
+  opDefaults: [],
 };
 const runText = (text: string) =>
   runScenario(

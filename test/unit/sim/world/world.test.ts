@@ -208,13 +208,13 @@ const REVISION: Revision = {
   time: 0,
   comment: "",
   configuration: {
-    properties: {},
+    properties: [],
     nodes: {},
     resources: [],
     constraints: [],
     fencingTopology: [],
-    rscDefaults: {},
-    opDefaults: {},
+    rscDefaults: [],
+    opDefaults: [],
   },
 };
 

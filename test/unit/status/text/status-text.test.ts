@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Configuration } from "../../../../src/core/cib/configuration.js";
+import type { Configuration, Values } from "../../../../src/core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { FencingRecord } from "../../../../src/core/cib/status.js";
 import { REVOKED_TICKET } from "../../../../src/core/cib/tickets.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
@@ -111,12 +112,15 @@ Active Resources:
 test("a node whose daemon exited shows its restart grace period and the consequence of missing it", () => {
   const awaited = { since: NOW - 800, until: NOW + 2200 };
   const lost = { ...member(running(VIP)), state: "lost" as const, awaited };
-  const text = (properties: Configuration["properties"]) =>
+  const text = (properties: Values) =>
     withoutSummary(
       clusterState({
         nodes: { lb1: lost },
         state: { self: "lb2", dc: "lb2" },
-        configuration: { ...CONFIGURATION, properties: { ...CONFIGURATION.properties, ...properties } },
+        configuration: {
+          ...CONFIGURATION,
+          properties: optionsOf({ ...effectiveValues(CONFIGURATION.properties), ...properties }),
+        },
       }),
     );
   const prefix =
@@ -144,7 +148,7 @@ function fencingRecord(change: Partial<FencingRecord>): FencingRecord {
 }
 
 test("the detailed node list shows watchdog states and the remaining watchdog timeout", () => {
-  const configuration = configurationWith({ properties: { "stonith-watchdog-timeout": "25s" } });
+  const configuration = configurationWith({ properties: optionsOf({ "stonith-watchdog-timeout": "25s" }) });
   const lost = { ...member([]), state: "lost" as const, watchdogMs: 10_000 };
   const nodes = { lb1: lost, lb2: { ...member([]), watchdogMs: 10_000 } };
   const until = NOW + 17_300;
@@ -219,7 +223,9 @@ test("without quorum and without a DC", () => {
 });
 
 test("disabled fencing and a missing fence device are reported in the summary", () => {
-  const state = clusterState({ configuration: configurationWith({ properties: { "stonith-enabled": "false" } }) });
+  const state = clusterState({
+    configuration: configurationWith({ properties: optionsOf({ "stonith-enabled": "false" }) }),
+  });
   assert.match(screen(state), /\n {2}\* Fencing: off \(unsafe\)\n/);
   const without = clusterState({ configuration: configurationWith({ resources: [WEB] }) });
   assert.match(
@@ -230,7 +236,7 @@ test("disabled fencing and a missing fence device are reported in the summary", 
 
 test("nodes in standby and offline", () => {
   const state = clusterState({
-    configuration: configurationWith({ nodes: { lb2: { attributes: { standby: "on" } } }, resources: [] }),
+    configuration: configurationWith({ nodes: { lb2: { attributes: optionsOf({ standby: "on" }) } }, resources: [] }),
     nodes: {
       lb1: member([]),
       lb2: member([]),
@@ -247,7 +253,9 @@ test("nodes in standby and offline", () => {
 });
 
 test("maintenance mode is announced", () => {
-  const state = clusterState({ configuration: configurationWith({ properties: { "maintenance-mode": "true" } }) });
+  const state = clusterState({
+    configuration: configurationWith({ properties: optionsOf({ "maintenance-mode": "true" }) }),
+  });
   assert.match(
     screen(state),
     /\n\n {14}\*\*\* Resource management is DISABLED \*\*\*\n {2}The cluster will not attempt to start, stop or recover services\n\nNode List:/,
@@ -260,8 +268,8 @@ test("disabled resources are counted and marked", () => {
   const state = clusterState({
     configuration: configurationWith({
       resources: [
-        { ...WEB, meta: disabled },
-        { kind: "clone", id: "cl-api", child: API, meta: disabled },
+        { ...WEB, meta: optionsOf(disabled) },
+        { kind: "clone", id: "cl-api", child: API, meta: optionsOf(disabled) },
       ],
     }),
     nodes: { lb1: member(stopped(VIP, HAPROXY, API)), lb2: member(stopped(VIP, HAPROXY, API)) },
@@ -345,7 +353,7 @@ test("a resource at its migration threshold is shown as banned, with the ban's e
     screen(withFailure("3"), onlySections("failures")),
     /Bans Caused by Failures:\n {2}\* haproxy is banned on lb1 until cleanup \(fail-count=3 migration-threshold=3\)$/,
   );
-  const expiring = { ...HAPROXY, meta: { "migration-threshold": "3", "failure-timeout": "20min" } };
+  const expiring = { ...HAPROXY, meta: optionsOf({ "migration-threshold": "3", "failure-timeout": "20min" }) };
   const state = withFailure("3");
   const configuration = configurationWith({ resources: [{ ...WEB, members: [VIP, expiring] }] });
   const timed = { ...state, revision: { ...state.revision, configuration } };
@@ -464,7 +472,9 @@ test("proxy backends are read from node attributes, ignoring invalid values", ()
 
 test("internal node attributes are hidden", () => {
   const attributes = { pingd: "1000", "fail-count-vip#start_0": "1" };
-  const configuration = configurationWith({ nodes: { lb1: { attributes: { standby: "off", rack: "r1" } } } });
+  const configuration = configurationWith({
+    nodes: { lb1: { attributes: optionsOf({ standby: "off", rack: "r1" }) } },
+  });
   const state = clusterState({ configuration, nodes: { lb1: member(running(FENCE), { attributes }) } });
   assert.equal(
     screen(state, onlySections("attributes")),
@@ -585,7 +595,7 @@ test("an agent's exit reason cannot forge a line or move the cursor", () => {
 
 test("a new cluster without resources", () => {
   const state = clusterState({
-    configuration: configurationWith({ resources: [], properties: {} }),
+    configuration: configurationWith({ resources: [], properties: [] }),
     nodes: { lb1: member([]), lb2: member([]), lb3: member([]) },
   });
   const fresh = { ...state, revision: { ...state.revision, time: 0, author: "quorated", comment: "" } };
@@ -599,9 +609,11 @@ test("a new cluster without resources", () => {
 test("every section can be left out", () => {
   const failing = withFailure("3");
   const configuration = configurationWith({
-    properties: { "maintenance-mode": "true" },
+    properties: optionsOf({ "maintenance-mode": "true" }),
     constraints: [{ kind: "location", id: "l-ban", resource: "cl-api", node: "lb3", score: -1 }],
-    nodes: { lb1: { attributes: { rack: "r1", "servers-up.haproxy.app": "1", "servers-down.haproxy.app": "0" } } },
+    nodes: {
+      lb1: { attributes: optionsOf({ rack: "r1", "servers-up.haproxy.app": "1", "servers-down.haproxy.app": "0" }) },
+    },
   });
   const state = {
     ...failing,

@@ -3,12 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { waitForServers } from "../../../../../src/cli/crm/backend/wait.js";
 import type { Session } from "../../../../../src/cli/operations/session.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
 import { backendServers } from "../../../../../src/status/backends.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { CONFIGURATION, clusterState, HAPROXY, member, NOW, running, stopped } from "../../../status/cluster-states.js";
 
-const PROXY = { ...HAPROXY, params: { server_states: "app/web1=drain" }, meta: { requires: "quorum" } };
+const PROXY = {
+  ...HAPROXY,
+  params: optionsOf({ server_states: "app/web1=drain" }),
+  meta: optionsOf({ requires: "quorum" }),
+};
 
 /** The view of lb3. The proxy runs on lb1, which reports `sessions`, or is unreachable if they are undefined. */
 function view(sessions: number | undefined): ClusterState {

@@ -5,6 +5,7 @@ import { mergeConfiguration } from "../../../../../src/cli/crm/configure/merge.j
 import { parseSettings } from "../../../../../src/cli/crm/configure/options.js";
 import { detectFormat } from "../../../../../src/cli/operations/configuration-text.js";
 import { EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { API, CONFIGURATION, FENCE, HAPROXY, VIP, WEB } from "../../../status/cluster-states.js";
 
 test("YAML, crm syntax and XML are detected from the start of the text", () => {
@@ -37,25 +38,25 @@ test("NAME=VALUE sets an option and NAME= removes it", () => {
 test("an update is merged into the existing configuration", () => {
   const base = {
     ...CONFIGURATION,
-    nodes: { lb1: { attributes: { rack: "r1", zone: "a" } } },
+    nodes: { lb1: { attributes: optionsOf({ rack: "r1", zone: "a" }) } },
     constraints: [{ kind: "location" as const, id: "l1", resource: "g-web", node: "lb1", score: 1 }],
     fencingTopology: [{ target: "lb1", index: 1, devices: ["fence-lb1"] }],
   };
-  const vip = { ...VIP, params: { ip: "198.18.0.9" } };
+  const vip = { ...VIP, params: optionsOf({ ip: "198.18.0.9" }) };
   const merged = mergeConfiguration(base, {
     ...EMPTY_CONFIGURATION,
-    properties: { "batch-limit": "5" },
-    nodes: { lb1: { attributes: { rack: "r2" } }, lb2: { attributes: { rack: "r3" } } },
+    properties: optionsOf({ "batch-limit": "5" }),
+    nodes: { lb1: { attributes: optionsOf({ rack: "r2" }) }, lb2: { attributes: optionsOf({ rack: "r3" }) } },
     resources: [vip],
     constraints: [
       { kind: "location", id: "l1", resource: "g-web", node: "lb2", score: 2 },
       { kind: "location", id: "l2", resource: "g-web", node: "lb1", score: 3 },
     ],
   });
-  assert.deepEqual(merged.properties, { "stonith-enabled": "true", "batch-limit": "5" });
+  assert.deepEqual(merged.properties, optionsOf({ "stonith-enabled": "true", "batch-limit": "5" }));
   assert.deepEqual(merged.nodes, {
-    lb1: { attributes: { rack: "r2", zone: "a" } },
-    lb2: { attributes: { rack: "r3" } },
+    lb1: { attributes: optionsOf({ rack: "r2", zone: "a" }) },
+    lb2: { attributes: optionsOf({ rack: "r3" }) },
   });
   assert.deepEqual(merged.resources, [FENCE, { ...WEB, members: [vip, HAPROXY] }, base.resources[2]]);
   assert.deepEqual(
@@ -70,7 +71,7 @@ test("an update that groups top-level resources moves them into the group", () =
   const base = { ...CONFIGURATION, resources: [VIP, HAPROXY, FENCE] };
   const merged = mergeConfiguration(base, { ...EMPTY_CONFIGURATION, resources: [WEB] });
   assert.deepEqual(merged.resources, [FENCE, WEB]);
-  const cloned = { ...API, meta: { "is-managed": "false" } };
+  const cloned = { ...API, meta: optionsOf({ "is-managed": "false" }) };
   const clone = mergeConfiguration(CONFIGURATION, { ...EMPTY_CONFIGURATION, resources: [cloned] });
-  assert.deepEqual(clone.resources[2], { kind: "clone", id: "cl-api", child: cloned, meta: {} });
+  assert.deepEqual(clone.resources[2], { kind: "clone", id: "cl-api", child: cloned, meta: [] });
 });

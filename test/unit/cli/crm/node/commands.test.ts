@@ -10,6 +10,7 @@ import {
 } from "../../../../../src/cli/crm/node/commands.js";
 import { formatLastKnownState } from "../../../../../src/cli/crm/node/last-known-state.js";
 import { removeAttributeRequests, standbyRequest } from "../../../../../src/cli/operations/node-attributes.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { CONFIGURATION, clusterState, member, NOW, running, VIP } from "../../../status/cluster-states.js";
 
 const STATE = clusterState();
@@ -44,7 +45,7 @@ test("standby is permanent, or lasts until the node restarts", () => {
 
 test("online removes both permanent and transient standby", () => {
   const state = clusterState({
-    configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: { standby: "on" } } } },
+    configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: optionsOf({ standby: "on" }) } } },
     nodes: { lb2: member([], { attributes: { standby: "on" } }) },
   });
   assert.deepEqual(
@@ -59,7 +60,7 @@ test("online removes both permanent and transient standby", () => {
 });
 
 test("finds the resources that stay unmanaged after node ready", () => {
-  const vip = { ...VIP, meta: { "is-managed": "false" } };
+  const vip = { ...VIP, meta: optionsOf({ "is-managed": "false" }) };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [vip] } });
   assert.deepEqual(findUnmanagedSettings(state), [{ id: "vip", name: "is-managed" }]);
   assert.deepEqual(findUnmanagedSettings(STATE), []);
@@ -67,7 +68,7 @@ test("finds the resources that stay unmanaged after node ready", () => {
 
 test("show prints a node with its attributes", () => {
   const state = clusterState({
-    configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: { standby: "on", rack: "r1" } } } },
+    configuration: { ...CONFIGURATION, nodes: { lb2: { attributes: optionsOf({ standby: "on", rack: "r1" }) } } },
     nodes: { lb3: { ...member([]), state: "lost" } },
   });
   assert.deepEqual(formatNode("lb2", state), ["lb2(2): member", "\track=r1", "\tstandby=on"]);
@@ -90,7 +91,9 @@ test("attributes: set, delete, show", () => {
   assert.throws(() => attributeRequest("lb1", "set", "rack", undefined, "nodes", "x"), /the value of rack is missing/);
   assert.throws(() => attributeRequest("lb1", "delete", "rack", "r1", "nodes", "x"), /unexpected argument 'r1'/);
   assert.throws(() => attributeRequest("lb1", "get", "rack", undefined, "nodes", "x"), /unknown action 'get'/);
-  const state = clusterState({ configuration: { ...CONFIGURATION, nodes: { lb1: { attributes: { rack: "r1" } } } } });
+  const state = clusterState({
+    configuration: { ...CONFIGURATION, nodes: { lb1: { attributes: optionsOf({ rack: "r1" }) } } },
+  });
   assert.equal(formatAttribute(state, "lb1", "rack", "nodes"), "scope=nodes  name=rack value=r1");
   assert.throws(() => formatAttribute(state, "lb1", "toString", "nodes"), { exitCode: 105 });
 });

@@ -12,6 +12,7 @@ import {
 import { lifetimeExpiry } from "../../../../../src/cli/crm/resource/lifetime.js";
 import { RestartProgress } from "../../../../../src/cli/crm/resource/restart.js";
 import { locationLines } from "../../../../../src/cli/operations/resource-location.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { buildStatusModel } from "../../../../../src/status/model.js";
 import { findResource } from "../../../../../src/status/resources.js";
 import {
@@ -107,7 +108,7 @@ test("start and stop find children with a conflicting target-role", () => {
     edit: { kind: "resource-meta", resource: "vip", set: { "target-role": "Stopped" }, remove: [] },
     comment: "x",
   });
-  const vip = { ...VIP, meta: { "target-role": "Stopped" } };
+  const vip = { ...VIP, meta: optionsOf({ "target-role": "Stopped" }) };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [{ ...WEB, members: [vip] }] } });
   assert.deepEqual(conflictingChildren(state, "g-web", "target-role", "Started"), ["vip"]);
   assert.deepEqual(conflictingChildren(state, "g-web", "target-role", "Stopped"), []);
@@ -115,7 +116,7 @@ test("start and stop find children with a conflicting target-role", () => {
 });
 
 test("a child's is-managed is compared as a boolean", () => {
-  const vip = { ...VIP, meta: { "is-managed": "no" } };
+  const vip = { ...VIP, meta: optionsOf({ "is-managed": "no" }) };
   const state = clusterState({ configuration: { ...CONFIGURATION, resources: [{ ...WEB, members: [vip] }] } });
   assert.deepEqual(conflictingChildren(state, "g-web", "is-managed", "true"), ["vip"]);
   assert.deepEqual(conflictingChildren(state, "g-web", "is-managed", "false"), []);

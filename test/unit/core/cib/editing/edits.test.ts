@@ -3,22 +3,23 @@ import { describe, it } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Primitive } from "../../../../../src/core/cib/configuration.js";
 import { diffConfigurations } from "../../../../../src/core/cib/editing/diff.js";
 import { applyEdit, type Edit } from "../../../../../src/core/cib/editing/edits.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 
 const NODES = ["lb1", "lb2", "lb3"];
 const INF = 1_000_000;
 
 function primitive(id: string): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
-  return { kind: "primitive", id, agent, params: { state: "/x" }, meta: {}, operations: [] };
+  return { kind: "primitive", id, agent, params: optionsOf({ state: "/x" }), meta: [], operations: [] };
 }
 
 const BASE: Configuration = {
   ...EMPTY_CONFIGURATION,
-  properties: { "stonith-enabled": "true" },
-  nodes: { lb1: { attributes: { rack: "r1" } } },
+  properties: optionsOf({ "stonith-enabled": "true" }),
+  nodes: { lb1: { attributes: optionsOf({ rack: "r1" }) } },
   resources: [
-    { kind: "group", id: "web", members: [primitive("vip"), primitive("proxy")], meta: {} },
-    { kind: "clone", id: "cl", child: primitive("api"), meta: {} },
+    { kind: "group", id: "web", members: [primitive("vip"), primitive("proxy")], meta: [] },
+    { kind: "clone", id: "cl", child: primitive("api"), meta: [] },
   ],
 };
 
@@ -37,18 +38,21 @@ const addLocation = (node: string, score = INF): Edit => ({ kind: "add-location"
 describe("edits", () => {
   it("set and remove options", () => {
     const edit: Edit = { kind: "property", set: { "batch-limit": "3" }, remove: ["stonith-enabled"] };
-    assert.deepEqual(withEdit(edit).properties, { "batch-limit": "3" });
+    assert.deepEqual(withEdit(edit).properties, optionsOf({ "batch-limit": "3" }));
   });
 
   it("replace an option that was set under an alias", () => {
     const withAlias = withEdit({ kind: "property", set: { "fencing-enabled": "false" }, remove: [] });
-    assert.deepEqual(withAlias.properties, { "fencing-enabled": "false" });
-    assert.deepEqual(withEdit({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, {});
+    assert.deepEqual(withAlias.properties, optionsOf({ "fencing-enabled": "false" }));
+    assert.deepEqual(withEdit({ kind: "property", set: {}, remove: ["fencing-enabled"] }).properties, []);
   });
 
   it("set and remove node attributes, and drop a node entry that becomes empty", () => {
     const standby = withEdit({ kind: "node-attribute", node: "lb2", set: { standby: "on" }, remove: [] });
-    assert.deepEqual(standby.nodes, { lb1: { attributes: { rack: "r1" } }, lb2: { attributes: { standby: "on" } } });
+    assert.deepEqual(standby.nodes, {
+      lb1: { attributes: optionsOf({ rack: "r1" }) },
+      lb2: { attributes: optionsOf({ standby: "on" }) },
+    });
     assert.deepEqual(withEdit({ kind: "node-attribute", node: "lb1", set: {}, remove: ["rack"] }).nodes, {});
   });
 
@@ -63,7 +67,7 @@ describe("edits", () => {
 
   it("set and remove the utilization of nodes and primitives", () => {
     const withCapacity = withEdit({ kind: "node-utilization", node: "lb2", set: { cpu: "8" }, remove: [] });
-    assert.deepEqual(withCapacity.nodes.lb2, { attributes: {}, utilization: { cpu: "8" } });
+    assert.deepEqual(withCapacity.nodes.lb2, { attributes: [], utilization: optionsOf({ cpu: "8" }) });
     const withoutCapacity = withEdit({ kind: "node-utilization", node: "lb2", set: {}, remove: ["cpu"] }, withCapacity);
     assert.deepEqual(withoutCapacity.nodes, BASE.nodes);
     const withDemand = withEdit({ kind: "resource-utilization", resource: "vip", set: { cpu: "2" }, remove: [] });
@@ -189,12 +193,12 @@ describe("diffConfigurations", () => {
   it("returns one line for each change", () => {
     const changed: Configuration = {
       ...BASE,
-      properties: { "stonith-enabled": "false", "batch-limit": "3" },
+      properties: optionsOf({ "stonith-enabled": "false", "batch-limit": "3" }),
       nodes: {},
       resources: [
         primitive("extra"),
-        { kind: "group", id: "web", members: [primitive("vip")], meta: { "is-managed": "false" } },
-        { kind: "clone", id: "cl", child: primitive("api"), meta: {} },
+        { kind: "group", id: "web", members: [primitive("vip")], meta: optionsOf({ "is-managed": "false" }) },
+        { kind: "clone", id: "cl", child: primitive("api"), meta: [] },
       ],
       constraints: [
         { kind: "location", id: "l", resource: "web", node: "lb1", score: -INF },
@@ -220,7 +224,7 @@ describe("diffConfigurations", () => {
   it("reports a changed password without its value", () => {
     const device = (passwd: string): Configuration => ({
       ...EMPTY_CONFIGURATION,
-      resources: [{ ...primitive("f"), agent: { class: "stonith", type: "fence_x" }, params: { passwd } }],
+      resources: [{ ...primitive("f"), agent: { class: "stonith", type: "fence_x" }, params: optionsOf({ passwd }) }],
     });
     assert.deepEqual(diffConfigurations(device("a"), device("b")), ["~ f: params passwd: ****** -> ******"]);
     assert.deepEqual(diffConfigurations(device("a"), EMPTY_CONFIGURATION), ["- primitive f (stonith:fence_x)"]);

@@ -7,6 +7,7 @@ import {
   sharedDevicesForNode,
   withoutNode,
 } from "../../../../../src/core/cib/editing/node-references.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { isError, validateChange, validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
 const device = (id: string, params: Record<string, string>) =>
@@ -14,14 +15,14 @@ const device = (id: string, params: Record<string, string>) =>
     kind: "primitive",
     id,
     agent: { class: "stonith", type: "fence_x" },
-    params,
-    meta: {},
+    params: optionsOf(params),
+    meta: [],
     operations: [],
   }) as const;
 
 const CONFIGURATION: Configuration = {
   ...EMPTY_CONFIGURATION,
-  nodes: { a: { attributes: { rack: "r1", standby: "on" } }, b: { attributes: {} } },
+  nodes: { a: { attributes: optionsOf({ rack: "r1", standby: "on" }) }, b: { attributes: [] } },
   resources: [device("f1", { pcmk_host_list: "a,b" }), device("f2", { pcmk_host_map: "ab:1;b:2" })],
   constraints: [
     { kind: "location", id: "l-a", resource: "x", node: "a", score: 1 },
@@ -49,7 +50,7 @@ test("shared fence devices that refer to a node are listed", () => {
 
 const WITH_FENCE_DEVICES: Configuration = {
   ...EMPTY_CONFIGURATION,
-  nodes: { a: { attributes: {}, utilization: { cpu: "2" } } },
+  nodes: { a: { attributes: [], utilization: optionsOf({ cpu: "2" }) } },
   resources: [
     device("all", { pcmk_host_list: "a,b", pcmk_host_map: "a:1", pcmk_delay_base: "a:1s b:2s" }),
     device("only-a", { pcmk_host_list: "a" }),
@@ -70,6 +71,6 @@ test("existing errors do not block a change, but the same error in a new object 
     validateChange(before, { ...before, ...change }, { nodes: ["b"] })
       .filter(isError)
       .map(({ path }) => path[1]);
-  assert.deepEqual(idsWithErrors({ properties: { "batch-limit": "3" } }), []);
+  assert.deepEqual(idsWithErrors({ properties: optionsOf({ "batch-limit": "3" }) }), []);
   assert.deepEqual(idsWithErrors({ resources: [invalid("old"), invalid("new")] }), ["new"]);
 });

@@ -49,9 +49,9 @@ test("referring objects are reported: sets shrink, and tags and fencing levels a
 test("property sets and the fencing topology can be removed by their displayed ids", () => {
   assert.deepEqual(sectionIds(BASE), ["cib-bootstrap-options", "fencing_topology"]);
   const { configuration } = removeObjects(BASE, sectionIds(BASE));
-  assert.deepEqual([configuration.properties, configuration.fencingTopology], [{}, []]);
+  assert.deepEqual([configuration.properties, configuration.fencingTopology], [[], []]);
   const sets = [{ id: "a", score: 0, values: { "batch-limit": "1" } }];
-  const remaining = removeObjects({ ...EMPTY_CONFIGURATION, propertySets: sets }, ["a"]).configuration;
+  const remaining = removeObjects({ ...EMPTY_CONFIGURATION, properties: sets }, ["a"]).configuration;
   assert.deepEqual(remaining, EMPTY_CONFIGURATION);
 });
 

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { Configuration, Constraint } from "../../../../../src/core/cib/configuration.js";
 import { removeObjects } from "../../../../../src/core/cib/editing/removal.js";
 import { threeWayMerge } from "../../../../../src/core/cib/editing/three-way-merge.js";
+import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { CONFIGURATION, FENCE, HAPROXY, primitive, VIP, WEB } from "../../../status/cluster-states.js";
 
 const [, , CLONE = FENCE] = CONFIGURATION.resources;
@@ -17,17 +18,21 @@ function mergeWithBase(ours: Configuration, theirs: Configuration): unknown {
 
 test("changes to different objects are both kept", () => {
   const added = primitive("d", "ocf:quorate:Dummy");
-  const ours = { ...BASE, resources: [...BASE.resources, added], properties: { "stonith-enabled": "false" } };
-  const changedVip = { ...VIP, params: { ip: "198.18.0.9" } };
+  const ours = {
+    ...BASE,
+    resources: [...BASE.resources, added],
+    properties: optionsOf({ "stonith-enabled": "false" }),
+  };
+  const changedVip = { ...VIP, params: optionsOf({ ip: "198.18.0.9" }) };
   const theirs = {
     ...BASE,
-    properties: { ...BASE.properties, "batch-limit": "5" },
+    properties: optionsOf({ ...effectiveValues(BASE.properties), "batch-limit": "5" }),
     resources: [FENCE, { ...WEB, members: [changedVip, HAPROXY] }, CLONE],
     constraints: [...BASE.constraints, location("l2")],
   };
   const merged = {
     ...theirs,
-    properties: { "stonith-enabled": "false", "batch-limit": "5" },
+    properties: optionsOf({ "stonith-enabled": "false", "batch-limit": "5" }),
     resources: [...theirs.resources, added],
   };
   assert.deepEqual(mergeWithBase(ours, theirs), merged);
@@ -47,7 +52,7 @@ test("removals and reorderings by one side are kept", () => {
 test("different changes to the same value are a conflict", () => {
   const withAddress = (ip: string) => ({
     ...BASE,
-    resources: [FENCE, { ...WEB, members: [{ ...VIP, params: { ip } }, HAPROXY] }, CLONE],
+    resources: [FENCE, { ...WEB, members: [{ ...VIP, params: optionsOf({ ip }) }, HAPROXY] }, CLONE],
   });
   assert.deepEqual(mergeWithBase(withAddress("198.18.0.8"), withAddress("198.18.0.9")), [
     "resources.g-web.members.vip.params.ip",

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../../src/core/cib/configuration.js";
 import { applyEdit, type Edit } from "../../../../../src/core/cib/editing/edits.js";
-import { plainProperties } from "../../../../../src/core/cib/options/plain-values.js";
+import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
-const BASE: Configuration = { ...EMPTY_CONFIGURATION, properties: { "stonith-enabled": "false" } };
+const BASE: Configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-enabled": "false" }) };
 
 function withEdits(
   configuration: Configuration,
@@ -29,14 +29,14 @@ function validationErrors(configuration: Configuration): readonly string[] {
 test("an agent's value is stored in its own set, apart from the cluster properties", () => {
   const withAgentValue = withEdits(BASE, replicationEdit("lb1"));
   assert.deepEqual(
-    withAgentValue.propertySets?.map(({ id, values }) => [id, values]),
+    withAgentValue.properties.map(({ id, values }) => [id, values]),
     [
       ["cib-bootstrap-options", { "stonith-enabled": "false" }],
       ["redis_replication", { db_REPL: "lb1" }],
     ],
   );
   assert.deepEqual(validationErrors(withAgentValue), []);
-  assert.deepEqual(plainProperties(withEdits(withAgentValue, replicationEdit("lb2"))), {
+  assert.deepEqual(effectiveValues(withEdits(withAgentValue, replicationEdit("lb2")).properties), {
     "stonith-enabled": "false",
     db_REPL: "lb2",
   });
@@ -51,7 +51,7 @@ test("setting the same value changes nothing, and removing the last value remove
 test("a cluster property is never stored in an agent's set", () => {
   const propertyEdit = { set: { "batch-limit": "3" }, remove: [] };
   for (const edit of [propertyEdit, { ...propertyEdit, propertySet: "redis_replication" }]) {
-    const [first, second] = withEdits(BASE, replicationEdit("lb1"), edit).propertySets ?? [];
+    const [first, second] = withEdits(BASE, replicationEdit("lb1"), edit).properties;
     assert.deepEqual(first?.values, { "stonith-enabled": "false", "batch-limit": "3" });
     assert.deepEqual(second?.values, { db_REPL: "lb1" });
   }
@@ -60,7 +60,7 @@ test("a cluster property is never stored in an agent's set", () => {
 test("a custom property may be in any set, but the set needs a valid id", () => {
   assert.deepEqual(validationErrors(withEdits(BASE, { set: { db_REPL: "lb1" }, remove: [] })), []);
   const mixedSet = { id: "mine", score: 0, values: { "batch-limit": "3", db_REPL: "lb1" } };
-  assert.deepEqual(validationErrors({ ...BASE, properties: {}, propertySets: [mixedSet] }), []);
+  assert.deepEqual(validationErrors({ ...BASE, properties: [mixedSet] }), []);
   assert.match(
     validationErrors(withEdits(BASE, { ...replicationEdit("lb1"), propertySet: "no name" })).join(),
     /is not a valid id/,

@@ -7,6 +7,7 @@ import {
   type Primitive,
   type Values,
 } from "../../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import {
   type OptionSpec,
   optionNames,
@@ -22,15 +23,19 @@ const DUMMY: Primitive = {
   kind: "primitive",
   id: "r",
   agent: { class: "ocf", provider: "quorate", type: "Dummy" },
-  params: {},
-  meta: {},
+  params: [],
+  meta: [],
   operations: [],
 };
 
 const SCOPES: [string, readonly OptionSpec[], (values: Values) => Partial<Configuration>][] = [
-  ["property", tables.CLUSTER_PROPERTIES, (properties) => ({ properties })],
-  ["resource", tables.RESOURCE_META, (meta) => ({ resources: [{ ...DUMMY, meta }] })],
-  ["clone", tables.CLONE_META, (meta) => ({ resources: [{ kind: "clone", id: "c", child: DUMMY, meta }] })],
+  ["property", tables.CLUSTER_PROPERTIES, (properties) => ({ properties: optionsOf(properties) })],
+  ["resource", tables.RESOURCE_META, (meta) => ({ resources: [{ ...DUMMY, meta: optionsOf(meta) }] })],
+  [
+    "clone",
+    tables.CLONE_META,
+    (meta) => ({ resources: [{ kind: "clone", id: "c", child: DUMMY, meta: optionsOf(meta) }] }),
+  ],
   [
     "operation",
     tables.OPERATION_OPTIONS,
@@ -39,10 +44,12 @@ const SCOPES: [string, readonly OptionSpec[], (values: Values) => Partial<Config
   [
     "fence device",
     tables.FENCE_DEVICE_PARAMS,
-    (params) => ({ resources: [{ ...DUMMY, agent: { class: "stonith", type: "fence_x" }, params }] }),
+    (params) => ({
+      resources: [{ ...DUMMY, agent: { class: "stonith", type: "fence_x" }, params: optionsOf(params) }],
+    }),
   ],
   ["alert", tables.ALERT_META, (meta) => ({ alerts: [{ id: "a", path: "/a", recipients: [], attributes: {}, meta }] })],
-  ["node", tables.NODE_ATTRIBUTES, (attributes) => ({ nodes: { a: { attributes } } })],
+  ["node", tables.NODE_ATTRIBUTES, (attributes) => ({ nodes: { a: { attributes: optionsOf(attributes) } } })],
 ];
 
 function validate(change: Partial<Configuration>) {
@@ -120,12 +127,12 @@ for (const [scope, table, configure] of SCOPES) {
 test("settings that would be ignored or would stall the cluster are reported by name", () => {
   const rule = { kind: "rule", id: "", boolean: "and", conditions: [{ kind: "resource", id: "" }] } as const;
   const cases: [Partial<Configuration>, RegExp][] = [
-    [{ properties: { "cluster-delay": "5s" } }, /^warning cluster-delay has no effect/],
-    [{ properties: { "transition-delay": "5s" } }, /^warning transition-delay has no effect/],
-    [{ opDefaults: { enabled: "false" } }, /^warning enabled has no effect/],
-    [{ propertySets: [{ id: "", score: 0, rule, values: { "enable-acl": "true" } }] }, /^warning enable-acl .* rule/],
-    [{ properties: { "migration-limit": "0" } }, /^error migration-limit/],
-    [{ properties: { "cluster-recheck-interval": "1ms" } }, /^error .*at least 1s, or 0/],
+    [{ properties: optionsOf({ "cluster-delay": "5s" }) }, /^warning cluster-delay has no effect/],
+    [{ properties: optionsOf({ "transition-delay": "5s" }) }, /^warning transition-delay has no effect/],
+    [{ opDefaults: optionsOf({ enabled: "false" }) }, /^warning enabled has no effect/],
+    [{ properties: [{ id: "", score: 0, rule, values: { "enable-acl": "true" } }] }, /^warning enable-acl .* rule/],
+    [{ properties: optionsOf({ "migration-limit": "0" }) }, /^error migration-limit/],
+    [{ properties: optionsOf({ "cluster-recheck-interval": "1ms" }) }, /^error .*at least 1s, or 0/],
   ];
   for (const [change, expected] of cases)
     assert.match(

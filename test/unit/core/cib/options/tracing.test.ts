@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Configuration, EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { traceForRun } from "../../../../../src/core/cib/options/tracing.js";
 import { validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
 function configurationWithMeta(meta: Values, agentClass: "ocf" | "stonith" | "systemd" = "ocf"): Configuration {
   const agent = { class: agentClass, type: "Dummy" };
-  const primitive = { kind: "primitive", id: "vip", agent, params: {}, meta, operations: [] } as const;
-  return { ...EMPTY_CONFIGURATION, resources: [{ kind: "group", id: "g", members: [primitive], meta: {} }] };
+  const primitive = { kind: "primitive", id: "vip", agent, params: [], meta: optionsOf(meta), operations: [] } as const;
+  return { ...EMPTY_CONFIGURATION, resources: [{ kind: "group", id: "g", members: [primitive], meta: [] }] };
 }
 
 test("trace selectors match operations by name and interval", () => {

@@ -7,6 +7,7 @@ import {
   type OperationConfig,
   type Primitive,
 } from "../../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { pruneInvalid } from "../../../../../src/core/cib/validation/prune-invalid.js";
 import { validateConfiguration } from "../../../../../src/core/cib/validation/validate.js";
 
@@ -14,7 +15,7 @@ const CONTEXT = { nodes: ["lb1", "lb2"] };
 
 function primitive(id: string, overrides: Partial<Primitive> = {}): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
-  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...overrides };
+  return { kind: "primitive", id, agent, params: [], meta: [], operations: [], ...overrides };
 }
 
 test("invalid options, operations and resources are removed, along with their constraints", () => {
@@ -26,13 +27,17 @@ test("invalid options, operations and resources are removed, along with their co
   ];
   const original: Configuration = {
     ...EMPTY_CONFIGURATION,
-    properties: { "no-quorum-policy": "stop", "shutdown-lock": "perhaps" },
-    nodes: { lb1: { attributes: { standby: "off", rack: "r1" } }, elsewhere: { attributes: {} } },
+    properties: optionsOf({ "no-quorum-policy": "stop", "shutdown-lock": "perhaps" }),
+    nodes: { lb1: { attributes: optionsOf({ standby: "off", rack: "r1" }) }, elsewhere: { attributes: [] } },
     resources: [
-      primitive("a", { operations, meta: { "remote-node": "x", priority: "1" }, params: { p: "1" } }),
-      { kind: "group", id: "g", members: [unit], meta: {} },
-      { kind: "group", id: "h", members: [{ ...unit, id: "unit2" }, primitive("b")], meta: {} },
-      { kind: "clone", id: "c", child: primitive("k"), meta: { promotable: "perhaps", interleave: "true" } },
+      primitive("a", {
+        operations,
+        meta: optionsOf({ "remote-node": "x", priority: "1" }),
+        params: optionsOf({ p: "1" }),
+      }),
+      { kind: "group", id: "g", members: [unit], meta: [] },
+      { kind: "group", id: "h", members: [{ ...unit, id: "unit2" }, primitive("b")], meta: [] },
+      { kind: "clone", id: "c", child: primitive("k"), meta: optionsOf({ promotable: "perhaps", interleave: "true" }) },
     ],
     constraints: [
       { kind: "colocation", id: "k1", score: 5, resource: "a", with: "unit" },
@@ -44,19 +49,19 @@ test("invalid options, operations and resources are removed, along with their co
   assert.deepEqual(errors, []);
   assert.deepEqual(configuration, {
     ...EMPTY_CONFIGURATION,
-    properties: { "no-quorum-policy": "stop" },
-    nodes: { lb1: { attributes: { standby: "off", rack: "r1" } } },
+    properties: optionsOf({ "no-quorum-policy": "stop" }),
+    nodes: { lb1: { attributes: optionsOf({ standby: "off", rack: "r1" }) } },
     resources: [
       primitive("a", {
         operations: [
           { name: "monitor", interval: 1000, options: { timeout: "5s" } },
           { name: "monitor", interval: 2000, options: {} },
         ],
-        meta: { priority: "1" },
-        params: { p: "1" },
+        meta: optionsOf({ priority: "1" }),
+        params: optionsOf({ p: "1" }),
       }),
-      { kind: "group", id: "h", members: [primitive("b")], meta: {} },
-      { kind: "clone", id: "c", child: primitive("k"), meta: { interleave: "true" } },
+      { kind: "group", id: "h", members: [primitive("b")], meta: [] },
+      { kind: "clone", id: "c", child: primitive("k"), meta: optionsOf({ interleave: "true" }) },
     ],
     constraints: [{ kind: "colocation", id: "k2", score: 5, resource: "a", with: "h" }],
   });
@@ -81,7 +86,7 @@ test("invalid options, operations and resources are removed, along with their co
 test("a clone that is removed with its child is named too", () => {
   const child = primitive("k", { agent: { class: "systemd", type: "a/b" } });
   const { removed } = pruneInvalid(
-    { ...EMPTY_CONFIGURATION, resources: [{ kind: "clone", id: "c", child, meta: {} }] },
+    { ...EMPTY_CONFIGURATION, resources: [{ kind: "clone", id: "c", child, meta: [] }] },
     CONTEXT,
   );
   assert.deepEqual(

@@ -13,7 +13,9 @@ import {
   type ResourceSet,
   type Rule,
   type Template,
+  type Values,
 } from "../../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { checkValue } from "../../../../../src/core/cib/options/option.js";
 import {
   CLONE_META,
@@ -36,19 +38,19 @@ function validate(overrides: Partial<Configuration>, severity = "error"): string
 
 function primitive(id: string, overrides: Partial<Primitive> = {}): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
-  return { kind: "primitive", id, agent, params: {}, meta: {}, operations: [], ...overrides };
+  return { kind: "primitive", id, agent, params: [], meta: [], operations: [], ...overrides };
 }
 
-function device(id: string, params: Primitive["params"] = {}): Primitive {
-  return primitive(id, { agent: { class: "stonith", type: "fence_lab" }, params });
+function device(id: string, params: Values = {}): Primitive {
+  return primitive(id, { agent: { class: "stonith", type: "fence_lab" }, params: optionsOf(params) });
 }
 
 function group(id: string, ...members: Primitive[]): Group {
-  return { kind: "group", id, members, meta: {} };
+  return { kind: "group", id, members, meta: [] };
 }
 
 function clone(id: string, child: Clone["child"]): Clone {
-  return { kind: "clone", id, child, meta: {} };
+  return { kind: "clone", id, child, meta: [] };
 }
 
 function order(id: string, first: string, then: string, overrides: Partial<Constraint> = {}): Constraint {
@@ -83,10 +85,10 @@ describe("a valid configuration", () => {
   it("has no errors", () => {
     assert.deepEqual(
       validate({
-        properties: { "stonith-enabled": "on", "fencing-timeout": "90", "no-quorum-policy": "freeze" },
-        rscDefaults: { "resource-stickiness": "-INFINITY" },
-        opDefaults: { timeout: "1min" },
-        nodes: { lb1: { attributes: { standby: "on", "#health-disk": "green", "master-db:0": "5" } } },
+        properties: optionsOf({ "stonith-enabled": "on", "fencing-timeout": "90", "no-quorum-policy": "freeze" }),
+        rscDefaults: optionsOf({ "resource-stickiness": "-INFINITY" }),
+        opDefaults: optionsOf({ timeout: "1min" }),
+        nodes: { lb1: { attributes: optionsOf({ standby: "on", "#health-disk": "green", "master-db:0": "5" }) } },
         resources: [...RESOURCES, device("f", { pcmk_host_map: "lb1:1;lb2:2", pcmk_delay_base: "lb1:5s;lb2:0s" })],
         constraints: [
           order("o1", "a", "g"),
@@ -106,7 +108,7 @@ describe("a valid configuration", () => {
     assert.deepEqual(validate({ resources: RESOURCES }, "warning"), [warning]);
     assert.deepEqual(validate({ resources: [...RESOURCES, device("f")] }, "warning"), []);
     for (const name of ["stonith-enabled", "fencing-enabled"])
-      assert.deepEqual(validate({ resources: RESOURCES, properties: { [name]: "false" } }, "warning"), []);
+      assert.deepEqual(validate({ resources: RESOURCES, properties: optionsOf({ [name]: "false" }) }, "warning"), []);
     assert.deepEqual(validate({}, "warning"), []);
   });
 });
@@ -121,37 +123,43 @@ describe("requires=lease", () => {
   ];
 
   it("is refused where it is written, if it reaches an agent that does not implement a lease", () => {
-    assert.deepEqual(validate({ resources: [{ ...db, meta }] }), refusal("resources.db.meta"));
-    assert.deepEqual(validate({ resources: [{ ...group("g", vip, db), meta }] }), refusal("resources.g.meta"));
-    assert.deepEqual(validate({ resources: [{ ...clone("c", group("g", db)), meta }] }), refusal("resources.c.meta"));
-    assert.deepEqual(validate({ resources: [vip, db], rscDefaults: meta }), refusal("rsc_defaults"));
-    const templates: Template[] = [{ ...db, kind: "template", id: "t", meta }];
+    assert.deepEqual(validate({ resources: [{ ...db, meta: optionsOf(meta) }] }), refusal("resources.db.meta"));
+    assert.deepEqual(
+      validate({ resources: [{ ...group("g", vip, db), meta: optionsOf(meta) }] }),
+      refusal("resources.g.meta"),
+    );
+    assert.deepEqual(
+      validate({ resources: [{ ...clone("c", group("g", db)), meta: optionsOf(meta) }] }),
+      refusal("resources.c.meta"),
+    );
+    assert.deepEqual(validate({ resources: [vip, db], rscDefaults: optionsOf(meta) }), refusal("rsc_defaults"));
+    const templates: Template[] = [{ ...db, kind: "template", id: "t", meta: optionsOf(meta) }];
     assert.deepEqual(validate({ resources: [{ ...db, template: "t" }], templates }), refusal("templates.t.meta"));
   });
 
   it("is accepted on a group whose other members override it", () => {
-    const proxy = primitive("proxy", { meta: { requires: "quorum" } });
-    assert.deepEqual(validate({ resources: [{ ...group("g", vip, proxy), meta }] }), []);
+    const proxy = primitive("proxy", { meta: optionsOf({ requires: "quorum" }) });
+    assert.deepEqual(validate({ resources: [{ ...group("g", vip, proxy), meta: optionsOf(meta) }] }), []);
   });
 });
 
 describe("options", () => {
   it("no-quorum-policy accepts all its values, including fence as an alias of suicide", () => {
     for (const policy of ["stop", "freeze", "ignore", "demote", "suicide", "fence"])
-      assert.deepEqual(validate({ properties: { "no-quorum-policy": policy } }), [], policy);
+      assert.deepEqual(validate({ properties: optionsOf({ "no-quorum-policy": policy }) }), [], policy);
   });
 
   it("invalid values are refused", () => {
     assert.deepEqual(
       validate({
-        properties: {
+        properties: optionsOf({
           "no-quorum-polcy": "stop",
           "no-quorum-policy": "stpo",
           "stonith-timeout": "0",
           "maintenance-mode": "perhaps",
-        },
-        rscDefaults: { "migration-threshold": "-1", "clone-max": "1" },
-        opDefaults: { "on-fail": "restrat", role: "Started" },
+        }),
+        rscDefaults: optionsOf({ "migration-threshold": "-1", "clone-max": "1" }),
+        opDefaults: optionsOf({ "on-fail": "restrat", role: "Started" }),
       }),
       [
         'properties.no-quorum-policy: no-quorum-policy is "stpo", but must be one of stop, freeze, ignore, demote, suicide, fence [stop]',
@@ -164,17 +172,20 @@ describe("options", () => {
   });
 
   it("an option can be set under an alias, but not under both names", () => {
-    assert.deepEqual(validate({ properties: { "fencing-action": "off" } }), []);
-    assert.deepEqual(validate({ properties: { "stonith-action": "off", "fencing-action": "reboot" } }), [
+    assert.deepEqual(validate({ properties: optionsOf({ "fencing-action": "off" }) }), []);
+    assert.deepEqual(validate({ properties: optionsOf({ "stonith-action": "off", "fencing-action": "reboot" }) }), [
       "properties.fencing-action: fencing-action is an alias of stonith-action, which is also set: remove one of them",
     ]);
   });
 
   it("an unsupported option is refused", () => {
-    assert.deepEqual(validate({ resources: [primitive("a", { meta: { "remote-node": "far", container: "vm" } })] }), [
-      "resources.a.meta.remote-node: remote-node is not supported yet: Quorate has no guest nodes",
-      "resources.a.meta.container: container is not supported yet: Quorate has no resources inside another resource",
-    ]);
+    assert.deepEqual(
+      validate({ resources: [primitive("a", { meta: optionsOf({ "remote-node": "far", container: "vm" }) })] }),
+      [
+        "resources.a.meta.remote-node: remote-node is not supported yet: Quorate has no guest nodes",
+        "resources.a.meta.container: container is not supported yet: Quorate has no resources inside another resource",
+      ],
+    );
   });
 
   it("custom options are kept, with a warning only for a likely typo", () => {
@@ -184,8 +195,8 @@ describe("options", () => {
       { name: "stpo", interval: 0, options: {} },
     ];
     const configuration = {
-      properties: { "stonith-enabled": "false", site: "east", "fencing-actoin": "off" },
-      resources: [primitive("a", { operations, meta: { owner: "ops", "target-rol": "Stopped" } })],
+      properties: optionsOf({ "stonith-enabled": "false", site: "east", "fencing-actoin": "off" }),
+      resources: [primitive("a", { operations, meta: optionsOf({ owner: "ops", "target-rol": "Stopped" }) })],
     };
     const kept = "it is kept, but the cluster does not use it";
     assert.deepEqual(validate(configuration), []);
@@ -199,17 +210,17 @@ describe("options", () => {
 
   it("an option that does nothing here produces a warning, unless it has its default value", () => {
     const configuration = {
-      properties: {
+      properties: optionsOf({
         "stonith-enabled": "false",
         "node-action-limit": "2",
         "default-action-timeout": "5",
         "cluster-delay": "1min",
-      },
-      rscDefaults: { "clone-max": "1", "restart-type": "restart" },
-      opDefaults: { "record-pending": "false", role: "Started" },
+      }),
+      rscDefaults: optionsOf({ "clone-max": "1", "restart-type": "restart" }),
+      opDefaults: optionsOf({ "record-pending": "false", role: "Started" }),
       resources: [
-        primitive("a", { meta: { notify: "true" } }),
-        { ...group("g", primitive("b")), meta: { ordered: "false" } },
+        primitive("a", { meta: optionsOf({ notify: "true" }) }),
+        { ...group("g", primitive("b")), meta: optionsOf({ ordered: "false" }) },
       ],
     };
     assert.deepEqual(validate(configuration), []);
@@ -259,7 +270,7 @@ describe("names and values", () => {
     assert.deepEqual(
       validate({
         resources: [
-          primitive("a", { params: { "x y": "1", ok: "two\nlines", __proto: "1", constructor: "1" } }),
+          primitive("a", { params: optionsOf({ "x y": "1", ok: "two\nlines", __proto: "1", constructor: "1" }) }),
           primitive("1b"),
           primitive("toString"),
           primitive("d", { agent: { class: "ocf", provider: "..", type: "x/y" } }),
@@ -286,7 +297,7 @@ describe("names and values", () => {
   });
 
   it("a node name must be in the node list", () => {
-    assert.deepEqual(validate({ nodes: { lb3: { attributes: { standby: "maybe" } } } }), [
+    assert.deepEqual(validate({ nodes: { lb3: { attributes: optionsOf({ standby: "maybe" }) } } }), [
       'nodes.lb3: unknown node "lb3" [lb1]',
       'nodes.lb3.attributes.standby: standby is "maybe", but must be true or false',
     ]);
@@ -457,7 +468,11 @@ describe("constraints", () => {
   ] as const) {
     const isColocation = title.includes("colocation");
     it(`${isColocation ? "produce a warning if they" : "must not"} form a cycle: ${title}`, () => {
-      const configuration = { properties: { "stonith-enabled": "false" }, resources: RESOURCES, constraints };
+      const configuration = {
+        properties: optionsOf({ "stonith-enabled": "false" }),
+        resources: RESOURCES,
+        constraints,
+      };
       const issues = validate(configuration, isColocation ? "warning" : "error").join("\n");
       const consequence = isColocation ? "; if one of them cannot run, none does" : "";
       if (typeof expected === "string") assert.equal(issues, expected + consequence);
@@ -520,14 +535,14 @@ describe("sets, rules, templates and tags", () => {
   it("are validated wherever options can appear", () => {
     assert.deepEqual(
       validate({
-        propertySets: [
+        properties: [
           set({ "no-quorum-policy": "stop", "dc-version": "3.0" }),
           set({ nonsense: "1", "symmetric-cluster": "true" }),
         ],
-        rscDefaultSets: [set({ priority: "much" }, { rule: rule() })],
-        nodes: { lb1: { attributes: {}, attributeSets: [set({ standby: "maybe" })], utilization: { cpu: "many" } } },
+        rscDefaults: [set({ priority: "much" }, { rule: rule() })],
+        nodes: { lb1: { attributes: [set({ standby: "maybe" })], utilization: optionsOf({ cpu: "many" }) } },
         resources: [
-          primitive("a", { metaSets: [set({ "target-role": "x" })], paramSets: [set({ "x y": "1" })] }),
+          primitive("a", { meta: [set({ "target-role": "x" })], params: [set({ "x y": "1" })] }),
           primitive("b", {
             operations: [{ name: "monitor", interval: 0, options: {}, metaSets: [set({ timeout: "never" })] }],
           }),
@@ -556,7 +571,7 @@ describe("sets, rules, templates and tags", () => {
       date({ operation: "in_range", end: "2030-W01-1", duration: { hours: "1" } }),
       date({ operation: "lt", end: "2030-001T12:00:00+02:00" }),
     ];
-    assert.deepEqual(validate({ rscDefaultSets: [set({}, { rule: rule(...conditions) })] }), [
+    assert.deepEqual(validate({ rscDefaults: [set({}, { rule: rule(...conditions) })] }), [
       'rsc_defaults.0.rule: "pingd" lt needs a value to compare with',
       "rsc_defaults.0.rule: date lt needs end",
       'rsc_defaults.0.rule: start is "soon", but must be a time, such as 2026-11-21T09:20:30Z',
@@ -612,7 +627,7 @@ describe("an unsupported feature", () => {
   it("is refused with a message that names it", () => {
     assert.deepEqual(
       validate({
-        nodes: { far: { attributes: {}, type: "remote" } },
+        nodes: { far: { attributes: [], type: "remote" } },
       }),
       ["nodes.far: far: remote nodes are not supported yet"],
     );

@@ -11,7 +11,7 @@ test("a large transition is dispatched over several steps, without waiting for r
   const agent = { class: "ocf", provider: "quorate", type: "Dummy" } as const;
   const resources = Array.from(
     { length: 100 },
-    (_, index) => ({ kind: "primitive", id: `d${index}`, agent, params: {}, meta: {}, operations: [] }) as const,
+    (_, index) => ({ kind: "primitive", id: `d${index}`, agent, params: [], meta: [], operations: [] }) as const,
   );
   const revision = {
     ...NO_REVISION,

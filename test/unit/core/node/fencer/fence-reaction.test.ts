@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { EMPTY_CONFIGURATION, type Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
 import { newestRevision } from "../../../../../src/core/node/context/queries.js";
 import { handleOperationFinished, startCall } from "../../../../../src/core/node/executor/operations.js";
@@ -23,7 +24,7 @@ const SETTINGS = {
 function effectsOfFencing(properties: Values, canReboot: boolean): readonly string[] {
   const settings = { ...SETTINGS, ...(canReboot ? { canReboot: true as const } : {}) };
   const context = beginStep(createNode(settings, { epoch: 0, revisions: [] }, NOW).state, NOW);
-  const configuration = { ...EMPTY_CONFIGURATION, properties };
+  const configuration = { ...EMPTY_CONFIGURATION, properties: optionsOf(properties) };
   setSharedState(context, { revisions: [{ ...newestRevision(context.state), configuration }] });
   reactToOwnFencing(context, "lb2");
   return context.effects.flatMap((effect) => (effect.kind === "trace" ? [] : [effect.kind]));

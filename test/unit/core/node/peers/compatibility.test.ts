@@ -3,6 +3,7 @@ import { describe, it } from "node:test";
 import { quorate } from "#messages";
 import { type Feature, newestFeatureUsed } from "../../../../../src/core/cib/feature-level.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import type { NodeState } from "../../../../../src/core/node/node.js";
 import type { PeerMessage } from "../../../../../src/core/protocol/peer-messages.js";
 import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.js";
@@ -64,7 +65,8 @@ function startCluster(core: NodeCore<NodeState>) {
       const edit = { kind: "node-attribute", node: "a", set: { [name]: "1" }, remove: [] } as const;
       world.request("b", name, { kind: "edit", edit, comment: "" });
     });
-  const attributesOn = (node: string) => world.stateOf(node)?.revision.configuration.nodes.a?.attributes;
+  const attributesOn = (node: string) =>
+    effectiveValues(world.stateOf(node)?.revision.configuration.nodes.a?.attributes);
   run(() => {
     for (const node of nodes) world.boot(node);
   });
@@ -125,7 +127,7 @@ it("a configuration is not forwarded to a DC that would not recognize its new fe
   assert.equal(before?.dc, "a");
   const replace = (attributes: Record<string, string>) => {
     const { configuration: current } = before.revision;
-    const configuration = { ...current, nodes: { a: { attributes, utilization: {} } } };
+    const configuration = { ...current, nodes: { a: { attributes: optionsOf(attributes), utilization: [] } } };
     return run(() => world.request("b", "replace", { kind: "replace-configuration", configuration, comment: "" }));
   };
   assert.match(replace({ zone: "1" }), /^replace: .*does not support zones.*upgrade Quorate on a/m);
@@ -152,7 +154,7 @@ for (const force of [false, true]) {
 
 it("a revision requires the highest level among the features that it uses", () => {
   const features = [ZONES, { level: 3, name: "files", path: ["files"] }];
-  const configuration = { nodes: { a: {}, b: { attributes: { zone: "" } } } };
+  const configuration = { nodes: { a: {}, b: { attributes: optionsOf({ zone: "" }) } } };
   assert.equal(newestFeatureUsed({ configuration: { nodes: { a: {} } } }, features), undefined);
   assert.equal(newestFeatureUsed({ configuration }, features)?.level, 2);
   assert.equal(newestFeatureUsed({ configuration, files: [] }, features)?.level, 3);

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { actingView } from "../../../../../src/core/membership/membership.js";
 import type { View } from "../../../../../src/core/membership/view.js";
 import type { Now } from "../../../../../src/core/model/step.js";
@@ -25,18 +26,18 @@ function startCluster(): World<NodeState> {
     kind: "primitive",
     id: "power",
     agent,
-    params: { pcmk_delay_base: "1s" },
-    meta: {},
+    params: optionsOf({ pcmk_delay_base: "1s" }),
+    meta: [],
     operations: [],
   } as const;
   const configuration = {
-    properties: {},
+    properties: [],
     nodes: {},
     resources: [device],
     constraints: [],
     fencingTopology: [],
-    rscDefaults: {},
-    opDefaults: {},
+    rscDefaults: [],
+    opDefaults: [],
   };
   const version = { epoch: 0, number: 1 };
   const revision = { version, author: "root", time: 0, comment: "", configuration };

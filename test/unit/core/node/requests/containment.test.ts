@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive, Rule, Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
+import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { setControllerState } from "../../../../../src/core/node/controller/writer.js";
 import { becomeDc } from "../../../../../src/core/node/join/dc.js";
 import { beginStep } from "../../../../../src/core/node/node.js";
@@ -64,7 +65,12 @@ const generateNames = (count: number) => Array.from({ length: count }, (_, index
 const generateValues = (count: number, length: number) =>
   Object.fromEntries(generateNames(count).map((name) => [name, "x".repeat(length)]));
 const clone = (id: string, max: number, params: Values = {}) =>
-  ({ kind: "clone", id, child: { ...WEB, id: `${id}-child`, params }, meta: { "clone-max": String(max) } }) as const;
+  ({
+    kind: "clone",
+    id,
+    child: { ...WEB, id: `${id}-child`, params: optionsOf(params) },
+    meta: optionsOf({ "clone-max": String(max) }),
+  }) as const;
 
 function nestedRules(depth: number, spec: Values = { hours: "9-16" }): Partial<Configuration> {
   let rule: Rule = {
@@ -85,10 +91,10 @@ test("the DC refuses configurations beyond the limits", () => {
     [{ resources: [clone("c", 1_000_000)] }, /clone-max/],
     [{ resources: generateNames(11).map((id) => clone(id, 1000)) }, /resource instances: 11000/],
     [{ resources: [clone("c", 1000, generateValues(1, 60_000))] }, /all resource instances/],
-    [{ resources: [{ ...WEB, params: generateValues(10, 60_000) }] }, /definition of web/],
-    [{ resources: [{ ...WEB, params: { text: "€".repeat(50_000) } }] }, /65536 bytes/],
+    [{ resources: [{ ...WEB, params: optionsOf(generateValues(10, 60_000)) }] }, /definition of web/],
+    [{ resources: [{ ...WEB, params: optionsOf({ text: "€".repeat(50_000) }) }] }, /65536 bytes/],
     [{ resources: [{ ...WEB, operations: [{ name: "monitor", interval: 0.5, options: {} }] }] }, /interval must be/],
-    [{ nodes: { a: { attributes: generateValues(100, 60_000) } } }, /4 MiB/],
+    [{ nodes: { a: { attributes: optionsOf(generateValues(100, 60_000)) } } }, /4 MiB/],
     [nestedRules(25), /nested too deeply/],
     [nestedRules(1, { hours: `1${" ".repeat(50_000)}x` }), /a number or a range/],
     [
@@ -126,7 +132,7 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
   const { scheduler, run, ask: submit, load, state } = startCluster();
   const { nodes } = state().status;
   scheduler.broken = true;
-  assert.match(load({ properties: { "stop-all-resources": "true" } }), /the scheduler failed \(boom\)/);
+  assert.match(load({ properties: optionsOf({ "stop-all-resources": "true" }) }), /the scheduler failed \(boom\)/);
   assert.match(submit({ kind: "move", resource: "web", from: "b" }), /the scheduler failed/);
   run(120_000);
   assert.match(checkHealth(buildStatusModel(state(), 0)).text, /CRIT: scheduler failed: boom/);
@@ -140,7 +146,7 @@ test("a scheduler failure is reported on every node, changes nothing, and ends w
 test("a failed verification is critical until a run passes, and the verified actions are executed", () => {
   const { scheduler, load, state } = startCluster();
   scheduler.violation = "unsafe start";
-  assert.match(load({ properties: { "stop-all-resources": "true" } }), /dispatching stop web/);
+  assert.match(load({ properties: optionsOf({ "stop-all-resources": "true" }) }), /dispatching stop web/);
   assert.match(checkHealth(buildStatusModel(state(), 0)).text, /CRIT: scheduler failed: unsafe start/);
   scheduler.violation = undefined;
   assert.match(load({}), /scheduler has recovered/);
@@ -155,7 +161,7 @@ test("status does not expand a stored configuration that exceeds a limit", () =>
 test("an error in the stored configuration does not block other changes", () => {
   const { ask: submit, state } = startCluster({ ...BASE, ...nestedRules(1, { hours: "noon" }) });
   submit({ kind: "edit", edit: { kind: "property", set: { "batch-limit": "5" }, remove: [] }, comment: "" });
-  assert.equal(state().revision.configuration.properties["batch-limit"], "5");
+  assert.equal(effectiveValues(state().revision.configuration.properties)["batch-limit"], "5");
 });
 
 test("an exception while a request is handled undoes its changes and effects", () => {
@@ -189,7 +195,10 @@ for (const [interval, runs] of [
   ["5min", 3],
 ] as const) {
   test(`a stored cluster-recheck-interval of ${interval} polls ${runs} times in 16 minutes`, () => {
-    const { scheduler, run } = startCluster({ ...BASE, properties: { "cluster-recheck-interval": interval } });
+    const { scheduler, run } = startCluster({
+      ...BASE,
+      properties: optionsOf({ "cluster-recheck-interval": interval }),
+    });
     scheduler.runs = 0;
     run(16 * 60_000);
     assert.equal(scheduler.runs, runs);

@@ -1,6 +1,7 @@
 /** Blocked steps and their causes, restart propagation, and leases. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import type { LeaseExpiry } from "../../../../../src/core/scheduler/input.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
@@ -40,15 +41,15 @@ function plannedSteps(before: Cluster, leases?: LeaseExpiry): string[] {
 }
 
 test("a failed stop of a group member blocks the stops of the earlier members", () => {
-  const running = converged(cluster(NODES, { properties, resources: [group("g", [a, b, c])] }));
+  const running = converged(cluster(NODES, { properties: optionsOf(properties), resources: [group("g", [a, b, c])] }));
   const failed = withOperation(withMeta(running, "g", { "target-role": "Stopped" }), "n1", "c", "stop", { rc: 1 });
   assert.deepEqual(plannedSteps(failed), ["stop a (order)", "stop b (order)"]);
 });
 
 test("an unmanaged member blocks the stop of its group, except when quorum is lost", () => {
-  const running = converged(cluster(NODES, { properties, resources: [group("g", [a, b])] }));
+  const running = converged(cluster(NODES, { properties: optionsOf(properties), resources: [group("g", [a, b])] }));
   const withUnmanagedMember = withConfiguration(running, {
-    resources: [group("g", [a, { ...b, meta: { "is-managed": "false" } }])],
+    resources: [group("g", [a, { ...b, meta: optionsOf({ "is-managed": "false" }) }])],
   });
   assert.deepEqual(plannedSteps(withMeta(withUnmanagedMember, "g", { "target-role": "Stopped" })), ["stop a (order)"]);
   assert.deepEqual(plannedSteps({ ...withUnmanagedMember, quorate: false }), ["stop a"]);
@@ -66,18 +67,23 @@ test("without quorum, a stop does not wait for a dependent on a lost node", () =
 
 test("a cycle is distinguished from the resources that only depend on it", () => {
   const constraints = [order("a", "b"), order("b", "a"), order("b", "c")];
-  const fresh = cluster(NODES, { properties, resources: [a, b, c, primitive("d")], constraints });
+  const fresh = cluster(NODES, {
+    properties: optionsOf(properties),
+    resources: [a, b, c, primitive("d")],
+    constraints,
+  });
   assert.deepEqual(plannedSteps(fresh), ["start a (cycle)", "start b (cycle)", "start c (order)", "start d"]);
 });
 
 test("a resource is not started while it may be running on a node whose daemon is restarting", () => {
-  assert.deepEqual(plannedSteps(withAwaited(cluster(NODES, { properties, resources: [a] }), "n3")), [
-    "start a (unreachable)",
-  ]);
+  assert.deepEqual(
+    plannedSteps(withAwaited(cluster(NODES, { properties: optionsOf(properties), resources: [a] }), "n3")),
+    ["start a (unreachable)"],
+  );
 });
 
 test("a live migration does not restart dependents, but a move does", () => {
-  const running = converged(cluster(NODES, { properties, resources: [a, b] }));
+  const running = converged(cluster(NODES, { properties: optionsOf(properties), resources: [a, b] }));
   const banned = withConfiguration(running, { constraints: [order("a", "b"), location("a", "n1", -INFINITY)] });
   assert.deepEqual(plannedSteps(banned), ["stop a", "start a", "stop b", "start b"]);
   assert.deepEqual(plannedSteps(withMeta(banned, "a", { "allow-migrate": "true" })), [
@@ -89,11 +95,15 @@ test("a live migration does not restart dependents, but a move does", () => {
 
 const vip = primitive("vip", {
   agent: { class: "ocf", provider: "quorate", type: "vip" },
-  meta: { requires: "lease", "allow-migrate": "false" },
+  meta: optionsOf({ requires: "lease", "allow-migrate": "false" }),
 });
 
 test("without fencing, a leased address waits until the lease has expired", () => {
-  const lost = withState(converged(cluster(NODES, { properties, resources: [vip] })), "n1", "lost");
+  const lost = withState(
+    converged(cluster(NODES, { properties: optionsOf(properties), resources: [vip] })),
+    "n1",
+    "lost",
+  );
   assert.deepEqual(plannedSteps(lost, "running"), ["start vip (lease)"]);
   assert.deepEqual(plannedSteps(lost, "over"), ["start vip"]);
   const failedProbe = withOperation(lost, "n2", "vip", "monitor", { rc: 1, expectedRc: 7 });

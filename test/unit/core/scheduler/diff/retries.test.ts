@@ -1,6 +1,7 @@
 /** Which bans are retried, and when. The scenarios in test/scenario/resources/retry-*.scn show whole recoveries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { placementReasons } from "../../../../../src/core/scheduler/explain/explain.js";
 import { runScheduler } from "../../../../../src/core/scheduler/pipeline.js";
 import { converged } from "../run-transitions.js";
@@ -22,7 +23,7 @@ const NODES = ["lb1", "lb2"];
 function proxyDown(firstAgent: string, retries: readonly number[]): Cluster {
   const first = { ...primitive("first"), agent: { class: "ocf", provider: "test", type: firstAgent } } as const;
   const empty = cluster(NODES, {
-    properties: { "stonith-enabled": "false" },
+    properties: optionsOf({ "stonith-enabled": "false" }),
     resources: [group("web", [first, primitive("proxy")])],
     constraints: [location("web", "lb1", 10)],
   });

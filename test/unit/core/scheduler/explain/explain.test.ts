@@ -1,6 +1,7 @@
 /** `crm why` and `crm explain` in common situations. The command that removes a cause follows `->`. */
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import {
   explainNode,
@@ -36,16 +37,18 @@ import {
 
 const NODES = ["lb1", "lb2", "lb3"];
 const power = fenceDevice("power");
-const vip = primitive("vip", { meta: { "resource-stickiness": "100" } });
+const vip = primitive("vip", { meta: optionsOf({ "resource-stickiness": "100" }) });
 const db = primitive("db");
 const web = group("g-web", [
-  primitive("addr", { meta: { "resource-stickiness": "100" } }),
-  primitive("haproxy", { meta: { "migration-threshold": "1", "failure-timeout": "600s" } }),
+  primitive("addr", { meta: optionsOf({ "resource-stickiness": "100" }) }),
+  primitive("haproxy", { meta: optionsOf({ "migration-threshold": "1", "failure-timeout": "600s" }) }),
 ]);
 
 /** `vip` runs on lb2. */
 const stable = converged(cluster(NODES, { resources: [power, vip] }));
-const withoutFencing = converged(cluster(NODES, { properties: { "stonith-enabled": "false" }, resources: [vip] }));
+const withoutFencing = converged(
+  cluster(NODES, { properties: optionsOf({ "stonith-enabled": "false" }), resources: [vip] }),
+);
 /** `db` runs on lb3, and `vip` is colocated with it. */
 const colocated = converged(
   cluster(NODES, { resources: [power, db, vip], constraints: [colocation("vip", "db"), location("db", "lb3", 50)] }),
@@ -221,7 +224,7 @@ describe("why a resource moves, stops or restarts", () => {
     },
     {
       name: "its parameters have changed",
-      before: withConfiguration(stable, { resources: [power, { ...vip, params: { state: "/new" } }] }),
+      before: withConfiguration(stable, { resources: [power, { ...vip, params: optionsOf({ state: "/new" }) }] }),
       says: ["vip is running on lb2 and will restart.", "  the parameters of vip have changed"],
     },
     {
@@ -282,9 +285,9 @@ describe("why a resource is not running", () => {
     {
       name: "no node has the capacity",
       before: cluster(["lb1"], {
-        properties: { "placement-strategy": "utilization" },
-        resources: [power, { ...primitive("vip"), utilization: { memory: "4096" } }],
-        nodes: { lb1: { attributes: {}, utilization: { memory: "1024" } } },
+        properties: optionsOf({ "placement-strategy": "utilization" }),
+        resources: [power, { ...primitive("vip"), utilization: optionsOf({ memory: "4096" }) }],
+        nodes: { lb1: { attributes: [], utilization: optionsOf({ memory: "1024" }) } },
       }),
       says: ["vip is not running and stays stopped.", "  lb1 lacks memory capacity for vip (4096 needed, 1024 free)"],
     },
@@ -298,7 +301,7 @@ describe("why a resource is not running", () => {
     },
     {
       name: "an opt-in cluster lets it run nowhere",
-      before: cluster(["lb1"], { properties: { "symmetric-cluster": "false" }, resources: [power, vip] }),
+      before: cluster(["lb1"], { properties: optionsOf({ "symmetric-cluster": "false" }), resources: [power, vip] }),
       says: [
         "vip is not running and stays stopped.",
         "  symmetric-cluster is false and no location constraint allows vip on lb1 -> crm configure location vip-on-lb1 vip 0: lb1",
@@ -461,9 +464,12 @@ describe("conflicts and trade-offs", () => {
     {
       name: "a resource with a higher priority uses the capacity",
       before: idleCluster(["lb1"], {
-        properties: { "placement-strategy": "utilization" },
-        nodes: { lb1: { attributes: {}, utilization: { cpu: "3" } } },
-        resources: [vip, { ...db, meta: { priority: "10" } }].map((each) => ({ ...each, utilization: { cpu: "2" } })),
+        properties: optionsOf({ "placement-strategy": "utilization" }),
+        nodes: { lb1: { attributes: [], utilization: optionsOf({ cpu: "3" }) } },
+        resources: [vip, { ...db, meta: optionsOf({ priority: "10" }) }].map((each) => ({
+          ...each,
+          utilization: optionsOf({ cpu: "2" }),
+        })),
       }),
       says: [
         "vip is not running and stays stopped.",
@@ -532,7 +538,7 @@ describe("conflicts and trade-offs", () => {
       name: "a long dependency chain is reduced to its root cause",
       resource: "m7",
       before: idleCluster(NODES, {
-        resources: [group("g", [{ ...db, meta: { "target-role": "Stopped" } }, ...chain])],
+        resources: [group("g", [{ ...db, meta: optionsOf({ "target-role": "Stopped" }) }, ...chain])],
       }),
       says: [
         "m7 is not running and stays stopped.",

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { mapValues } from "../../../../../src/core/model/records.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import { explainPlacement } from "../../../../../src/core/scheduler/explain/explain.js";
@@ -53,7 +54,10 @@ test("a group member's move is explained by the member before it", () => {
 
 test("an anonymous clone instance that stops on one node and starts on another is one move", () => {
   const before = converged(
-    cluster(NODES, { properties, resources: [clone("cl", primitive("api"), { "clone-max": "1" })] }),
+    cluster(NODES, {
+      properties: optionsOf(properties),
+      resources: [clone("cl", primitive("api"), { "clone-max": "1" })],
+    }),
   );
   assert.deepEqual(transitionSummary(runSchedulerOn(withLb1InStandby(before))), [
     "  * Move       api:0     ( lb1 -> lb2 )",
@@ -74,7 +78,11 @@ test("a resource without a node is reported with the constraints that conflict",
     colocation("d", "a"),
   ];
   const before = converged(
-    cluster(NODES, { properties, resources: [..."abcd"].map((id) => primitive(id)), constraints }),
+    cluster(NODES, {
+      properties: optionsOf(properties),
+      resources: [..."abcd"].map((id) => primitive(id)),
+      constraints,
+    }),
   );
   const lines = transitionSummary(runSchedulerOn(before), { why: true });
   assert.equal(lines[0], "  * Leave      c     ( Stopped )");
@@ -91,8 +99,8 @@ const summaryWithReasons = (before: Cluster) => transitionSummary(runSchedulerOn
 const firstReasons = (before: Cluster) => summarize(runSchedulerOn(before)).map(({ because }) => because[0]);
 
 test("a failed migration is blamed on the operation that failed and the node that ran it", () => {
-  const resources = [primitive("vm", { meta: { "allow-migrate": "true" } })];
-  const before = converged(cluster(NODES, { properties, resources }));
+  const resources = [primitive("vm", { meta: optionsOf({ "allow-migrate": "true" }) })];
+  const before = converged(cluster(NODES, { properties: optionsOf(properties), resources }));
   const route = { migrateSource: "lb1", migrateTarget: "lb2" };
 
   const migrateToFailed = withOperation(before, "lb1", "vm", "migrate_to", { ...route, rc: 1 });
@@ -108,8 +116,8 @@ test("a failed migration is blamed on the operation that failed and the node tha
 });
 
 test("the stop on the source of a successful migration is explained as a cleanup", () => {
-  const resources = [primitive("vm", { meta: { "allow-migrate": "true", "resource-stickiness": "100" } })];
-  const before = converged(cluster(NODES, { properties, resources }));
+  const resources = [primitive("vm", { meta: optionsOf({ "allow-migrate": "true", "resource-stickiness": "100" }) })];
+  const before = converged(cluster(NODES, { properties: optionsOf(properties), resources }));
   const route = { migrateSource: "lb1", migrateTarget: "lb2" };
   const migrateToDone = withOperation(before, "lb1", "vm", "migrate_to", route);
   const migrateFromDone = withOperation(migrateToDone, "lb2", "vm", "migrate_from", { ...route, callId: 100 });
@@ -123,7 +131,7 @@ test("the stop on the source of a successful migration is explained as a cleanup
 });
 
 test("a report says what rules out the other nodes", () => {
-  const resources = [primitive("a", { params: { need: "6" } })];
+  const resources = [primitive("a", { params: optionsOf({ need: "6" }) })];
   const condition = {
     kind: "attribute",
     id: "e",
@@ -138,26 +146,33 @@ test("a report says what rules out the other nodes", () => {
     { kind: "location-rule", id: "small", of: { kind: "resource", id: "a" }, rules: [rule] } as const,
   ];
   const nodes = {
-    lb1: { attributes: { size: "7" } },
-    lb2: { attributes: { size: "5" } },
-    lb3: { attributes: { size: "7" } },
+    lb1: { attributes: optionsOf({ size: "7" }) },
+    lb2: { attributes: optionsOf({ size: "5" }) },
+    lb3: { attributes: optionsOf({ size: "7" }) },
   };
-  assert.deepEqual(summaryWithReasons(cluster([...NODES, "lb3"], { properties, nodes, resources, constraints })), [
-    "  * Start      a     ( lb3 )",
-    "      because: no other node can run a",
-    "      because: constraint l-a-lb1 bans a from lb1",
-    "      because: constraint small bans a from lb2 (size=5, compared with parameter need)",
-  ]);
+  assert.deepEqual(
+    summaryWithReasons(
+      cluster([...NODES, "lb3"], { properties: optionsOf(properties), nodes, resources, constraints }),
+    ),
+    [
+      "  * Start      a     ( lb3 )",
+      "      because: no other node can run a",
+      "      because: constraint l-a-lb1 bans a from lb1",
+      "      because: constraint small bans a from lb2 (size=5, compared with parameter need)",
+    ],
+  );
 });
 
 test("a report lists stuck resources, but not healthy ones that are left alone", () => {
-  const before = converged(cluster(NODES, { properties, resources: [primitive("a"), primitive("b")] }));
+  const before = converged(
+    cluster(NODES, { properties: optionsOf(properties), resources: [primitive("a"), primitive("b")] }),
+  );
   assert.deepEqual(summaryWithReasons(withOperation(before, "lb1", "a", "stop", { rc: 1 })), [
     "  * Leave      a     ( FAILED lb1 )",
     "      because: the stop of a failed on lb1 (error) and stonith-enabled is false, which blocks the resource until it is cleaned up",
   ]);
 
-  const noDevice = withConfiguration(before, { properties: { "no-quorum-policy": "ignore" } });
+  const noDevice = withConfiguration(before, { properties: optionsOf({ "no-quorum-policy": "ignore" }) });
   assert.match(
     summaryWithReasons({ ...withState(noDevice, "lb1", "lost"), dc: "lb2" }).join("\n"),
     /^ +\* Leave +a +\( UNCLEAN lb1 \)\n.*lb1 is unclean.*\n.*no fence device is configured$/,
@@ -174,7 +189,7 @@ test("a report lists stuck resources, but not healthy ones that are left alone",
 
 test("reasons are computed only for the first MAX_EXPLAINED_LINES lines", () => {
   const resources = Array.from({ length: MAX_EXPLAINED_LINES + 5 }, (_, index) => primitive(`r${index}`));
-  const lines = summarize(runSchedulerOn(cluster(NODES, { properties, resources })));
+  const lines = summarize(runSchedulerOn(cluster(NODES, { properties: optionsOf(properties), resources })));
   assert.equal(
     lines.findIndex(({ because }) => because.length === 0),
     MAX_EXPLAINED_LINES,

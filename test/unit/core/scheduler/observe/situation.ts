@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { OperationConfig, Values } from "../../../../../src/core/cib/configuration.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { lockAttribute } from "../../../../../src/core/cib/shutdown-locks.js";
 import { NEW_NODE_STATUS, type NodeStatus, type OperationRecord } from "../../../../../src/core/cib/status.js";
 import { OcfRc } from "../../../../../src/core/model/ocf.js";
@@ -67,7 +68,7 @@ export function buildInput(history: string, situation: Situation = {}): Schedule
   const { meta = {}, params = {}, operations = [], properties = {}, prefer = "a" } = situation;
   const events = [...NODES.map((node) => `${node}:monitor=7/7`), ...history.split(" ").filter(Boolean)];
   const records = events.map((event, index) => ({ ...parseEvent(event, index), ...situation.record }));
-  const r = primitive("r", { meta, params, operations });
+  const r = primitive("r", { meta: optionsOf(meta), params: optionsOf(params), operations });
   const topLevelResource = situation.clone ? clone("rs", r, situation.clone) : r;
   const buildNodeStatus = (name: string): NodeStatus => {
     const own = records.filter((_, index) => events[index]?.startsWith(name));
@@ -88,8 +89,8 @@ export function buildInput(history: string, situation: Situation = {}): Schedule
   const imported = { nodes: NODES.map((name) => ({ name, id: name })), haveWatchdog: false, hadQuorum: false };
   return {
     configuration: configure({
-      properties,
-      resources: [{ ...fenceDevice(), meta: { "target-role": "Stopped" } }, topLevelResource],
+      properties: optionsOf(properties),
+      resources: [{ ...fenceDevice(), meta: optionsOf({ "target-role": "Stopped" }) }, topLevelResource],
       constraints: NODES.map((node, index) =>
         location(topLevelResource.id, node, node === prefer ? 100 : 30 - 10 * index),
       ),

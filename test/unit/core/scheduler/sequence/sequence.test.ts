@@ -1,6 +1,7 @@
 /** The precedence rules for clones, notifications, migrations, unfencing and anti-colocation. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../../../src/core/model/score.js";
 import { converged } from "../run-transitions.js";
 import {
@@ -70,15 +71,22 @@ test("the surviving instance is notified of the demote and stop implied by fenci
 });
 
 test("an ordered clone starts one instance at a time and stops in reverse", () => {
-  const fresh = cluster(NODES, { properties, resources: [clone("all", primitive("a"), { ordered: "true" })] });
+  const fresh = cluster(NODES, {
+    properties: optionsOf(properties),
+    resources: [clone("all", primitive("a"), { ordered: "true" })],
+  });
   assertOrdered(fresh, "start a:0 on n1", "start a:1 on n2");
   assertOrdered(withProperty(converged(fresh), { "stop-all-resources": "true" }), "stop a:1 on n2", "stop a:0 on n1");
 });
 
 test("group members migrate live up to the first one that cannot; the rest are stopped and started", () => {
   const meta = { "allow-migrate": "true" };
-  const resources = [group("g", [primitive("a", { meta }), primitive("b"), primitive("c", { meta })])];
-  const before = withNodeAttribute(converged(cluster(NODES, { properties, resources })), "n1", { standby: "on" });
+  const resources = [
+    group("g", [primitive("a", { meta: optionsOf(meta) }), primitive("b"), primitive("c", { meta: optionsOf(meta) })]),
+  ];
+  const before = withNodeAttribute(converged(cluster(NODES, { properties: optionsOf(properties), resources })), "n1", {
+    standby: "on",
+  });
   assertOrdered(
     before,
     "stop c on n1",
@@ -94,7 +102,11 @@ test("group members migrate live up to the first one that cannot; the rest are s
 test("anti-colocated resources that swap nodes never run on the same node", () => {
   const antiColocation = colocation("b", "a", -INFINITY);
   const before = converged(
-    cluster(NODES, { properties, resources: [primitive("a"), primitive("b")], constraints: [antiColocation] }),
+    cluster(NODES, {
+      properties: optionsOf(properties),
+      resources: [primitive("a"), primitive("b")],
+      constraints: [antiColocation],
+    }),
   );
   const swapped = withConfiguration(before, { constraints: [antiColocation, location("a", "n1", -INFINITY)] });
   assertOrdered(swapped, "stop b on n2", "start a on n2");
@@ -102,12 +114,16 @@ test("anti-colocated resources that swap nodes never run on the same node", () =
 });
 
 test("a stopped resource does not interrupt a chain of optional orders", () => {
-  const resources = [primitive("a"), primitive("b", { meta: { "target-role": "Stopped" } }), primitive("c")];
+  const resources = [primitive("a"), primitive("b", { meta: optionsOf({ "target-role": "Stopped" }) }), primitive("c")];
   const constraints = [order("a", "b", { orderKind: "Optional" }), order("b", "c", { orderKind: "Optional" })];
-  assertOrdered(cluster(["n1"], { properties, resources, constraints }), "start a on n1", "start c on n1");
+  assertOrdered(
+    cluster(["n1"], { properties: optionsOf(properties), resources, constraints }),
+    "start a on n1",
+    "start c on n1",
+  );
 });
 
 test("a node is unfenced before it is probed", () => {
-  const resources = [{ ...fenceDevice(), meta: { provides: "unfencing" } }, primitive("a")];
+  const resources = [{ ...fenceDevice(), meta: optionsOf({ provides: "unfencing" }) }, primitive("a")];
   assertOrdered(cluster(["n1"], { resources }), "fence n1", "monitor a on n1", "start a on n1");
 });
