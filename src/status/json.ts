@@ -42,7 +42,7 @@ export function statusJson(model: StatusModel) {
     ...(state.etcd
       ? { etcd: { endpoints: state.membership.etcd?.endpoints ?? [], problems: state.etcd.problems } }
       : {}),
-    ...(state.faults ? { faults: state.faults } : {}),
+    ...(state.faults ? { faults: state.faults.map(({ node, message }) => ({ node, message })) } : {}),
     ...(state.mismatches ? { mismatches: state.mismatches } : {}),
     stalls: state.stalls.map((stall) => ({ ...stall, time: isoTime(stall.time) })),
     links: state.links.map((link) => ({ ...link, since: isoTime(link.since) })),

@@ -4,10 +4,12 @@
  * A frozen daemon keeps its sockets open and sends nothing, just like an idle one. The feed therefore polls the newest
  * journal entry, which only the daemon's main process can supply, and withdraws the state while an answer is overdue.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
 import { PUBLIC_PROJECTION, projectJournal, projectState } from "../core/access/projection.js";
 import { reportProjection } from "../core/access/redaction.js";
+import { isSameVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
@@ -35,6 +37,8 @@ export class Feed {
   private client: ClusterClient | undefined;
   private state: ClusterState | undefined;
   private journal: readonly JournalEntry[] = [];
+  /** Only with `showDetails`: old exit reasons can quote values that have since been changed. */
+  private history: readonly Revision[] = [];
   private snapshot: Snapshot | undefined;
   private error = "connecting to quorated";
   /** When the last answered poll was sent, by the monotonic clock. Undefined until a connection's first answer. */
@@ -50,9 +54,7 @@ export class Feed {
     if (performance.now() - confirmedAt > this.options.staleAfterMs) return { error: "quorated is not responding" };
     const now = Date.now();
     if (!this.snapshot || Math.abs(now - this.snapshot.time) > SNAPSHOT_LIFETIME_MS) {
-      const projection = this.options.showDetails
-        ? reportProjection([state.revision], Object.keys(state.membership.nodes))
-        : PUBLIC_PROJECTION;
+      const projection = this.options.showDetails ? reportProjection(state, this.history) : PUBLIC_PROJECTION;
       this.snapshot = new Snapshot(projectState(state, projection), projectJournal(this.journal, projection), now);
     }
     return { snapshot: this.snapshot };
@@ -81,7 +83,13 @@ export class Feed {
   }
 
   private async watch(client: ClusterClient): Promise<void> {
+    let version: RevisionVersion | undefined;
     for await (const state of client.watch()) {
+      if (this.options.showDetails && !(version && isSameVersion(version, state.revision.version))) {
+        const response = await client.request({ kind: "get-history" }, REQUEST_TIMEOUT_MS);
+        this.history = response.kind === "history" ? response.revisions : [];
+        version = state.revision.version;
+      }
       this.state = state;
       this.snapshot = undefined;
     }

@@ -9,6 +9,7 @@
  * Decoding either returns a complete value or throws `DecodeError`. It copies its input, so generated
  * objects never reach the core.
  */
+import type { PublicText } from "../core/model/public-text.js";
 
 /** The message starts with the path of the invalid field, for example `refuse.view.node: `. */
 export class DecodeError extends Error {
@@ -40,6 +41,9 @@ export const text: Codec<string> = {
   toWire: (value) => value,
   fromWire: (wire) => (wire === undefined || wire === null ? "" : expectType(wire, isString, "a string")),
 };
+
+/** Text that the sender, a daemon, has proven public. */
+export const publicText = text as unknown as Codec<PublicText>;
 
 /** A non-empty string, such as a node name. */
 export const name: Codec<string> = {

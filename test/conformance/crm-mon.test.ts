@@ -4,6 +4,7 @@
  * Pacemaker's crm_mon reads the cluster from a file (CIB_file). The tests are skipped if it is not installed.
  * `KNOWN_DIFFERENCES` lists the deliberate differences, which are removed from both outputs.
  */
+
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -14,6 +15,7 @@ import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { renderStatus } from "../../src/cli/operations/render-status.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
 import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
+import { publicText } from "../../src/core/model/public-text.js";
 import type { ClusterState } from "../../src/core/protocol/client-api.js";
 import { printSchedulerInput } from "../../src/formats/cib-xml/print-status.js";
 import {
@@ -91,7 +93,7 @@ const CLUSTERS: Readonly<Record<string, ClusterState>> = {
       lb2: { ...member([]), state: "lost" },
       lb3: { ...member(running(API)), state: "lost" },
     },
-    state: { quorate: false, quorumNote: "1 of 3 votes" },
+    state: { quorate: false, quorumNote: publicText`1 of 3 votes` },
   }),
 };
 

@@ -1,6 +1,7 @@
 /** Explains the placement of resources by running the scheduler on the local copy of the cluster state. */
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { fullText } from "../../core/scheduler/explain/context.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
 import { textElement } from "../../formats/xml/element.js";
@@ -33,9 +34,9 @@ export async function scheduleCurrentState(state: ClusterState): Promise<Schedul
 export function explanationLines(paragraphs: readonly Paragraph[]): string[] {
   return paragraphs.flatMap(({ heading, points }) => [
     heading,
-    ...points.flatMap(({ text, command }) => [
-      `  * ${text}`,
-      ...(command === undefined ? [] : [`      to change that: ${command}`]),
+    ...points.flatMap((point) => [
+      `  * ${fullText(point)}`,
+      ...(point.command === undefined ? [] : [`      to change that: ${point.command}`]),
     ]),
   ]);
 }

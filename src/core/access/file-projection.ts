@@ -1,41 +1,51 @@
 /** Managed files for readers who may not see everything (projection.ts): their states, but no content and no hash. */
+
 import { allResources, type Configuration, type Values } from "../cib/configuration.js";
 import { FILE_REPORT_ATTRIBUTE, type FileReport, fileReport, INSTALL_ATTRIBUTE } from "../cib/file-status.js";
-import { type ManagedFiles, mapFiles } from "../cib/managed-files.js";
-import { pick } from "../model/records.js";
+import type { ManagedFile, ManagedFiles } from "../cib/managed-files.js";
+import type { Name } from "../model/names.js";
+import { assumePublic, type Public, type PublicText, publicText } from "../model/public-text.js";
+import { mapValues, pick } from "../model/records.js";
 
 /** Filters text that can quote a validator, and so a file. */
-type OutputFilter = (text: string) => string;
+type OutputFilter = (text: string) => PublicText;
 
 /** `visible` is the configuration that the reader sees. */
-export function projectFiles(files: ManagedFiles, visible: Configuration, output: OutputFilter): ManagedFiles {
+export function projectFiles(files: ManagedFiles, visible: Configuration, output: OutputFilter): Public<ManagedFiles> {
   const ids = new Set(allResources(visible).map(({ id }) => id));
   const results = files.results.map((result) => ({
     ...pick(result, "id", "paths", "outcome", "time"),
     reason: output(result.reason),
   }));
-  return mapFiles({ ...files, results }, (file) => ({
+  const projectFile = (file: ManagedFile): Public<ManagedFile> => ({
     ...pick(file, "path", "owner", "group", "mode", "secret", "expires", "version", "rollout", "author", "time"),
     resources: file.resources.filter((id) => ids.has(id)),
     size: file.secret ? 0 : file.size,
-    content: "",
-    hash: "",
-  }));
-}
-
-/** The attributes of a node that describe its files. */
-export function projectFileAttributes(attributes: Values, output: OutputFilter): Values {
-  const [report, installing] = [fileReport(attributes), attributes[INSTALL_ATTRIBUTE]];
+    content: publicText``,
+    hash: publicText``,
+  });
   return {
-    ...(report && { [FILE_REPORT_ATTRIBUTE]: JSON.stringify(projectReport(report, output)) }),
-    ...(installing !== undefined && { [INSTALL_ATTRIBUTE]: installing }),
+    current: files.current.map(projectFile),
+    previous: files.previous.map(projectFile),
+    ...(files.rollout && { rollout: { id: files.rollout.id, files: files.rollout.files.map(projectFile) } }),
+    results,
   };
 }
 
-function projectReport({ installed, drift, error, rollout }: FileReport, output: OutputFilter): FileReport {
+/** The attributes of a node that describe its files. */
+export function projectFileAttributes(attributes: Values, output: OutputFilter): Public<Values> {
+  const report = fileReport(attributes);
+  const installing: Name | undefined = attributes[INSTALL_ATTRIBUTE];
+  return {
+    ...(report && { [FILE_REPORT_ATTRIBUTE]: assumePublic(JSON.stringify(projectReport(report, output))) }),
+    ...(installing !== undefined && { [INSTALL_ATTRIBUTE]: publicText`${installing}` }),
+  };
+}
+
+function projectReport({ installed, drift, error, rollout }: FileReport, output: OutputFilter): Public<FileReport> {
   return {
     installed,
-    drift,
+    drift: mapValues(drift, (difference) => output(difference)),
     ...(error !== undefined && { error: output(error) }),
     ...(rollout && { rollout: { ...pick(rollout, "id", "state"), reason: output(rollout.reason) } }),
   };

@@ -1,43 +1,61 @@
 /**
  * State, history and journal for readers who may not see everything.
  *
- * Each record is rebuilt from an allow-list of fields. An optional field that is added later is hidden until it is
- * listed here; a required field or a new kind of event does not compile until it is. Secret values and parameter
- * digests, which would let a reader test guesses offline, are in no projection.
+ * Each record is rebuilt from an allow-list of fields, and has the type `Public<T>` (model/public-text.ts). An optional
+ * field that is added later is hidden until it is listed here. A required field, a new kind of event, or a string
+ * anywhere inside a listed field does not compile until it is filtered. Secret values and parameter digests, which
+ * would let a reader test guesses offline, are in no projection.
  */
 
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
+import { OBSCURED } from "../cib/passwords.js";
 import { formatReadiness, readinessAttributeResource, readinessProblem } from "../cib/readiness.js";
 import type { Revision } from "../cib/revision.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
+import type { TicketStatus } from "../cib/tickets.js";
 import type { JournalEntry } from "../journal/entry.js";
-import type { JournalEvent } from "../journal/event.js";
+import type { CommandSummary, JournalEvent } from "../journal/event.js";
+import type { FaultReport } from "../membership/faults.js";
+import type { Name } from "../model/names.js";
+import { assumePublic, type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
+import type { RefusalCode } from "../model/refusal.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
+import type { SummaryLine } from "../scheduler/graph.js";
 import { projectFileAttributes, projectFiles } from "./file-projection.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
 
 /** Filters for the fields that can contain parameter values. Each class of readers has its own projection. */
 export interface Projection {
-  readonly configuration: (configuration: Configuration) => Configuration;
+  readonly configuration: (configuration: Configuration) => Public<Configuration>;
   /** Transient node attributes. */
-  readonly attributes: (attributes: Values, configuration: Configuration) => Values;
+  readonly attributes: (attributes: Values, configuration: Configuration) => Public<Values>;
+  /** Other values that an administrator has entered: ticket attributes, etcd credentials, names in refused requests. */
+  readonly value: (text: string) => PublicText;
   /** Text that can quote a command line: comments and refusals. */
-  readonly comment: (text: string) => string;
-  /** Text that can quote an agent's output: exit reasons, fencing failures, triggers of transitions. */
-  readonly output: (text: string) => string;
+  readonly comment: (text: string) => PublicText;
+  /**
+   * Text that can quote an agent or another program: exit reasons, explanations, errors. A reader who may not see it
+   * gets `publicVersion`, if there is one.
+   */
+  readonly output: (text: string, publicVersion?: PublicText) => PublicText;
 }
+
+const EMPTY = publicText``;
 
 /** The projection for clients of the read-only socket. */
 export const PUBLIC_PROJECTION: Projection = {
   configuration: publicConfiguration,
   attributes: (attributes, configuration) => publicAttributes(configuration)(attributes),
-  comment: () => "",
-  output: (text) => text && "details hidden",
+  value: () => publicText`${OBSCURED}`,
+  comment: () => EMPTY,
+  output: (text, publicVersion) => publicVersion ?? (text ? publicText`details hidden` : EMPTY),
 };
 
-/** Responses that report the outcome of the reader's own request are returned unchanged. */
+/** Refusals with these codes can quote an agent, an explanation or the error of another program. */
+const QUOTING_REFUSALS: readonly RefusalCode[] = ["failed", "unsafe"];
+
 export function projectResponse(response: Response, projection: Projection): Response {
   switch (response.kind) {
     case "state":
@@ -50,58 +68,97 @@ export function projectResponse(response: Response, projection: Projection): Res
       return { kind: "join-tokens", tokens: [] };
     case "file":
       return { kind: "refused", code: "not-permitted", message: "you may not read managed files" };
-    case "done":
     case "operation":
-    case "refused":
+      return { ...pick(response, "kind", "timedOut", "rc"), reason: projection.output(response.reason) };
+    case "refused": {
+      if (!QUOTING_REFUSALS.includes(response.code)) return response;
+      const outcome = response.code === "failed" ? "failed" : "was refused as unsafe";
+      const publicVersion = publicText`the request ${outcome}; only users who may read the whole CIB see the details`;
+      return { ...response, message: projection.output(response.message, publicVersion) };
+    }
+    case "done":
       return response;
   }
 }
 
-export function projectJournal(entries: readonly JournalEntry[], projection: Projection): readonly JournalEntry[] {
+export function projectJournal(
+  entries: readonly JournalEntry[],
+  projection: Projection,
+): readonly Public<JournalEntry>[] {
   return entries.map((entry) => ({
     ...pick(entry, "id", "cause", "time", "node"),
     event: projectEvent(entry.event, projection),
   }));
 }
 
-export function projectState(state: ClusterState, projection: Projection): ClusterState {
+export function projectState(state: ClusterState, projection: Projection): Public<ClusterState> {
+  const { faults, witness, etcd } = state;
+  const projectFaults = (reports: readonly FaultReport[]) =>
+    reports.map((report) => ({ node: report.node, ...projectMessage(report, projection) }));
   return {
     ...pick(state, "cluster", "self", "version", "view", "dc", "quorate", "quorumNote", "fileTokenMs"),
-    ...pick(state, "links", "witness", "etcd", "stalls", "peers", "faults", "mismatches", "keyRotation"),
+    ...pick(state, "links", "stalls", "peers", "mismatches", "keyRotation"),
+    ...(faults && { faults: projectFaults(faults) }),
+    ...(etcd && { etcd: { ...pick(etcd, "checked", "otherOwner"), problems: projectFaults(etcd.problems) } }),
+    ...(witness && { witness: { ...witness, reason: projection.output(witness.reason) } }),
     activity: projection.output(state.activity),
-    membership: projectMembership(state.membership),
+    membership: projectMembership(state.membership, projection),
     revision: projectRevision(state.revision, projection),
     status: projectStatus(state, projection),
   };
 }
 
-function projectMembership(membership: MembershipConfig): MembershipConfig {
-  const nodes = mapValues(membership.nodes, (node) => pick(node, "id", "addresses", "votes"));
-  return { ...pick(membership, "quorum", "adjustments", "etcd", "tickets"), nodes };
+/** Keeps the public version too, because quorate-web projects again what the daemon has projected. */
+function projectMessage(fault: Omit<FaultReport, "node">, { output }: Projection): Public<Omit<FaultReport, "node">> {
+  return { ...pick(fault, "publicMessage"), message: output(fault.message, fault.publicMessage) };
 }
 
-function projectRevision(revision: Revision, projection: Projection): Revision {
+function projectMembership(membership: MembershipConfig, { value }: Projection): Public<MembershipConfig> {
+  const nodes = mapValues(membership.nodes, (node) => pick(node, "id", "addresses", "votes"));
+  const etcd = membership.etcd && {
+    ...pick(membership.etcd, "endpoints", "prefix", "clusterId", "replacesOwner"),
+    ...mapValues(pick(membership.etcd, "caFile", "certFile", "keyFile", "user", "passwordFile"), value),
+  };
+  return { ...pick(membership, "quorum", "adjustments", "tickets"), ...(etcd && { etcd }), nodes };
+}
+
+function projectRevision(revision: Revision, projection: Projection): Public<Revision> {
   const configuration = projection.configuration(revision.configuration);
   return {
     ...pick(revision, "version", "parent", "author", "time", "featureLevel", "timing"),
     comment: projection.comment(revision.comment),
     configuration,
     ...(revision.files && { files: projectFiles(revision.files, configuration, projection.output) }),
-    ...(revision.membership && { membership: projectMembership(revision.membership) }),
-    ...(revision.previousMembership && { previousMembership: projectMembership(revision.previousMembership) }),
+    ...(revision.membership && { membership: projectMembership(revision.membership, projection) }),
+    ...(revision.previousMembership && {
+      previousMembership: projectMembership(revision.previousMembership, projection),
+    }),
   };
 }
 
-function projectStatus({ status, revision }: ClusterState, projection: Projection): ClusterStatus {
+function projectStatus({ status, revision }: ClusterState, projection: Projection): Public<ClusterStatus> {
   return {
-    ...pick(status, "oneShotRequests", "quorum", "leases", "tickets"),
+    ...pick(status, "oneShotRequests", "quorum", "leases"),
+    ...(status.tickets && { tickets: mapValues(status.tickets, (ticket) => projectTicket(ticket, projection)) }),
     ...(status.schedulerError !== undefined && { schedulerError: projection.output(status.schedulerError) }),
     nodes: mapValues(status.nodes, (node) => projectNode(node, revision.configuration, projection)),
     fencing: status.fencing.map((record) => projectFencing(record, projection)),
   };
 }
 
-function projectNode(node: NodeStatus, configuration: Configuration, projection: Projection): NodeStatus {
+function projectTicket(ticket: TicketStatus, { value, output }: Projection): Public<TicketStatus> {
+  const arbitration = ticket.arbitration && {
+    ...pick(ticket.arbitration, "holder", "phase", "target", "waitMs", "until", "sites"),
+    ...(ticket.arbitration.problem !== undefined && { problem: output(ticket.arbitration.problem) }),
+  };
+  return {
+    ...pick(ticket, "granted", "standby", "lastGranted", "grantId"),
+    ...(arbitration && { arbitration }),
+    attributes: mapValues(ticket.attributes, value),
+  };
+}
+
+function projectNode(node: NodeStatus, configuration: Configuration, projection: Projection): Public<NodeStatus> {
   const attributes = Object.entries(node.attributes).filter(([name]) => !name.startsWith("#digests-"));
   return {
     ...pick(node, "state", "incarnation", "epoch", "wasQuorate", "awaited", "restartTimeoutMs", "watchdogMs"),
@@ -115,11 +172,13 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
 }
 
 /** Readiness affects placement and health, so every reader needs it. Only the reason is an agent's output. */
-function projectReadiness(attributes: Values, { output }: Projection): Values {
+function projectReadiness(attributes: Values, { output }: Projection): Public<Values> {
   const entries = Object.keys(attributes).flatMap((name) => {
     const resource = readinessAttributeResource(name);
     const problem = resource === undefined ? undefined : readinessProblem(attributes, resource);
-    return problem ? [[name, formatReadiness({ ...problem, reason: output(problem.reason) })]] : [];
+    return problem
+      ? [[name, assumePublic(formatReadiness({ ...problem, reason: output(problem.reason) }))] as const]
+      : [];
   });
   return Object.fromEntries(entries);
 }
@@ -135,15 +194,15 @@ const RESULT_FIELDS = [
   "queueMs",
 ] as const;
 
-function projectOperation(record: OperationRecord, { output }: Projection): OperationRecord {
+function projectOperation(record: OperationRecord, { output }: Projection): Public<OperationRecord> {
   return {
     ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget", "notReady"),
     exitReason: output(record.exitReason),
-    digest: "",
+    digest: EMPTY,
   };
 }
 
-function projectFencing(record: FencingRecord, { output }: Projection): FencingRecord {
+function projectFencing(record: FencingRecord, { output }: Projection): Public<FencingRecord> {
   return {
     ...pick(record, "id", "target", "action", "origin", "delegate", "device"),
     ...pick(record, "state", "time", "until", "tookMs", "seen"),
@@ -152,7 +211,25 @@ function projectFencing(record: FencingRecord, { output }: Projection): FencingR
   };
 }
 
-function projectEvent(event: JournalEvent, projection: Projection): JournalEvent {
+function projectSummaryLine(line: SummaryLine, { output }: Projection): Public<SummaryLine> {
+  return {
+    ...pick(line, "change", "subject", "from", "to", "publicBecause"),
+    because: line.because.map((reason, index) => output(reason, line.publicBecause?.[index])),
+  };
+}
+
+/** The names in a refused request have not been validated, so they can be anything that the client sent. */
+function projectCommand(command: CommandSummary, isRefused: boolean, projection: Projection): Public<CommandSummary> {
+  const filter = (name: Name): Name => (isRefused ? projection.value(name) : name);
+  return {
+    ...mapValues(pick(command, "resource", "node", "to", "from"), filter),
+    request: command.request,
+    names: command.names.map(filter),
+    comment: projection.comment(command.comment),
+  };
+}
+
+function projectEvent(event: JournalEvent, projection: Projection): Public<JournalEvent> {
   const { comment, output } = projection;
   switch (event.kind) {
     case "view":
@@ -160,7 +237,11 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
     case "quorum":
       return pick(event, "kind", "quorate", "note");
     case "decided":
-      return { ...pick(event, "kind", "transition", "summary", "more", "leasesExpiredAt"), why: output(event.why) };
+      return {
+        ...pick(event, "kind", "transition", "more", "leasesExpiredAt"),
+        why: output(event.why),
+        summary: event.summary.map((line) => projectSummaryLine(line, projection)),
+      };
     case "ordered":
       return pick(event, "kind", "actions");
     case "operation":
@@ -173,11 +254,12 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
       return { kind: "fencing", record: projectFencing(event.record, projection) };
     case "command": {
       const { command, refused } = event;
-      const subject = pick(command, "request", "resource", "node", "to", "from", "names");
       return {
         ...pick(event, "kind", "author"),
-        command: { ...subject, comment: comment(command.comment) },
-        ...(refused && { refused: { code: refused.code, message: comment(refused.message) || refused.code } }),
+        command: projectCommand(command, refused !== undefined, projection),
+        ...(refused && {
+          refused: { code: refused.code, message: comment(refused.message) || publicText`${refused.code}` },
+        }),
       };
     }
     case "stall":
@@ -187,7 +269,11 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
     case "link":
       return pick(event, "kind", "peer", "link", "up");
     case "repair":
-      return { ...pick(event, "kind", "resource", "what", "how", "tookMs"), why: output(event.why) };
+      return {
+        ...pick(event, "kind", "resource", "how", "tookMs"),
+        what: output(event.what, publicText`an address was removed`),
+        why: output(event.why),
+      };
     case "retry":
       return pick(event, "kind", "resource", "node", "attempt", "delayMs");
     case "rollout":
@@ -197,7 +283,7 @@ function projectEvent(event: JournalEvent, projection: Projection): JournalEvent
     case "scheduler":
       return { kind: "scheduler", ...(event.error !== undefined && { error: output(event.error) }) };
     case "fault":
-      return pick(event, "kind", "peer", "message");
+      return { ...pick(event, "kind", "peer"), ...projectMessage(event, projection) };
     case "stopping":
       return pick(event, "kind");
   }

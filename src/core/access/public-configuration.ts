@@ -10,13 +10,13 @@ import type {
   Group,
   NodeConfig,
   OperationConfig,
+  Options,
   Primitive,
   Resource,
   Template,
   Values,
 } from "../cib/configuration.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
-import { mapSets } from "../cib/options/attribute-sets.js";
 import {
   CLONE_META,
   FENCE_DEVICE_PARAMS,
@@ -28,19 +28,22 @@ import {
 import { OBSCURED } from "../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
 import { isHaproxy, SERVER_STATES } from "../cib/server-states.js";
+import { assumePublic, type Public } from "../model/public-text.js";
 import { mapValues, memoize, pick } from "../model/records.js";
 
-type ValueFilter = (values: Values) => Values;
+type ValueFilter = (values: Values) => Public<Values>;
 
 /** Returns a filter that keeps only the named options. */
 function keepOnly(names: readonly string[]): ValueFilter {
-  return (values) => Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
+  return (values) => assumePublic(Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name))));
 }
 
 /** Keeps every name, because it can matter that a value is set, but shows only the public values. */
-function obscureUnless(isPublic: (name: string) => boolean): ValueFilter {
+function obscureUnless(isPublic: (name: string, value: string) => boolean): ValueFilter {
   return (values) =>
-    mapValues(values, (value, name) => (isPublic(name) || value === SECRET_PLACEHOLDER ? value : OBSCURED));
+    mapValues(values, (value, name) =>
+      assumePublic(isPublic(name, value) || value === SECRET_PLACEHOLDER ? value : OBSCURED),
+    );
 }
 
 const properties = keepOnly(propertyNames());
@@ -48,77 +51,87 @@ const meta = keepOnly([...RESOURCE_META, ...GROUP_META, ...CLONE_META].map(({ na
 const operationOptions = keepOnly(OPERATION_OPTIONS.map(({ name }) => name).filter((name) => name !== "description"));
 
 /** Node attributes that the scheduler or the status display interprets. */
-const PUBLIC_ATTRIBUTES = ["standby", "maintenance", "shutdown", "terminate", "site-name", "pingd", "#node-unfenced"];
-const PUBLIC_ATTRIBUTE_PREFIXES = [
-  "#health",
-  "#claim",
-  "#gateway-",
-  "master-",
-  "servers.",
-  "servers-up.",
-  "servers-down.",
-];
+const INTERPRETED_ATTRIBUTE =
+  /^(?:(?:standby|maintenance|shutdown|terminate|pingd|#node-unfenced)$|#health|#claim|#gateway-|master-|servers-(?:up|down)\.)/;
+/** The values that mean something there. Agents can store any text under those names. */
+const NUMBERS = /^[-+]?(?:[\d., ]+|INFINITY)$/i;
+const KEYWORD = /^(?:true|false|on|off|yes|no|y|n|red|yellow|green|probing|free|in-use|yielding|(?:un)?reachable)$/i;
+/** A backend and the states of its servers, which the haproxy agent reports as `servers.RESOURCE.BACKEND`. */
+const SERVER_REPORTS = /^\S+(?: [\w.:-]+(?:,(?:ready|drain|maint|up|down|unchecked|\d+))+)+$/;
+
+const utilization = obscureUnless((_name, value) => NUMBERS.test(value));
 
 /** Every local user can see these with `ip address` anyway. */
 const ADDRESS_PARAMS = ["ip", "cidr_netmask", "nic"];
 
-export const publicConfiguration = memoize((configuration: Configuration): Configuration => {
+export const publicConfiguration = memoize((configuration: Configuration): Public<Configuration> => {
   const { nodes, resources, templates } = configuration;
   return {
     ...pick(configuration, "constraints", "fencingTopology", "tags"),
-    properties: mapSets(configuration.properties, properties),
+    properties: filterSets(configuration.properties, properties),
     nodes: mapValues(nodes, (node) => publicNode(node, publicAttributes(configuration))),
     resources: resources.map(publicResource),
     ...(templates && { templates: templates.map((each) => ({ kind: each.kind, ...publicDefinition(each) })) }),
-    rscDefaults: mapSets(configuration.rscDefaults, meta),
-    opDefaults: mapSets(configuration.opDefaults, operationOptions),
+    rscDefaults: filterSets(configuration.rscDefaults, meta),
+    opDefaults: filterSets(configuration.opDefaults, operationOptions),
   };
 });
 
-/** The filter for permanent and transient node attributes. Attributes that a rule or constraint tests are public. */
+/** The filter for permanent and transient node attributes. */
 export const publicAttributes = memoize((configuration: Configuration): ValueFilter => {
   const levelAttributes = configuration.fencingTopology.map(({ targetAttribute }) => targetAttribute?.name);
-  const names = new Set([...PUBLIC_ATTRIBUTES, ...levelAttributes, ...testedAttributes(configuration)]);
-  return obscureUnless(
-    (name) =>
-      names.has(name) ||
-      PUBLIC_ATTRIBUTE_PREFIXES.some((prefix) => name.startsWith(prefix)) ||
-      failureAttributeResource(name) !== undefined,
-  );
+  const compared = new Set(["site-name", ...levelAttributes, ...comparedAttributes(configuration)]);
+  return obscureUnless((name, value) => {
+    // The cluster's own attributes, which begin with `#`, can hold an agent's output or a private attribute.
+    if (compared.has(name) && !name.startsWith("#")) return true;
+    if (name.startsWith("servers.")) return SERVER_REPORTS.test(value);
+    const isInterpreted = compared.has(name) || INTERPRETED_ATTRIBUTE.test(name) || failureAttributeResource(name);
+    return Boolean(isInterpreted) && (NUMBERS.test(value) || KEYWORD.test(value));
+  });
 });
 
-/** Collects the attribute names that rules and constraints test. Rules can occur anywhere, so the search is generic. */
-function testedAttributes(value: unknown): readonly unknown[] {
+/**
+ * Collects the names of the attributes whose values decide placement, except those that are compared with a parameter,
+ * which they would reveal. Rules can occur anywhere, so the search is generic.
+ */
+function comparedAttributes(value: unknown): readonly unknown[] {
   if (typeof value !== "object" || value === null) return [];
-  const { kind, attribute, scoreAttribute, nodeAttribute } = value as Readonly<Record<string, unknown>>;
-  const directlyTested = kind === undefined ? [] : [attribute ?? scoreAttribute ?? nodeAttribute];
-  return [...directlyTested, ...Object.values(value).flatMap(testedAttributes)];
+  const { kind, attribute, scoreAttribute, nodeAttribute, operation, valueSource } = value as Record<string, unknown>;
+  if (valueSource === "param" || operation === "defined" || operation === "not_defined") return [];
+  const names = kind === undefined ? [] : [attribute ?? scoreAttribute ?? nodeAttribute];
+  return [...names, ...Object.values(value).flatMap(comparedAttributes)];
 }
 
-function publicNode(node: NodeConfig, filter: ValueFilter): NodeConfig {
+function filterSets(sets: Options, filter: ValueFilter): Public<Options> {
+  return sets.map((set) => ({ ...pick(set, "id", "score", "rule"), values: filter(set.values) }));
+}
+
+function publicNode(node: NodeConfig, filter: ValueFilter): Public<NodeConfig> {
   return {
-    ...pick(node, "type", "utilization"),
-    attributes: mapSets(node.attributes, filter),
+    ...pick(node, "type"),
+    ...(node.utilization && { utilization: filterSets(node.utilization, utilization) }),
+    attributes: filterSets(node.attributes, filter),
   };
 }
 
-function publicResource(resource: Resource): Resource {
+function publicResource(resource: Resource): Public<Resource> {
   if (resource.kind !== "clone") return publicChild(resource);
   return { kind: "clone", ...publicOptions(resource, []), child: publicChild(resource.child) };
 }
 
-function publicChild(resource: Primitive | Group): Primitive | Group {
+function publicChild(resource: Primitive | Group): Public<Primitive | Group> {
   if (resource.kind === "primitive") return publicPrimitive(resource);
   return { kind: "group", ...publicOptions(resource, []), members: resource.members.map(publicPrimitive) };
 }
 
-function publicPrimitive(primitive: Primitive): Primitive {
+function publicPrimitive(primitive: Primitive): Public<Primitive> {
   return { ...pick(primitive, "kind", "template"), ...publicDefinition(primitive) };
 }
 
-function publicDefinition(definition: Primitive | Template): Omit<Template, "kind"> {
+function publicDefinition(definition: Primitive | Template): Public<Omit<Template, "kind">> {
   return {
-    ...pick(definition, "agent", "utilization"),
+    ...pick(definition, "agent"),
+    ...(definition.utilization && { utilization: filterSets(definition.utilization, utilization) }),
     params: [],
     ...publicOptions(definition, publicParamNames(definition)),
     operations: definition.operations.map(publicOperation),
@@ -133,19 +146,19 @@ function publicParamNames({ agent }: Primitive | Template): readonly string[] {
 
 type ResourceOptions = Pick<Group, "id" | "params" | "meta">;
 
-function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): ResourceOptions {
+function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): Public<ResourceOptions> {
   const params = obscureUnless((name) => paramNames.includes(name));
   return {
     id: owner.id,
-    ...(owner.params && { params: mapSets(owner.params, params) }),
-    meta: mapSets(owner.meta, meta),
+    ...(owner.params && { params: filterSets(owner.params, params) }),
+    meta: filterSets(owner.meta, meta),
   };
 }
 
-function publicOperation(operation: OperationConfig): OperationConfig {
+function publicOperation(operation: OperationConfig): Public<OperationConfig> {
   return {
     ...pick(operation, "id", "name", "interval"),
     options: operationOptions(operation.options),
-    ...(operation.metaSets && { metaSets: mapSets(operation.metaSets, operationOptions) }),
+    ...(operation.metaSets && { metaSets: filterSets(operation.metaSets, operationOptions) }),
   };
 }

@@ -5,31 +5,55 @@
 
 import { allResources } from "../cib/configuration.js";
 import { OBSCURED } from "../cib/passwords.js";
+import { isPrivateAttribute } from "../cib/private-attributes.js";
 import type { Revision } from "../cib/revision.js";
-import type { NodeName } from "../model/names.js";
-import { type Projection, PUBLIC_PROJECTION } from "./projection.js";
+import { assumePublic } from "../model/public-text.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { type Projection, PUBLIC_PROJECTION, projectState } from "./projection.js";
 import { valueMask } from "./secret-masking.js";
 
 /**
- * Returns the redaction rules for a report: those for unprivileged users (`PUBLIC`), except that agent output is kept,
- * with hidden values masked, because it is needed to diagnose failures.
+ * Returns the redaction rules for a report: those of the public view, except that agent output is kept, with hidden
+ * values masked, because it is needed to diagnose failures. `history` supplies the values that older output can quote.
  */
-export function reportProjection(revisions: readonly Revision[], nodes: readonly NodeName[]): Projection {
+export function reportProjection(state: ClusterState, history: readonly Revision[]): Projection {
+  const revisions = [state.revision, ...history];
+  const nodes = Object.keys(state.membership.nodes);
+  const publicConfigurations = revisions.map((each) => PUBLIC_PROJECTION.configuration(each.configuration));
   const publicStrings = new Set([
     ...nodes,
-    ...revisions.flatMap((each) => collectStrings(PUBLIC_PROJECTION.configuration(each.configuration))),
+    ...collectStrings([publicConfigurations, projectState(state, PUBLIC_PROJECTION)]),
   ]);
-  const allStrings = revisions.flatMap(
-    ({ configuration: { xmlNotes: _, aclRoles: _roles, aclTargets: _users, ...rest }, secrets }) =>
-      collectStrings([rest, secrets]),
+  const attributes = Object.values(state.status.nodes).flatMap((node) =>
+    Object.entries(node.attributes).flatMap(([name, value]) => (isOutputAttribute(name) ? [] : [value])),
   );
+  const hiddenValues = collectStrings([
+    revisions.map(({ configuration: { xmlNotes: _, aclRoles: _roles, aclTargets: _users, ...rest } }) => rest),
+    revisions.map(({ secrets }) => secrets),
+    attributes,
+    Object.values(state.status.tickets ?? {}).map((ticket) => ticket.attributes),
+  ]).filter((value) => !publicStrings.has(value));
+  const mask = valueMask([...hiddenValues, ...hiddenValues.flatMap(tokens).filter((each) => !publicStrings.has(each))]);
   const ids = revisions.flatMap(({ configuration }) => allResources(configuration).map(({ id }) => id));
   const objectNames = new Set([...nodes, ...ids]);
   return {
     ...PUBLIC_PROJECTION,
-    comment: (text) => redactCommandLine(text, objectNames),
-    output: valueMask(allStrings.filter((value) => !publicStrings.has(value))),
+    comment: (text) => assumePublic(redactCommandLine(text, objectNames)),
+    output: (text) => assumePublic(mask(text)),
   };
+}
+
+/** The cluster's own attributes, in which it stores the output of checks and validators. */
+function isOutputAttribute(name: string): boolean {
+  return name.startsWith("#") && !isPrivateAttribute(name);
+}
+
+/**
+ * The parts of a command line or URL, because a program may quote only one. Short words of letters are left out:
+ * masking `start` or `failed` would garble the logs.
+ */
+function tokens(value: string): readonly string[] {
+  return value.split(/[\s"'=:;,@&?]+/).filter((token) => !/^[A-Za-z][a-z]{0,7}\.?$/.test(token));
 }
 
 function collectStrings(value: unknown): readonly string[] {
@@ -44,6 +68,6 @@ function collectStrings(value: unknown): readonly string[] {
 function redactCommandLine(line: string, objectNames: ReadonlySet<string>): string {
   const words = line.split(" ");
   if (words[0] !== "crm") return "";
-  const end = words.findIndex((word, index) => index > 2 && !objectNames.has(word));
+  const end = words.findIndex((word, index) => !objectNames.has(word) && (index > 2 || !/^[a-z_-]+$/.test(word)));
   return end < 0 ? line : [...words.slice(0, end), OBSCURED].join(" ");
 }

@@ -5,11 +5,14 @@
  * configuration is printed as the administrator wrote it.
  */
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { Role } from "../model/role.js";
 import type { Score } from "../model/score.js";
 
 export type Values = Readonly<Record<string, string>>;
+
+/** A value, date or pattern with which a rule or constraint compares. It is public, because placement depends on it. */
+type Operand = Name;
 
 export interface Configuration {
   /** Cluster options, such as `no-quorum-policy`. */
@@ -39,7 +42,7 @@ export interface Configuration {
 export interface XmlNote {
   readonly path: string;
   /** Attributes that differ: `ours` is the generated value, `written` the original one. Either may be absent. */
-  readonly attributes?: readonly { readonly name: string; readonly ours?: string; readonly written?: string }[];
+  readonly attributes?: readonly { readonly name: Name; readonly ours?: string; readonly written?: string }[];
   /** All children in their original order. Children that the model cannot represent include their XML. */
   readonly children?: readonly { readonly key: string; readonly xml?: string }[];
   /** Children that Quorate would generate, but that the original did not have. */
@@ -57,7 +60,7 @@ export type Options = readonly AttributeSet[];
  * wins, and on a tie the last one; a template's sets come before the resource's own. The id may be empty.
  */
 export interface AttributeSet {
-  readonly id: string;
+  readonly id: Name;
   readonly score: Score;
   readonly rule?: Rule;
   readonly values: Values;
@@ -66,12 +69,12 @@ export interface AttributeSet {
 /** True when all (`and`) or any (`or`) of its conditions are. */
 export interface Rule {
   readonly kind: "rule";
-  readonly id: string;
+  readonly id: Name;
   readonly boolean: "and" | "or";
   /** Only on the top-level rules of a location constraint. */
   readonly score?: Score;
   /** The node attribute that holds the score, as an alternative to `score`. */
-  readonly scoreAttribute?: string;
+  readonly scoreAttribute?: Name;
   readonly role?: Role;
   readonly conditions: readonly Condition[];
 }
@@ -80,42 +83,42 @@ export type Condition = Rule | AttributeCondition | DateCondition | ResourceCond
 
 export interface AttributeCondition {
   readonly kind: "attribute";
-  readonly id: string;
-  readonly attribute: string;
+  readonly id: Name;
+  readonly attribute: Name;
   readonly operation: "lt" | "gt" | "lte" | "gte" | "eq" | "ne" | "defined" | "not_defined";
   readonly type?: "string" | "integer" | "number" | "version";
-  readonly value?: string;
+  readonly value?: Operand;
   /** `param` and `meta`: `value` names a parameter or meta-attribute of the resource. */
   readonly valueSource?: "literal" | "param" | "meta";
 }
 
 export interface DateCondition {
   readonly kind: "date";
-  readonly id: string;
+  readonly id: Name;
   readonly operation: "gt" | "lt" | "in_range" | "date_spec";
   /** An ISO 8601 calendar, ordinal or week date, as written. */
-  readonly start?: string;
-  readonly end?: string;
+  readonly start?: Operand;
+  readonly end?: Operand;
   /** `hours`, `days`, `months`...: added to `start`. */
-  readonly duration?: Values;
+  readonly duration?: Readonly<Record<string, Operand>>;
   /** `hours: "9-16"`, `weekdays: "1-5"`...: each a number or a range. */
-  readonly spec?: Values;
+  readonly spec?: Readonly<Record<string, Operand>>;
 }
 
 /** `rsc_expression`: in rsc_defaults and op_defaults. */
 export interface ResourceCondition {
   readonly kind: "resource";
-  readonly id: string;
-  readonly class?: string;
-  readonly provider?: string;
-  readonly type?: string;
+  readonly id: Name;
+  readonly class?: Name;
+  readonly provider?: Name;
+  readonly type?: Name;
 }
 
 /** `op_expression`: in op_defaults. */
 export interface OperationCondition {
   readonly kind: "operation";
-  readonly id: string;
-  readonly name: string;
+  readonly id: Name;
+  readonly name: Name;
   readonly interval?: Millis;
 }
 
@@ -129,19 +132,19 @@ export interface NodeConfig {
 }
 
 export interface Tag {
-  readonly id: string;
-  readonly members: readonly string[];
+  readonly id: Name;
+  readonly members: readonly Name[];
 }
 
 export interface AclRole {
-  readonly id: string;
+  readonly id: Name;
   /** For example `write meta:vip:target-role` (see acl/permission.ts). */
   readonly permissions: readonly string[];
 }
 
 export interface AclTarget {
   /** The user name. */
-  readonly id: string;
+  readonly id: Name;
   readonly roles: readonly string[];
 }
 
@@ -151,7 +154,7 @@ export type AlertSubject = (typeof ALERT_SUBJECTS)[number];
 
 /** A program that runs once for each recipient when an event occurs (Pacemaker Explained, "Alerts"). */
 export interface Alert extends AlertOptions {
-  readonly id: string;
+  readonly id: Name;
   readonly path: string;
   /** The default is every type except `attributes`. */
   readonly select?: readonly AlertSubject[];
@@ -162,7 +165,7 @@ export interface Alert extends AlertOptions {
 
 /** A recipient's options override those of its alert. */
 export interface AlertRecipient extends AlertOptions {
-  readonly id?: string;
+  readonly id?: Name;
   /** Interpreted by the alert agent: a mail address or a file name, for example. */
   readonly value: string;
 }
@@ -180,17 +183,17 @@ export type AgentClass = "ocf" | "stonith" | "systemd" | "lsb" | "service";
 export interface AgentName {
   readonly class: AgentClass;
   /** Only for class `ocf`. */
-  readonly provider?: string;
-  readonly type: string;
+  readonly provider?: Name;
+  readonly type: Name;
 }
 
 export interface OperationConfig {
-  readonly name: string;
+  readonly name: Name;
   /** 0 for an operation that does not recur. */
   readonly interval: Millis;
   /** All other options, as written: `timeout`, `on-fail`, `role`, `enabled`, `OCF_CHECK_LEVEL`... */
   readonly options: Values;
-  readonly id?: string;
+  readonly id?: Name;
   /** The operation's own sets of instance attributes and meta-attributes, which `options` cannot express. */
   readonly paramSets?: Options;
   readonly metaSets?: Options;
@@ -208,7 +211,7 @@ export interface Primitive extends ResourceOptions {
   readonly id: ResourceId;
   readonly agent: AgentName;
   /** The template that supplies the agent, and defaults for the options and operations. */
-  readonly template?: string;
+  readonly template?: Name;
   readonly operations: readonly OperationConfig[];
   readonly utilization?: Options;
 }
@@ -238,20 +241,20 @@ export type ResourceDiscovery = "always" | "never" | "exclusive";
 
 export interface LocationConstraint {
   readonly kind: "location";
-  readonly id: string;
+  readonly id: Name;
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly score: Score;
   readonly role?: Role;
   /** Expiry time (ISO 8601, UTC) of a constraint made by `move` or `ban` with a lifetime. */
-  readonly until?: string;
+  readonly until?: Operand;
   readonly discovery?: ResourceDiscovery;
 }
 
 /** The general form of a location constraint, with rules, resource patterns or resource sets. */
 export interface LocationRuleConstraint {
   readonly kind: "location-rule";
-  readonly id: string;
+  readonly id: Name;
   readonly of: LocationSubject;
   /** Either `node` and `score` are set, or `rules` is not empty. */
   readonly node?: NodeName;
@@ -266,12 +269,12 @@ export interface LocationRuleConstraint {
 export type LocationSubject =
   | { readonly kind: "resource"; readonly id: ResourceId }
   /** An extended regular expression, negated by a leading `!`. Rules refer to its capture groups as `%1`, `%2`... */
-  | { readonly kind: "pattern"; readonly pattern: string }
+  | { readonly kind: "pattern"; readonly pattern: Operand }
   | { readonly kind: "sets"; readonly sets: readonly ResourceSet[] };
 
 /** A resource set (Pacemaker Explained, "Resource Sets"). Absent fields default to the constraint's. */
 export interface ResourceSet {
-  readonly id: string;
+  readonly id: Name;
   readonly members: readonly ResourceId[];
   readonly sequential?: boolean;
   readonly requireAll?: boolean;
@@ -284,7 +287,7 @@ export interface ResourceSet {
 
 export interface ColocationConstraint {
   readonly kind: "colocation";
-  readonly id: string;
+  readonly id: Name;
   readonly score: Score;
   /** The dependent, which is placed relative to `with`. */
   readonly resource: ResourceId;
@@ -293,7 +296,7 @@ export interface ColocationConstraint {
   readonly with: ResourceId;
   readonly withRole?: Role;
   /** Nodes count as the same location if they have the same value of this attribute. The default is `#uname`. */
-  readonly nodeAttribute?: string;
+  readonly nodeAttribute?: Name;
   /** Whether the dependent affects the placement of the primary. The default is the dependent's `critical`. */
   readonly influence?: boolean;
   readonly lifetime?: Rule;
@@ -301,10 +304,10 @@ export interface ColocationConstraint {
 
 export interface ColocationSetConstraint {
   readonly kind: "colocation-set";
-  readonly id: string;
+  readonly id: Name;
   readonly score: Score;
   readonly sets: readonly ResourceSet[];
-  readonly nodeAttribute?: string;
+  readonly nodeAttribute?: Name;
   readonly influence?: boolean;
 }
 
@@ -312,7 +315,7 @@ export type OrderAction = "start" | "stop" | "promote" | "demote";
 
 export interface OrderConstraint {
   readonly kind: "order";
-  readonly id: string;
+  readonly id: Name;
   readonly orderKind: "Mandatory" | "Optional" | "Serialize";
   readonly first: ResourceId;
   readonly firstAction: OrderAction;
@@ -325,7 +328,7 @@ export interface OrderConstraint {
 
 export interface OrderSetConstraint {
   readonly kind: "order-set";
-  readonly id: string;
+  readonly id: Name;
   readonly orderKind: OrderConstraint["orderKind"];
   readonly symmetrical: boolean;
   readonly sets: readonly ResourceSet[];
@@ -334,8 +337,8 @@ export interface OrderSetConstraint {
 /** Resources that may run only while this cluster holds the ticket. */
 export interface TicketConstraint {
   readonly kind: "ticket";
-  readonly id: string;
-  readonly ticket: string;
+  readonly id: Name;
+  readonly ticket: Name;
   /** Either `resource`, with an optional `role`, or `sets` is present. */
   readonly resource?: ResourceId;
   readonly role?: Role;
@@ -354,11 +357,11 @@ export type Constraint =
 
 /** All devices of a level must succeed. If one fails, the next level is tried. */
 export interface FencingLevel {
-  readonly id?: string;
+  readonly id?: Name;
   /** A node name. Empty if `targetPattern` or `targetAttribute` selects the nodes. */
   readonly target: NodeName;
-  readonly targetPattern?: string;
-  readonly targetAttribute?: { readonly name: string; readonly value: string };
+  readonly targetPattern?: Operand;
+  readonly targetAttribute?: { readonly name: Name; readonly value: Operand };
   /** 1 to 9, tried in this order. */
   readonly index: number;
   readonly devices: readonly ResourceId[];

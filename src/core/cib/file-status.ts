@@ -4,8 +4,9 @@
  *   - `#files`: the node's `FileReport`, as JSON. Absent until the node has examined its disk.
  *   - `#files-install`: the id of the rollout whose files the DC has told the node to install.
  */
+
 import type { NodeName } from "../model/names.js";
-import { sortedKeys } from "../model/names.js";
+import { type Name, sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
 import type { Values } from "./configuration.js";
 import { findFile, type ManagedFile, type ManagedFiles, type RolloutResult } from "./managed-files.js";
@@ -16,7 +17,7 @@ export const INSTALL_ATTRIBUTE = "#files-install";
 
 export interface FileReport {
   /** By path, the `rollout` of the version that the node has installed and loaded. */
-  readonly installed: Values;
+  readonly installed: Readonly<Record<string, Name>>;
   /** By path, how the file has been changed since. */
   readonly drift: Values;
   /** Why the last attempt to install the files, or to reload a resource after that, failed. */
@@ -26,7 +27,7 @@ export interface FileReport {
 }
 
 export interface RolloutVerdict {
-  readonly id: string;
+  readonly id: Name;
   /** `valid`: validation passed. `invalid`: it failed. `failed`: the installation, reload or health check failed. */
   readonly state: "valid" | "invalid" | "failed";
   readonly reason: string;

@@ -2,15 +2,16 @@
  * Managed files: proxy configurations, certificates and the like, which the cluster keeps identical on all nodes. They
  * are stored in the revision. See docs/internals/managed-files.md.
  */
-import type { ResourceId } from "../model/names.js";
+
+import type { Name, ResourceId } from "../model/names.js";
 
 /** Every revision carries the current and the previous version of each file, so the limits are low. */
 export const FILE_LIMITS = { fileBytes: 256 * 1024, totalBytes: 512 * 1024, files: 64, pathLength: 255 } as const;
 
 /** What root decides when it registers a path. */
 export interface FileSettings {
-  readonly owner: string;
-  readonly group: string;
+  readonly owner: Name;
+  readonly group: Name;
   /** Permission bits, at most 0o777. */
   readonly mode: number;
   /** The content must be treated like a secret parameter. */
@@ -31,20 +32,20 @@ export interface FileData {
 /** One version of a file. `content` is empty in the revisions that clients get; they use `get-file`. */
 export interface ManagedFile extends FileSettings, FileData {
   /** Absolute and normalised. */
-  readonly path: string;
+  readonly path: Name;
   /** The size of the decoded content, in bytes. */
   readonly size: number;
   /** Counts the contents that the path has had, from 1. */
   readonly version: number;
   /** The id of the rollout that installed it, and its author and start (milliseconds since 1970). */
-  readonly rollout: string;
-  readonly author: string;
+  readonly rollout: Name;
+  readonly author: Name;
   readonly time: number;
 }
 
 /** One file of a `roll-out-files` request. With only `path`, the current version is installed again, which ends drift. */
 export interface FileUpdate {
-  readonly path: string;
+  readonly path: Name;
   /** Registers the path or changes its registration. Only root may send it. A new path needs `data` too. */
   readonly settings?: FileSettings;
   readonly data?: FileData;
@@ -53,14 +54,14 @@ export interface FileUpdate {
 }
 
 export interface Rollout {
-  readonly id: string;
+  readonly id: Name;
   /** The candidates. They become current when every member has installed them. */
   readonly files: readonly ManagedFile[];
 }
 
 export interface RolloutResult {
-  readonly id: string;
-  readonly paths: readonly string[];
+  readonly id: Name;
+  readonly paths: readonly Name[];
   /** `rejected`: validation failed and nothing was installed. `rolled-back`: a later step failed. */
   readonly outcome: "committed" | "rejected" | "rolled-back";
   /** Names the node and the step that failed. Empty if committed. */

@@ -4,8 +4,9 @@
  * The initial one comes from quorate.yaml. After the first change at run time it is stored in the revisions, and every
  * node uses the one in the newest revision.
  */
+
 import type { Millis } from "../model/duration.js";
-import { compareNames, type NodeName, sortedKeys, sortedNames } from "../model/names.js";
+import { compareNames, type Name, type NodeName, sortedKeys, sortedNames } from "../model/names.js";
 
 export interface MembershipConfig {
   readonly nodes: Readonly<Record<NodeName, MembershipNode>>;
@@ -21,9 +22,9 @@ export interface MembershipConfig {
 /** The etcd that serves as the quorum device or arbitrates tickets. The files are paths on every node. */
 export interface EtcdOptions {
   /** Client URLs, such as `https://etcd1:2379`. */
-  readonly endpoints: readonly string[];
+  readonly endpoints: readonly Name[];
   /** Prepended to every key. Ends with a slash. */
-  readonly prefix: string;
+  readonly prefix: Name;
   /** If absent, the server's certificate is verified against the CAs that Node.js trusts. */
   readonly caFile?: string;
   readonly certFile?: string;
@@ -31,9 +32,9 @@ export interface EtcdOptions {
   readonly user?: string;
   readonly passwordFile?: string;
   /** Tells this cluster from others of the same name. Generated at random when etcd is first configured. */
-  readonly clusterId: string;
+  readonly clusterId: Name;
   /** The registration of a former cluster that this cluster may overwrite (`EtcdStatus.otherOwner`). */
-  readonly replacesOwner?: string;
+  readonly replacesOwner?: Name;
 }
 
 export const DEFAULT_ETCD_PREFIX = "/quorate/";
@@ -53,7 +54,7 @@ export interface TicketOptions {
   /** How long the site keeps the ticket without reaching etcd. */
   readonly leaseMs: Millis;
   /** The cluster that takes the ticket if no site has it. The ticket never moves back by itself. */
-  readonly preferredSite?: string;
+  readonly preferredSite?: Name;
 }
 
 export const DEFAULT_TICKET_LEASE_MS: Millis = 10_000;
@@ -65,7 +66,7 @@ export interface MembershipNode {
   /** 1 to 2^31-1, unique. */
   readonly id: number;
   /** One address for each link, starting with link 0. All nodes have the same number of links, from 1 to 8. */
-  readonly addresses: readonly string[];
+  readonly addresses: readonly Name[];
   /** 0 or more. The default is 1. */
   readonly votes: number;
 }
@@ -93,7 +94,7 @@ export type TieBreaker =
 /** An arbitrator outside the cluster that contributes votes: a `quorate-witness`, or etcd. */
 export interface WitnessOptions {
   /** An IP address, or `ETCD_WITNESS` with port 0. */
-  readonly address: string;
+  readonly address: Name;
   readonly port: number;
   /** `ffsplit`: one vote, for one of two halves. `lms`: enough votes for the last node (corosync-qdevice(8)). */
   readonly algorithm: "ffsplit" | "lms";

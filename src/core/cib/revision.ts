@@ -5,7 +5,7 @@
  * the later view therefore wins, regardless of clocks.
  */
 
-import type { ResourceId } from "../model/names.js";
+import type { Name, ResourceId } from "../model/names.js";
 import type { Timing } from "../model/timing.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
@@ -20,7 +20,7 @@ export interface RevisionVersion {
 
 export interface Revision {
   readonly version: RevisionVersion;
-  readonly author: string;
+  readonly author: Name;
   /** Milliseconds since 1970, by the clock of the DC that wrote the revision. */
   readonly time: number;
   readonly comment: string;

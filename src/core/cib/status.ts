@@ -7,8 +7,9 @@
  */
 
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { type ExitCode, OcfRc } from "../model/ocf.js";
+import type { PublicText } from "../model/public-text.js";
 import type { ViewId } from "../model/view-id.js";
 import type { AgentName, Values } from "./configuration.js";
 import type { ImportedCluster, ImportedNode, ImportedOperation } from "./imported-status.js";
@@ -55,7 +56,7 @@ export interface QuorumStatus {
   /** The number of votes required for quorum. */
   readonly requiredVotes: number;
   /** For display, such as `2 of 3 votes`. */
-  readonly note: string;
+  readonly note: PublicText;
 }
 
 /**
@@ -106,7 +107,7 @@ export interface OperationRecord {
   /** The resource id on its node. Instances of an anonymous clone all use the id of the cloned resource. */
   readonly resource: ResourceId;
   readonly agent: AgentName;
-  readonly operation: string;
+  readonly operation: Name;
   /** 0 for an operation that does not recur. */
   readonly interval: Millis;
   /** Increases with each call on a node. In a CIB file, -1 if the node has not executed the operation. */
@@ -162,11 +163,11 @@ export function executionStatus({ outcome, rc, imported }: OperationRecord): num
 export type FencingAction = "reboot" | "off" | "on";
 
 export interface FencingRecord {
-  readonly id: string;
+  readonly id: Name;
   readonly target: NodeName;
   readonly action: FencingAction;
   /** The requester as `CLIENT@NODE`, such as `quorated@lb1`. */
-  readonly origin: string;
+  readonly origin: Name;
   /** The node that ran the fence agent. Empty until one has. */
   readonly delegate: NodeName;
   readonly device: ResourceId;

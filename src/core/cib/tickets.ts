@@ -6,6 +6,7 @@
  */
 
 import { parseBoolean } from "../model/boolean.js";
+import type { Name } from "../model/names.js";
 import { mapValues } from "../model/records.js";
 import type { Values } from "./configuration.js";
 
@@ -20,18 +21,18 @@ export interface TicketState {
 
 export interface TicketStatus extends TicketState {
   /** Identifies the latest grant. It is kept after a revocation, so that a join can tell which grant was revoked. */
-  readonly grantId?: string;
+  readonly grantId?: Name;
   /** Present for an automatic ticket. */
   readonly arbitration?: TicketArbitration;
 }
 
 export interface TicketArbitration {
   /** The name of the cluster that holds the ticket. Absent if there is none or it is unknown. */
-  readonly holder?: string;
+  readonly holder?: Name;
   /** The state of this site: `idle`, `waiting`, `holding` or `releasing`. */
-  readonly phase: string;
+  readonly phase: Name;
   /** The site that is about to get the ticket, by a switchover or after its wait. */
-  readonly target?: string;
+  readonly target?: Name;
   /** How long a takeover waits for the previous holder to stop, in milliseconds. */
   readonly waitMs?: number;
   /** When the phase ends, in milliseconds since 1970 by the DC's clock. */
@@ -39,7 +40,7 @@ export interface TicketArbitration {
   /** Why this site cannot acquire or renew the ticket, and the remedy. */
   readonly problem?: string;
   /** The sites that are online and have the ticket as an automatic one. Absent while etcd cannot be read. */
-  readonly sites?: readonly string[];
+  readonly sites?: readonly Name[];
 }
 
 /** By ticket name. */

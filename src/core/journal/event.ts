@@ -6,11 +6,13 @@
  *
  * The kinds and field names are stored on disk and appear in the JSON output of `crm history`.
  */
+
 import type { RevisionVersion } from "../cib/revision.js";
 import type { FencingRecord, OperationOutcome } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import type { PublicText } from "../model/public-text.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { SummaryLine } from "../scheduler/graph.js";
 
@@ -28,7 +30,7 @@ export type JournalEvent =
       readonly silentMs?: Millis;
     }
   /** `note` explains the result, for example `2 of 3 votes`. */
-  | { readonly kind: "quorum"; readonly quorate: boolean; readonly note: string }
+  | { readonly kind: "quorum"; readonly quorate: boolean; readonly note: PublicText }
   /**
    * A scheduler run produced a transition. `transition` counts within the view. `more` counts omitted summary lines.
    */
@@ -58,7 +60,7 @@ export type JournalEvent =
   | {
       readonly kind: "operation";
       readonly resource: ResourceId;
-      readonly operation: string;
+      readonly operation: Name;
       readonly interval: Millis;
       readonly node: NodeName;
       readonly outcome: OperationOutcome;
@@ -79,7 +81,7 @@ export type JournalEvent =
   | {
       readonly kind: "revision";
       readonly version: RevisionVersion;
-      readonly author: string;
+      readonly author: Name;
       readonly comment: string;
       /** When the revision was written, in milliseconds since 1970. */
       readonly time: number;
@@ -90,7 +92,7 @@ export type JournalEvent =
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | {
       readonly kind: "command";
-      readonly author: string;
+      readonly author: Name;
       readonly command: CommandSummary;
       readonly refused?: CommandRefusal;
     }
@@ -120,16 +122,16 @@ export type JournalEvent =
   /** The daemon of `peer` exited but its machine is up. It has `forMs` to restart before the node counts as lost. */
   | { readonly kind: "awaited"; readonly peer: NodeName; readonly forMs: Millis; readonly announced?: boolean }
   /** A partial failure that concerns `peer`, which may be the entry's own node (membership/faults.ts). */
-  | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string }
+  | { readonly kind: "fault"; readonly peer: NodeName; readonly message: string; readonly publicMessage?: PublicText }
   /**
    * A step of the rollout `id` of managed files. It is `started`, then `installing` on each `node` in turn, and ends
    * with one of the other steps. `reason` says why it failed.
    */
   | {
       readonly kind: "rollout";
-      readonly id: string;
+      readonly id: Name;
       readonly step: "started" | "installing" | "committed" | "rejected" | "rolled-back";
-      readonly paths: readonly string[];
+      readonly paths: readonly Name[];
       readonly node?: NodeName;
       readonly reason: string;
     }
@@ -146,7 +148,7 @@ type DiskComponent = "epoch" | "configuration" | "journal" | "state";
 /** A resource operation, or a fencing action if `resource` is empty. */
 export interface DispatchedAction {
   readonly resource: ResourceId;
-  readonly operation: string;
+  readonly operation: Name;
   readonly interval: Millis;
   readonly node: NodeName;
 }
@@ -154,7 +156,7 @@ export interface DispatchedAction {
 /** Describes a request without its values, which may be secret. The revisions record the resulting configuration. */
 export interface CommandSummary {
   /** The kind of the request (core/protocol/client-api.ts). */
-  readonly request: string;
+  readonly request: Name;
   readonly resource?: ResourceId;
   readonly node?: NodeName;
   /** The destination of a move. */
@@ -162,6 +164,6 @@ export interface CommandSummary {
   /** The node that a move leaves. */
   readonly from?: NodeName;
   /** The names of the options or attributes that were set or removed. */
-  readonly names: readonly string[];
+  readonly names: readonly Name[];
   readonly comment: string;
 }

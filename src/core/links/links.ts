@@ -21,7 +21,7 @@ import type { DownLinks, Heartbeat } from "../membership/heartbeat.js";
 import { HEARTBEATS_PER_TOKEN } from "../membership/state.js";
 import type { Member } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
-import { type NodeName, sortedKeys } from "../model/names.js";
+import { type Name, type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
 import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 
@@ -361,7 +361,7 @@ export interface LinkStatus {
   /** 0 to 7. */
   readonly link: number;
   /** The peer's address on this link. */
-  readonly address: string;
+  readonly address: Name;
   /** Heartbeats arrive in both directions. */
   readonly up: boolean;
   /** When `up` last changed, in milliseconds since 1970 by this node's clock. Initially the daemon's start time. */

@@ -1,7 +1,9 @@
 /** Faults of a node that still sends heartbeats. node/peers/progress.ts detects them; this module reports them. */
+
 import type { ClusterStatus } from "../cib/status.js";
-import type { NodeName } from "../model/names.js";
+import type { Name, NodeName } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
+import { type PublicText, publicText } from "../model/public-text.js";
 
 /**
  * A fault that a node announces in its heartbeats.
@@ -13,14 +15,17 @@ import { OcfRc } from "../model/ocf.js";
  */
 export interface NodeFault {
   readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease" | "storage";
-  readonly subject: string;
+  readonly subject: Name;
 }
 
-/** A fault as status shows it. `message` is a full sentence and names no resource, so every reader may see it. */
+/** A fault as status shows it. */
 export interface FaultReport {
   /** The node that detected it. */
   readonly node: NodeName;
+  /** A full sentence. */
   readonly message: string;
+  /** What the public view shows instead. It names no resource, because ACLs may hide those. */
+  readonly publicMessage?: PublicText;
 }
 
 export function isLocalFault({ kind }: NodeFault): boolean {
@@ -42,21 +47,21 @@ export function faultsExcept(faults: readonly NodeFault[], others: readonly Node
 export function describeFault(
   node: NodeName,
   { kind, subject }: NodeFault,
-  diagnosis = "the TCP connection carries no data; check the firewall and the MTU",
-): string {
+  diagnosis = publicText`the TCP connection carries no data; check the firewall and the MTU`,
+): PublicText {
   switch (kind) {
     case "connection":
-      return `${node} cannot reach ${subject}: heartbeats arrive but ${diagnosis}`;
+      return publicText`${node} cannot reach ${subject}: heartbeats arrive but ${diagnosis}`;
     case "unresponsive":
-      return `${subject} is connected but does not answer its DC ${node}; check the logs of both daemons`;
+      return publicText`${subject} is connected but does not answer its DC ${node}; check the logs of both daemons`;
     case "disk":
-      return `writes to the state directory of ${node} do not complete; check its disk`;
+      return publicText`writes to the state directory of ${node} do not complete; check its disk`;
     case "executor":
-      return `an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
+      return publicText`an agent on ${node} has not returned long after its timeout; check for processes that cannot be killed`;
     case "storage":
-      return `${node} has not stored the current configuration, so changes may be refused; check whether its disk is full`;
+      return publicText`${node} has not stored the current configuration, so changes may be refused; check whether its disk is full`;
     case "lease":
-      return `a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token`;
+      return publicText`a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token`;
   }
 }
 

@@ -1,5 +1,7 @@
 /** Parses and formats durations: `20s`, `500ms`, `2min`, `1h`, ISO 8601 (`PT10S`), or a bare number of seconds. */
+
 import { DAY, fixedLengthMs, parseIsoDuration } from "./iso8601.js";
+import { type PublicText, publicText } from "./public-text.js";
 
 /** A duration or a point in time, in milliseconds. */
 export type Millis = number;
@@ -39,8 +41,8 @@ export function parseDuration(text: string): Millis | undefined {
 }
 
 /** Formats a duration so that it parses back to the same value: `10s`, `500ms`, `0s`. */
-export function formatDuration(ms: Millis): string {
-  return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
+export function formatDuration(ms: Millis): PublicText {
+  return ms % 1000 === 0 ? publicText`${ms / 1000}s` : publicText`${ms}ms`;
 }
 
 /** Formats a rounded duration for messages: `90 s`, `12 min`, `3 h`. */

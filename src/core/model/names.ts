@@ -1,6 +1,12 @@
 /** Node and resource names. They are compared by code unit, never by locale, so that all nodes sort them alike. */
-export type NodeName = string;
-export type ResourceId = string;
+export type NodeName = Name;
+export type ResourceId = Name;
+
+/**
+ * A name, id, address or keyword. Any string can be assigned to it: the type declares that every reader may see the
+ * field (public-text.ts), so it must never hold a message or the value of a parameter.
+ */
+export type Name = string & { readonly isName?: true };
 
 export function compareNames(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;

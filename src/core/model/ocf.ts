@@ -1,4 +1,5 @@
 /** OCF exit codes (OCF Resource Agent API 1.1, "Exit status codes") and their descriptions in status output. */
+import type { Name } from "./names.js";
 export const OcfRc = {
   ok: 0,
   error: 1,
@@ -32,6 +33,6 @@ const DESCRIPTIONS: Readonly<Record<number, string>> = {
   [OcfRc.degradedPromoted]: "promoted (degraded)",
 };
 
-export function describeExitCode(rc: ExitCode): string {
+export function describeExitCode(rc: ExitCode): Name {
   return DESCRIPTIONS[rc] ?? `unknown exit status ${rc}`;
 }

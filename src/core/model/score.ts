@@ -4,6 +4,7 @@
  * In a sum, -INFINITY overrides everything and +INFINITY overrides finite scores (Pacemaker Explained, "Scores").
  * Preferences can therefore never outweigh a ban.
  */
+import { type PublicText, publicText } from "./public-text.js";
 export type Score = number;
 
 export const INFINITY: Score = 1_000_000;
@@ -26,8 +27,8 @@ export function parseScore(text: string): Score | undefined {
   return /^[+-]?\d+$/.test(word) ? clipScore(Number(word)) : undefined;
 }
 
-export function formatScore(score: Score): string {
-  if (score >= INFINITY) return "INFINITY";
-  if (score <= -INFINITY) return "-INFINITY";
-  return String(score);
+export function formatScore(score: Score): PublicText {
+  if (score >= INFINITY) return publicText`INFINITY`;
+  if (score <= -INFINITY) return publicText`-INFINITY`;
+  return publicText`${score}`;
 }

@@ -3,6 +3,7 @@
 import { withoutCredentials } from "../cib/revision.js";
 import { withoutExpiredLeases } from "../membership/faults.js";
 import { actingView } from "../membership/membership.js";
+import { publicText } from "../model/public-text.js";
 import type { ClusterState } from "../protocol/client-api.js";
 import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
@@ -33,7 +34,7 @@ export function clusterState(state: NodeState): ClusterState {
     fileTokenMs: state.fileTokenMs,
     ...(view ? { view, dc: view.id.node } : {}),
     quorate: quorum?.quorate ?? false,
-    quorumNote: quorum?.note ?? "not evaluated yet",
+    quorumNote: quorum?.note ?? publicText`not evaluated yet`,
     revision: withoutCredentials(newestRevision(state)),
     ...rotationStatus(state),
     status: withoutExpiredLeases(state.status, state.peers.progress.faults),

@@ -19,8 +19,9 @@ import type { FaultReport } from "../membership/faults.js";
 import type { Stall } from "../membership/heartbeat.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import type { PublicText } from "../model/public-text.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
 
@@ -243,10 +244,10 @@ export type Response =
 
 /** The state of the cluster as one node sees it. */
 export interface ClusterState {
-  readonly cluster: string;
+  readonly cluster: Name;
   readonly self: NodeName;
   /** The Quorate version of this node. */
-  readonly version: string;
+  readonly version: Name;
   /** The membership configuration: nodes, addresses, votes and quorum options. */
   readonly membership: MembershipConfig;
   /** The token in this node's quorate.yaml, which `revision.timing` overrides. */
@@ -255,7 +256,7 @@ export interface ClusterState {
   readonly dc?: NodeName;
   readonly quorate: boolean;
   /** For display, for example `2 of 3 votes`. */
-  readonly quorumNote: string;
+  readonly quorumNote: PublicText;
   readonly revision: Revision;
   readonly status: ClusterStatus;
   /** The DC's current activity, such as `transition 7: start vip on lb2`. Empty when idle, and on other nodes. */
@@ -267,7 +268,7 @@ export interface ClusterState {
   /** Absent if the cluster does not use etcd. */
   readonly etcd?: EtcdStatus;
   /** Present until the old cluster key is retired. `waitingFor` lists the offline nodes, or "the witness". */
-  readonly keyRotation?: { readonly waitingFor: readonly string[] };
+  readonly keyRotation?: { readonly waitingFor: readonly Name[] };
   /** The longest recent stall of each node that had one, sorted by node name. */
   readonly stalls: readonly StallReport[];
   /** The partial failures that this node knows of. Absent if there are none. */
@@ -284,13 +285,13 @@ export interface Mismatch {
   readonly node: NodeName;
   readonly setting: (typeof MISMATCH_SETTINGS)[number];
   /** A full sentence with the cause and the remedy. */
-  readonly message: string;
+  readonly message: PublicText;
 }
 
 export interface PeerReport {
   readonly node: NodeName;
   /** The peer's Quorate version. */
-  readonly version: string;
+  readonly version: Name;
   /** How far the peer's clock is ahead of ours; negative if behind. Offsets below one second are reported as 0. */
   readonly clockAheadMs: Millis;
 }
@@ -304,7 +305,7 @@ export interface StallReport extends Stall {
 
 /** The witness as this node sees it. status/json.ts publishes these fields in the JSON status format. */
 export interface WitnessStatus {
-  readonly address: string;
+  readonly address: Name;
   readonly port: number;
   readonly algorithm: "ffsplit" | "lms";
   /** Whether the witness answered this node's last query. `none` before the first query. */
@@ -324,7 +325,7 @@ export interface EtcdStatus {
   /** At most one for each member. */
   readonly problems: readonly FaultReport[];
   /** Identifies another cluster's registration of this cluster's name. */
-  readonly otherOwner?: string;
+  readonly otherOwner?: Name;
 }
 
 /** Identifies a request by the node that received it and its id on that node. */

@@ -21,8 +21,9 @@ import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js"
 import type { JournalEntry } from "../journal/entry.js";
 import type { Heartbeat } from "../membership/heartbeat.js";
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import type { PublicText } from "../model/public-text.js";
 import type { TraceEvent } from "../model/trace.js";
 import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js";
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
@@ -211,14 +212,14 @@ export interface NetworkProbeResult {
 
 export type HeartbeatHint =
   | { readonly setting: "key" | "cluster" | "protocol" }
-  | { readonly setting: "address"; readonly link: number; readonly address: string };
+  | { readonly setting: "address"; readonly link: number; readonly address: Name };
 
 /** The state of the message connections with a peer, at the moment when one of its heartbeats arrives. */
 export interface ConnectionSample {
   /** Bytes from the peer's current daemon, excluding handshakes. Keepalives increase it at least once per token. */
   readonly receivedBytes: number;
   /** The likely cause if it stops growing. Continues the sentence "heartbeats arrive but ...". */
-  readonly diagnosis: string;
+  readonly diagnosis: PublicText;
 }
 
 export interface WitnessKeyUpdate {
@@ -295,7 +296,7 @@ export interface ReadinessResult extends Pick<OperationResult, "kind" | "rc" | "
 
 /** The settings that are constant while a node runs. */
 export interface NodeSettings {
-  readonly cluster: string;
+  readonly cluster: Name;
   readonly self: NodeName;
   /** The Quorate version, for display. */
   readonly version: string;

@@ -14,7 +14,8 @@
 
 import { type MembershipConfig, nodesById, type TieBreaker, witnessIdentity } from "../cib/membership-config.js";
 import { type NodeName, sortedKeys, sortedNames } from "../model/names.js";
-import { type Cause, cause, causeCode } from "../model/trace.js";
+import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
+import { type Cause, causeCode } from "../model/trace.js";
 
 export interface QuorumInput {
   readonly members: readonly NodeName[];
@@ -35,7 +36,7 @@ export interface QuorumResult {
   /** The number of votes that makes any view quorate, without a tie-breaker. */
   readonly requiredVotes: number;
   /** As in `2 of 3 votes` or `1 of 2 votes (two_node)`. */
-  readonly note: string;
+  readonly note: PublicText;
   /** A machine-readable form of `note` for trace events: the count and the rules that applied (`1/2`, `two_node`). */
   readonly codes: readonly string[];
 }
@@ -49,7 +50,7 @@ export function evaluateQuorum(input: QuorumInput): QuorumResult {
   return {
     ...previous,
     codes,
-    note: `${previous.note} under the old membership configuration, ${current.note} under the new one`,
+    note: publicText`${previous.note} under the old membership configuration, ${current.note} under the new one`,
   };
 }
 
@@ -63,32 +64,36 @@ function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumRes
   const requiredVotes = quorum.twoNode ? 1 : majority(expected);
   const codes = [`${votes}/${expected}`, ...(witnessVotes > 0 ? [causeCode("witness", witnessVotes)] : [])];
   const tally = (...rules: readonly string[]) => ({ votes, expected, requiredVotes, codes: [...codes, ...rules] });
-  const text = `${votes} of ${expected} votes${witnessVotes > 0 ? ` (${witnessVotes} from the witness)` : ""}`;
+  const text = publicText`${votes} of ${expected} votes${witnessVotes > 0 ? publicText` (${witnessVotes} from the witness)` : ""}`;
   if (quorum.waitForAll && !allSeen)
-    return { quorate: false, ...tally("wait_for_all"), note: `${text}, waiting for all nodes` };
-  if (quorum.twoNode) return { quorate: votes >= requiredVotes, ...tally("two_node"), note: `${text} (two_node)` };
+    return { quorate: false, ...tally("wait_for_all"), note: publicText`${text}, waiting for all nodes` };
+  if (quorum.twoNode)
+    return { quorate: votes >= requiredVotes, ...tally("two_node"), note: publicText`${text} (two_node)` };
   if (votes >= requiredVotes) {
     const note = votersNote(config);
     return note
-      ? { quorate: true, ...tally(note.code), note: text + note.text }
+      ? { quorate: true, ...tally(note.code), note: publicText`${text} (${note.text})` }
       : { quorate: true, ...tally(), note: text };
   }
   const tieBreaker = tieBreakerOf(config);
   if (tieBreaker === undefined || 2 * votes !== expected) return { quorate: false, ...tally(), note: text };
   if (members.includes(tieBreaker))
-    return { quorate: true, ...tally("auto_tie_breaker"), note: `${text} (auto_tie_breaker)` };
+    return { quorate: true, ...tally("auto_tie_breaker"), note: publicText`${text} (auto_tie_breaker)` };
   return {
     quorate: false,
     ...tally(causeCode("tie-breaker-absent", tieBreaker)),
-    note: `${text}, ${tieBreaker} would break the tie`,
+    note: publicText`${text}, ${tieBreaker} would break the tie`,
   };
 }
 
-function votersNote({ nodes, quorum, adjustments }: MembershipConfig): Cause | undefined {
+function votersNote({ nodes, quorum, adjustments }: MembershipConfig): (Cause & { text: PublicText }) | undefined {
   if (!adjustments?.voters) return undefined;
-  if (quorum.lastManStanding) return cause("last_man_standing", [], " (last_man_standing)");
-  const missing = sortedKeys(nodes).filter((node) => !adjustments.voters?.includes(node));
-  return cause("not-joined", [missing], ` (not counted until joined: ${missing.join(" ")})`);
+  if (quorum.lastManStanding) return { code: "last_man_standing", text: publicText`last_man_standing` };
+  const missing: NodeName[] = sortedKeys(nodes).filter((node) => !adjustments.voters?.includes(node));
+  return {
+    code: causeCode("not-joined", missing),
+    text: publicText`not counted until joined: ${joinPublic(missing, " ")}`,
+  };
 }
 
 /** The expected votes, excluding the witness. Never less than the sum of the voters' votes. */

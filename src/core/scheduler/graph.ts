@@ -4,8 +4,9 @@ import type { AgentName, Values } from "../cib/configuration.js";
 import type { RetryCount } from "../cib/failure-attributes.js";
 import type { FencingAction } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
-import type { NodeName, ResourceId } from "../model/names.js";
+import type { Name, NodeName, ResourceId } from "../model/names.js";
 import type { ExitCode } from "../model/ocf.js";
+import type { PublicText } from "../model/public-text.js";
 import type { Cause } from "../model/trace.js";
 import type { Reason } from "./reason.js";
 
@@ -100,11 +101,13 @@ export const MAX_EXPLAINED_LINES = 100;
 export interface SummaryLine {
   readonly change: ChangeKind;
   /** An instance, or the node that is fenced. */
-  readonly subject: string;
+  readonly subject: Name;
   readonly from?: NodeName;
   readonly to?: NodeName;
   /** Empty beyond `MAX_EXPLAINED_LINES`. */
   readonly because: readonly Reason[];
+  /** The same reasons without agents' output and attribute values. If absent, the public view has no reasons. */
+  readonly publicBecause?: readonly PublicText[];
 }
 
 export function describeAction(action: Action): string {

@@ -41,7 +41,8 @@ import { lookUpSecret, referencedSecrets, SECRET_PLACEHOLDER } from "../../core/
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
-import { memoize } from "../../core/model/records.js";
+import { assumePublic } from "../../core/model/public-text.js";
+import { mapValues, memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
 import { type ClusterState, confirmationRequest, type Request, type Response } from "../../core/protocol/client-api.js";
 import { configurationElement } from "../../formats/cib-xml/printer.js";
@@ -120,8 +121,12 @@ export class AccessControl {
 
   /** The part of a response that the caller may see. */
   filterResponse(caller: Caller, unfiltered: Response): Response {
-    if (!["state", "history", "journal"].includes(unfiltered.kind)) return unfiltered;
     const user = this.resolveUser(caller);
+    if (unfiltered.kind === "refused" || unfiltered.kind === "operation") {
+      const seesOutput = user.kind === "user" && (!user.permissions || canReadAll(user.permissions));
+      return seesOutput ? unfiltered : projectResponse(unfiltered, PUBLIC_PROJECTION);
+    }
+    if (!["state", "history", "journal"].includes(unfiltered.kind)) return unfiltered;
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
     const response = withoutStashedValues(withoutFileHashes(caller, unfiltered), this.state().revision);
@@ -149,7 +154,7 @@ export class AccessControl {
   private projection(name: string, permissions: readonly Permission[]): Projection {
     const current = this.state().revision;
     const { secrets = {} } = current;
-    const configuration = (unfiltered: Configuration) => {
+    const filter = (unfiltered: Configuration) => {
       const visible = this.filterConfiguration(unfiltered, name, permissions);
       if (unfiltered === current.configuration) return visible;
       return mapParams(visible, (owner, param, value) => {
@@ -158,11 +163,12 @@ export class AccessControl {
         return canReadAll(permissions) || paramOwners(current.configuration).has(owner) ? value : OBSCURED;
       });
     };
+    const configuration = (unfiltered: Configuration) => assumePublic(filter(unfiltered));
     if (!canReadAll(permissions)) return { ...PUBLIC_PROJECTION, configuration };
-    const output = credentialMask(current);
+    const output = (text: string) => assumePublic(credentialMask(current)(text));
     const secretNames = Object.values(secrets).flatMap((values) => Object.keys(values));
-    const comment = (text: string) => (secretNames.some((param) => text.includes(param)) ? "" : output(text));
-    return { configuration, attributes: (attributes) => attributes, comment, output };
+    const comment = (text: string) => output(secretNames.some((param) => text.includes(param)) ? "" : text);
+    return { configuration, attributes: (attributes) => mapValues(attributes, output), value: output, comment, output };
   }
 
   private hiddenResourceIds(name: string, permissions: readonly Permission[]): ReadonlySet<string> {

@@ -12,6 +12,7 @@
 
 import { connect, type TLSSocket } from "node:tls";
 import { compareNames, type NodeName } from "../../core/model/names.js";
+import { publicText } from "../../core/model/public-text.js";
 import type { ConnectionSample } from "../../core/protocol/host-io.js";
 import type { PeerMessage } from "../../core/protocol/peer-messages.js";
 import { checkProtocolVersion, type PeerHello, PROTOCOL } from "../../wire/frames.js";
@@ -175,7 +176,10 @@ export class PeerLinks {
     const symptom = isTcpConnected
       ? "connects and then stalls; check the MTU"
       : "does not answer; check the firewall and the MTU";
-    return { receivedBytes: peer.session.receivedBytes, diagnosis: `TCP port ${this.settings.port} ${symptom}` };
+    return {
+      receivedBytes: peer.session.receivedBytes,
+      diagnosis: publicText`TCP port ${this.settings.port} ${symptom}`,
+    };
   }
 
   /** See `Bindings.prepare`. */

@@ -8,6 +8,7 @@ import type { FenceAgentSpec } from "../../core/fencing/agent-call.js";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { NodeName } from "../../core/model/names.js";
+import { publicText } from "../../core/model/public-text.js";
 import { sameViewId } from "../../core/model/view-id.js";
 import { runSchedulerJob } from "../../core/planner/scheduler-job.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -187,7 +188,7 @@ export class Effects<State> {
         if (!peer.daemon) return;
         const connection = {
           receivedBytes: this.world.network.keepalives(daemon, peer.daemon),
-          diagnosis: "TCP does not answer",
+          diagnosis: publicText`TCP does not answer`,
         };
         this.loop.deliver(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
       });

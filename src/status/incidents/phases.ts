@@ -135,7 +135,7 @@ function toPhase(batch: readonly TimedAction[]): IncidentPhase[] {
   const { operation, node, start } = first;
   const verb = operation.replace(/_(to|from)$/, "").replace(/^./, (letter) => letter.toUpperCase());
   const label = `${verb} ${listResources(batch.map(({ resource }) => resource))} ${MIGRATION_DIRECTIONS[operation] ?? "on"} ${node}`;
-  const kind = operation === "start" || operation === "stop" ? operation : "other";
+  const kind = (["start", "stop"] as const).find((each) => each === operation) ?? "other";
   if (batch.some(({ state }) => state === "running")) return [{ kind, label, start, state: "running" }];
   return [{ kind, label, start, end: Math.max(...batch.map(({ end }) => end ?? start)), state: first.state }];
 }

@@ -11,13 +11,13 @@ import type {
   WitnessStatus,
 } from "../../core/protocol/client-api.js";
 import { MISMATCH_SETTINGS, type Mismatch } from "../../core/protocol/client-api.js";
-import { count, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
+import { count, enumeration, flag, list, number, optional, optionalItems, publicText, record, text } from "../codec.js";
 import { view } from "./common.js";
 import { membershipConfig } from "./membership-config.js";
 import { revision } from "./revision.js";
 import { clusterStatus } from "./status.js";
 
-const faultReports = list(record<FaultReport>({ node: text, message: text }));
+const faultReports = list(record<FaultReport>({ node: text, message: text, publicMessage: optional(publicText) }));
 
 export const clusterState = record<ClusterState>({
   cluster: text,
@@ -27,7 +27,7 @@ export const clusterState = record<ClusterState>({
   view: optional(view),
   dc: optional(text),
   quorate: flag,
-  quorumNote: text,
+  quorumNote: publicText,
   fileTokenMs: optional(number),
   revision,
   status: clusterStatus,
@@ -38,7 +38,11 @@ export const clusterState = record<ClusterState>({
   faults: optionalItems(faultReports),
   mismatches: optionalItems(
     list(
-      record<Mismatch>({ node: text, setting: enumeration(enums.MismatchSetting, MISMATCH_SETTINGS), message: text }),
+      record<Mismatch>({
+        node: text,
+        setting: enumeration(enums.MismatchSetting, MISMATCH_SETTINGS),
+        message: publicText,
+      }),
     ),
   ),
   stalls: list(

@@ -1,10 +1,23 @@
 /** Codecs for journal entries, on the wire and on disk (proto/journal.proto). */
+
 import * as enums from "#enums";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
 import type { CommandRefusal, CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
-import { count, enumeration, flag, list, number, optional, record, text, union } from "../codec.js";
+import {
+  count,
+  enumeration,
+  flag,
+  list,
+  number,
+  optional,
+  optionalItems,
+  publicText,
+  record,
+  text,
+  union,
+} from "../codec.js";
 import { refusalCode, revisionVersion, viewId } from "./common.js";
 import { fencingRecord, operationOutcome } from "./status.js";
 
@@ -28,6 +41,7 @@ const summaryLine = record<SummaryLine>({
   subject: text,
   from: optional(text),
   to: optional(text),
+  publicBecause: optionalItems(list(publicText)),
   because: list(text),
 });
 
@@ -45,7 +59,7 @@ const commandSummary = record<CommandSummary>({
 
 const event = union<JournalEvent>({
   view: { members: list(text), joined: list(text), lost: list(text), left: list(text), silentMs: optional(number) },
-  quorum: { quorate: flag, note: text },
+  quorum: { quorate: flag, note: publicText },
   decided: {
     transition: count,
     why: text,
@@ -87,7 +101,7 @@ const event = union<JournalEvent>({
     detail: text,
   },
   link: { peer: text, link: count, up: flag },
-  fault: { peer: text, message: text },
+  fault: { peer: text, message: text, publicMessage: optional(publicText) },
   scheduler: { error: optional(text) },
   retry: { resource: text, node: text, attempt: number, delayMs: number },
   awaited: { peer: text, forMs: number, announced: optional(flag) },

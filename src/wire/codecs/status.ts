@@ -22,6 +22,7 @@ import {
   number,
   optional,
   optionalItems,
+  publicText,
   record,
   text,
   union,
@@ -98,7 +99,7 @@ export const quorumStatus = record<QuorumStatus>({
   votes: count,
   expected: count,
   requiredVotes: count,
-  note: text,
+  note: publicText,
 });
 
 export const leaseStatus = record<LeaseStatus>({ expired: flag, until: number });

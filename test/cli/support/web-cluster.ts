@@ -1,6 +1,8 @@
 /** The state of three load balancers with parameters, capacities, constraints and a failure. */
+
 import type { Configuration, Constraint } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import { INFINITY } from "../../../src/core/model/score.js";
 import type { Request, Response } from "../../../src/core/protocol/client-api.js";
 import {
@@ -53,7 +55,9 @@ export const WEB_CLUSTER = clusterState({
       return { peer, link: 0, address, up: peer === "lb2", since: FAILED_AT };
     }),
   },
-  status: { quorum: { view: VIEW.id, quorate: true, votes: 2, expected: 3, requiredVotes: 2, note: "2 of 3 votes" } },
+  status: {
+    quorum: { view: VIEW.id, quorate: true, votes: 2, expected: 3, requiredVotes: 2, note: publicText`2 of 3 votes` },
+  },
   nodes: {
     lb1: member(running(FENCE, VIP, HAPROXY, API), {
       attributes: {

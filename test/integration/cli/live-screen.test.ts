@@ -1,10 +1,12 @@
 /** The live screen in a real terminal (tmux): painting, keys, resizing, reconnecting and exiting. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { Tmux, tmuxMissing } from "../../../lab/common/tmux.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import { cannedDaemon, doneResponse } from "../../cli/support/canned-daemon.js";
 import { clusterState } from "../../unit/status/cluster-states.js";
 
@@ -46,7 +48,7 @@ test("crm_mon handles keys, an action and a resize in an 80x24 terminal", { skip
 test("an idle screen in plain ASCII repaints only the clock, and reconnects", { skip }, async (context) => {
   const [socket, painted] = [join(directory, "socket"), join(directory, "painted")];
   const first = await cannedDaemon(clusterState());
-  const second = await cannedDaemon(clusterState({ state: { quorumNote: "back again" } }));
+  const second = await cannedDaemon(clusterState({ state: { quorumNote: publicText`back again` } }));
   symlinkSync(first.socket, socket);
   const terminal = new Tmux(join(directory, "idle"), `LC_ALL=C NO_COLOR=1 QUORATE_SOCKET=${socket} ${CRM_MON}`);
   context.after(() => Promise.all([terminal.close(), first.close(), second.close()]));

@@ -1,4 +1,5 @@
 /** Checks the metrics and the shipped alert rules with promtool. The rules are tested on real output of the exporter. */
+
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -8,6 +9,7 @@ import { test } from "node:test";
 import { parse, stringify } from "yaml";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
 import { NO_FILES } from "../../../src/core/cib/managed-files.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { buildStatusModel } from "../../../src/status/model.js";
 import { renderMetrics } from "../../../src/web/metrics.js";
@@ -67,7 +69,10 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
   [FAILING_CLUSTER, "Critical NodeOffline NodeUnclean ResourceFailed"],
   [site({ "#readiness-vip": "unready 1 no carrier" }), "StandbyNotReady Warning"],
   [site({}, undefined, { links: [{ ...LINK, link: 0, up: true }, LINK] }), "LinkDown Warning"],
-  [site({}, undefined, { mismatches: [{ node: "lb2", setting: "key", message: "x" }] }), "NodeMismatch Warning"],
+  [
+    site({}, undefined, { mismatches: [{ node: "lb2", setting: "key", message: publicText`x` }] }),
+    "NodeMismatch Warning",
+  ],
   [site({ "servers.haproxy.app": "app a,ready,up,1 b,ready,down,1" }), "BackendServerDown"],
   [site({ "#files": DRIFT }), "FileDiffers"],
   [site({}, 10 * DAY_MS), "CertificateExpiring"],

@@ -1,6 +1,7 @@
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** A cluster state with a fence device that has a password. Tests use `activity` to tell states apart. */
@@ -22,7 +23,7 @@ export function stateWithActivity(activity: string): ClusterState {
     version: "1",
     membership: { nodes: {}, quorum: DEFAULT_QUORUM },
     quorate: true,
-    quorumNote: "",
+    quorumNote: publicText``,
     links: [],
     stalls: [],
     peers: [],

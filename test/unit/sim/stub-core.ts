@@ -1,5 +1,7 @@
 /** A stub core for testing the simulator: it records its inputs and returns the effects that the test chooses. */
+
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import type { Now } from "../../../src/core/model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../../src/core/protocol/host-io.js";
 import type { NodeCore } from "../../../src/sim/node-core.js";
@@ -34,7 +36,7 @@ export function stubCore(behaviour: StubBehaviour): NodeCore<StubState> {
       version: "stub",
       membership: settings.membership,
       quorate: false,
-      quorumNote: "",
+      quorumNote: publicText``,
       links: [],
       stalls: [],
       peers: [],

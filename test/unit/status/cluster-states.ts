@@ -19,6 +19,7 @@ import {
   type OperationRecord,
   operationKey,
 } from "../../../src/core/cib/status.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 
 /** Dates are printed in local time. */
@@ -148,7 +149,7 @@ export function clusterState({
     membership: MEMBERSHIP,
     dc: "lb1",
     quorate: true,
-    quorumNote: "3 of 3 votes",
+    quorumNote: publicText`3 of 3 votes`,
     links: [],
     stalls: [],
     peers: [],

@@ -1,7 +1,9 @@
 /** The health summary of `crm_mon -s`: which conditions are reported, and at which severity. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { effectiveValues, optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
+import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { checkHealth } from "../../../src/status/health.js";
 import { buildStatusModel } from "../../../src/status/model.js";
@@ -95,7 +97,7 @@ test("a degraded resource is a warning", () => {
 });
 
 test("critical: no quorum, an unclean node, a failed resource", () => {
-  const partition = clusterState({ state: { quorate: false, quorumNote: "1 of 3 votes" } });
+  const partition = clusterState({ state: { quorate: false, quorumNote: publicText`1 of 3 votes` } });
   assert.equal(health(partition), "2 CLUSTER CRIT: no quorum (1 of 3 votes)");
   const lost = { ...member([]), state: "lost" as const };
   assert.equal(health(clusterState({ nodes: { lb3: lost } })), "2 CLUSTER CRIT: unclean node: lb3");

@@ -2,10 +2,12 @@
  * Compares complete frames of the live screen with the snapshots in snapshots.txt.
  * Run with REWRITE=1 to update the snapshots, then review the diff.
  */
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY } from "../../../src/status/display-options.js";
 import { renderFrame } from "../../../src/tui/frame.js";
@@ -51,7 +53,7 @@ const LEASED = clusterState({
     lb3: member(stopped(FENCE, LEASED_VIP)),
   },
   status: { leases: { expired: false, until: NOW + 700 } },
-  state: { self: "lb2", dc: "lb2", quorumNote: "2 of 3 votes" },
+  state: { self: "lb2", dc: "lb2", quorumNote: publicText`2 of 3 votes` },
 });
 
 const VIEW = { epoch: 7, node: "lb2", incarnation: 1 };

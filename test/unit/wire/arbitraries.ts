@@ -30,6 +30,7 @@ import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
+import { assumePublic } from "../../../src/core/model/public-text.js";
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
 import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
 import type { JoinFrame } from "../../../src/wire/codecs/join.js";
@@ -376,7 +377,7 @@ const quorumStatus: fc.Arbitrary<QuorumStatus> = fc.record({
   votes: count,
   expected: count,
   requiredVotes: count,
-  note: text,
+  note: text.map(assumePublic),
 });
 
 const leaseStatus = fc.record({ expired: fc.boolean(), until: number });
@@ -485,7 +486,7 @@ const clusterState: fc.Arbitrary<ClusterState> = withOptional(
     version: text,
     membership: membershipConfig,
     quorate: fc.boolean(),
-    quorumNote: text,
+    quorumNote: text.map(assumePublic),
     revision,
     status: clusterStatus,
     activity: text,
@@ -549,6 +550,7 @@ const summaryLine = withOptional(
     ),
     subject: text,
     because: fc.array(text, few),
+    publicBecause: fc.array(text.map(assumePublic), few),
   },
   { from: text, to: text },
 );
@@ -558,7 +560,7 @@ const operation = { ...on, operation: text, interval: number };
 
 const journalEvent = oneOf<JournalEvent>({
   view: withOptional({ members: nodeList, joined: nodeList, lost: nodeList, left: nodeList }, { silentMs: number }),
-  quorum: fc.record({ quorate: fc.boolean(), note: text }),
+  quorum: fc.record({ quorate: fc.boolean(), note: text.map(assumePublic) }),
   decided: withOptional(
     { transition: count, why: text, summary: fc.array(summaryLine, few), more: count },
     { leasesExpiredAt: number, savedInput: text },

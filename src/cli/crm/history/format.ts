@@ -37,7 +37,10 @@ export function entryJson({ id, time, node, cause, event }: JournalEntry): objec
     where: node,
     cause: cause ? formatEntryId(cause) : null,
     ...event,
-    ...(event.kind === "decided" ? { summary: event.summary.map((each) => ({ ...each, reasons: each.because })) } : {}),
+    ...(event.kind === "decided"
+      ? { summary: event.summary.map(({ publicBecause: _, ...line }) => ({ ...line, reasons: line.because })) }
+      : {}),
+    ...(event.kind === "fault" ? { publicMessage: undefined } : {}),
   };
 }
 

@@ -79,7 +79,7 @@ export async function report({ args, options, session }: Invocation): Promise<nu
 
 async function loadRedactionRules(session: Session): Promise<Projection> {
   try {
-    return reportProjection(await session.revisions(), Object.keys((await session.liveState()).membership.nodes));
+    return reportProjection(await session.liveState(), await session.revisions());
   } catch {
     session.warn(
       "the configuration cannot be read, so logs are masked by parameter name only: check them before sharing",

@@ -5,6 +5,7 @@ import { DEFAULT_QUORUM } from "../../../core/cib/membership-config.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { idleStatus } from "../../../core/cib/status.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import { publicText } from "../../../core/model/public-text.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type CibDocument, EMPTY_DOCUMENT } from "../../../formats/cib-xml/reader.js";
 import { defined } from "../../../formats/common/defined.js";
@@ -32,7 +33,7 @@ export function documentState(document: CibDocument): ClusterState {
     },
     ...defined({ dc }),
     quorate,
-    quorumNote: "according to the CIB",
+    quorumNote: publicText`according to the CIB`,
     revision: {
       version: versionOf(attributes),
       author: attributes["update-user"] ?? "unknown",

@@ -118,7 +118,7 @@ export function stopAllResources(context: StepContext): void {
   dropRecurring(context, () => true);
   const { active, calls } = context.state.executor.execution;
   const inFlight = Object.values(calls).map(({ spec }) => [spec.resource, spec] as const);
-  const specs = Object.values({ ...Object.fromEntries(inFlight), ...active });
+  const specs = new Map([...inFlight, ...Object.entries(active)]).values();
   for (const spec of specs) {
     startCall(context, {
       callId: 0,

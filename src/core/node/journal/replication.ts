@@ -14,6 +14,7 @@
  * Never: a stored or sent entry is changed.
  * Never: two entries have the same ID. An ID includes the view, and only that view's DC assigns it.
  */
+
 import type { Revision } from "../../cib/revision.js";
 import { KEPT_ENTRIES, mergeEntries, selectNewEntries } from "../../journal/entries.js";
 import { compareEntryIds, type EntryId, type JournalEntry, type JournalNote } from "../../journal/entry.js";
@@ -24,6 +25,7 @@ import { actingView } from "../../membership/membership.js";
 import { silenceMs } from "../../membership/state.js";
 import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
+import type { PublicText } from "../../model/public-text.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
 import { alertOnEntries } from "./alerts.js";
@@ -201,7 +203,7 @@ function silenceOf({ state, now }: StepContext, lost: readonly NodeName[]): { si
 }
 
 /** Records a change of the quorum state that this node reports to its clients. */
-export function journalQuorumChange(context: StepContext, quorate: boolean, note: string): void {
+export function journalQuorumChange(context: StepContext, quorate: boolean, note: PublicText): void {
   if (quorate === context.state.journal.quorate || !actingView(context.state.membership)) return;
   setJournalState(context, { quorate });
   if (context.state.dc) appendEntry(context, { kind: "quorum", quorate, note });

@@ -15,6 +15,7 @@ import type { FaultReport } from "../../membership/faults.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { newestRevision } from "../context/queries.js";
@@ -80,7 +81,7 @@ export function unextendedAddresses({ state, now }: StepContext): readonly Resou
 export function gateFaultReports({ settings, membership, leases, peers }: NodeState): readonly FaultReport[] {
   return memberNames(membership.view).flatMap((node) => {
     const problem = node === settings.self ? gateProblem(leases.holder) : peers.peerInfo[node]?.gateProblem;
-    return problem ? { node, message: describeGateProblem(node, problem) } : [];
+    return problem ? { node, ...describeGateProblem(node, problem) } : [];
   });
 }
 
@@ -137,9 +138,10 @@ function carryOut(context: StepContext, effect: HolderEffect): void {
     }
     case "gate-failed": {
       const { self } = context;
-      const message = traceCause(context, cause("lease-gate", [self], describeGateProblem(self, effect.problem)));
+      const description = describeGateProblem(self, effect.problem);
+      const message = traceCause(context, cause("lease-gate", [self], description.message));
       context.trace("warn", "operation.lease-gate-failed", { error: effect.problem }, message);
-      if (!effect.isRepeat) recordLocalEvent(context, { kind: "fault", peer: self, message });
+      if (!effect.isRepeat) recordLocalEvent(context, { kind: "fault", peer: self, ...description });
       return;
     }
     case "gate-restored":
@@ -150,6 +152,7 @@ function carryOut(context: StepContext, effect: HolderEffect): void {
   }
 }
 
-function describeGateProblem(node: NodeName, problem: string): string {
-  return `the lease gate on ${node} does not work, so its addresses fail over at least a second later: ${problem}`;
+function describeGateProblem(node: NodeName, problem: string): Omit<FaultReport, "node"> {
+  const publicMessage = publicText`the lease gate on ${node} does not work, so its addresses fail over at least a second later`;
+  return { message: `${publicMessage}: ${problem}`, publicMessage };
 }

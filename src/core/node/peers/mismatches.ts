@@ -15,6 +15,7 @@ import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import type { HeartbeatHint } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
@@ -76,44 +77,41 @@ export function mismatchReports(state: NodeState): readonly Mismatch[] {
 }
 
 function tokenMismatch({ settings, fileTokenMs }: NodeState, node: NodeName, tokenMs: Millis): Mismatch {
-  const message =
-    `${node} has token ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, ` +
-    "so failover is unsafe; set one token for all nodes, for example with `crm cluster timing default`";
+  const remedy = "set one token for all nodes, for example with `crm cluster timing default`";
+  const message = publicText`${node} has token ${formatDuration(tokenMs)} but ${settings.self} has ${formatDuration(fileTokenMs)}, so failover is unsafe; ${remedy}`;
   return { node, setting: "token", message };
 }
 
 function keyFileMismatch(node: NodeName): Mismatch {
-  const message =
-    `the key file on ${node} does not hold the cluster key, so ${node} cannot rejoin after a restart; ` +
-    "copy the file from another node, with mode 600";
+  const remedy = "copy the file from another node, with mode 600";
+  const message = publicText`the key file on ${node} does not hold the cluster key, so ${node} cannot rejoin after a restart; ${remedy}`;
   return { node, setting: "key-file", message };
 }
 
-function describeHint(state: NodeState, node: NodeName, hint: HeartbeatHint): string {
+function describeHint(state: NodeState, node: NodeName, hint: HeartbeatHint): PublicText {
   const { self, cluster } = state.settings;
   switch (hint.setting) {
     case "key":
-      return `${node} and ${self} appear to have different cluster keys; ${keyRemedy(state, node)}`;
+      return publicText`${node} and ${self} appear to have different cluster keys; ${keyRemedy(state, node)}`;
     case "cluster":
-      return `${node} appears to use another cluster name than ${cluster}; set the same \`cluster\` in quorate.yaml on all nodes`;
+      return publicText`${node} appears to use another cluster name than ${cluster}; set the same \`cluster\` in quorate.yaml on all nodes`;
     case "protocol":
-      return `${node} and ${self} appear to run incompatible versions; install the same version of Quorate on both`;
+      return publicText`${node} and ${self} appear to run incompatible versions; install the same version of Quorate on both`;
     case "address": {
-      const path = `nodelist.node.${nodesById(state.membershipConfig).indexOf(node)}.ring${hint.link}_addr`;
-      return (
-        `${node} sends heartbeats from ${hint.address}, which is not its configured address; ` +
-        `if it has moved, run \`crm --force corosync set ${path} ${hint.address}\``
-      );
+      const path = publicText`nodelist.node.${nodesById(state.membershipConfig).indexOf(node)}.ring${hint.link}_addr`;
+      const remedy = publicText`if it has moved, run \`crm --force corosync set ${path} ${hint.address}\``;
+      return publicText`${node} sends heartbeats from ${hint.address}, which is not its configured address; ${remedy}`;
     }
   }
 }
 
 /** The node that is alone with its key presumably has the wrong one. */
-function keyRemedy({ membership, settings: { self }, peers: { hints } }: NodeState, node: NodeName): string {
-  const copy = (from: string, to: string) => `copy the key file from ${from} to ${to} and restart quorated on ${to}`;
+function keyRemedy({ membership, settings: { self }, peers: { hints } }: NodeState, node: NodeName): PublicText {
+  const copy = (from: NodeName, to: NodeName) =>
+    publicText`copy the key file from ${from} to ${to} and restart quorated on ${to}`;
   if (memberNames(membership.view).length > 1) return copy(self, node);
   const others = Object.values(hints).filter(({ setting }) => setting === "key");
   return others.length > 1
     ? copy(node, self)
-    : "copy the key file to the node where it is wrong, and restart quorated there";
+    : publicText`copy the key file to the node where it is wrong, and restart quorated there`;
 }

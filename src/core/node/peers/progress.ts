@@ -30,6 +30,7 @@ import { memberNames } from "../../membership/view.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { type PublicText, publicText } from "../../model/public-text.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
@@ -369,10 +370,11 @@ function logFault(context: StepContext, node: NodeName, fault: NodeFault): void 
     kind: "fault",
     peer: node === context.self && isPeerFault(fault) ? fault.subject : node,
     message,
+    publicMessage: message,
   });
 }
 
-function formatFault({ settings, peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): string {
+function formatFault({ settings, peers: { progress } }: NodeState, node: NodeName, fault: NodeFault): PublicText {
   const peer = node === settings.self ? fault.subject : node;
   const isOwnConnection = node === settings.self || fault.subject === settings.self;
   return describeFault(node, fault, isOwnConnection ? progress.connections[peer]?.diagnosis : undefined);
@@ -394,9 +396,9 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
     );
     const messages = shown.map((fault) => {
       const downNode = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));
-      return `${downNode === undefined ? "" : `before ${downNode} went down: `}${formatFault(state, node, fault)}`;
+      return publicText`${downNode === undefined ? "" : publicText`before ${downNode} went down: `}${formatFault(state, node, fault)}`;
     });
-    return [...new Set(messages)].map((message) => ({ node, message }));
+    return [...new Set(messages)].map((message) => ({ node, message, publicMessage: message }));
   });
 }
 

@@ -8,6 +8,7 @@
 import type { MembershipConfig } from "../../cib/membership-config.js";
 import type { ClusterStatus, QuorumStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
+import { joinPublic, publicText } from "../../model/public-text.js";
 import { cause, causeCode, storedText, traceCause } from "../../model/trace.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { evaluateQuorum, type QuorumResult } from "../../quorum/quorum.js";
@@ -54,7 +55,7 @@ export function evaluateViewQuorum(
   return {
     ...result,
     codes,
-    note: `${result.note}, not counting ${nonVoting.join(" ")} (state directory is new or damaged)`,
+    note: publicText`${result.note}, not counting ${joinPublic(nonVoting, " ")} (state directory is new or damaged)`,
   };
 }
 

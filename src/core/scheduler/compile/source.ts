@@ -1,5 +1,5 @@
 /** Sources: the part of the configuration or the cluster state from which a score, a ban or a relation comes. */
-import type { ResourceId } from "../../model/names.js";
+import type { Name, ResourceId } from "../../model/names.js";
 import type { Role } from "../../model/role.js";
 import type { Score } from "../../model/score.js";
 
@@ -11,12 +11,12 @@ export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "pro
 /** Nodes are array indexes. A source without a node refers to the node of the term that carries it. */
 export type Source =
   /** A location, colocation or order constraint. */
-  | { readonly kind: "constraint"; readonly id: string }
+  | { readonly kind: "constraint"; readonly id: Name }
   /** The colocation or order between the members of a group. */
   | { readonly kind: "group"; readonly id: ResourceId }
   | { readonly kind: "clone"; readonly id: ResourceId; readonly option: CloneOption }
   /** The constraint `id` needs a ticket that is revoked or in standby. */
-  | { readonly kind: "ticket"; readonly id: string; readonly ticket: string }
+  | { readonly kind: "ticket"; readonly id: Name; readonly ticket: Name }
   | { readonly kind: "node"; readonly state: Unavailability }
   | { readonly kind: "health" }
   /** The node's readiness check has failed. */
@@ -24,14 +24,14 @@ export type Source =
   /** `symmetric-cluster` is false and no location constraint enables the node. */
   | { readonly kind: "opt-in" }
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */
-  | { readonly kind: "exclusive-discovery"; readonly id: string }
+  | { readonly kind: "exclusive-discovery"; readonly id: Name }
   | { readonly kind: "stickiness" }
   /** The node runs fewer instances of this unique clone than the current one. */
   | { readonly kind: "rebalance" }
   /** The other terms add up to a negative total, which rules the node out. */
   | { readonly kind: "negative-score"; readonly total: Score }
   /** A utilization attribute. */
-  | { readonly kind: "capacity"; readonly attribute: string }
+  | { readonly kind: "capacity"; readonly attribute: Name }
   /** The score that the agent set. It is a ban on promotion when the score is missing or the total is negative. */
   | { readonly kind: "promotion-score" }
   | { readonly kind: "fail-count"; readonly count: number; readonly threshold: number }
@@ -39,11 +39,11 @@ export type Source =
   | { readonly kind: "failure"; readonly node: number }
   | { readonly kind: "target-role"; readonly role: Role }
   | { readonly kind: "stop-all-resources" }
-  | { readonly kind: "no-quorum"; readonly policy: string }
+  | { readonly kind: "no-quorum"; readonly policy: Name }
   /** Fencing is enabled, but no fence device is configured. */
   | { readonly kind: "no-fence-device" }
   | { readonly kind: "shutdown-lock"; readonly node: number }
-  | { readonly kind: "multiple-active"; readonly policy: string }
+  | { readonly kind: "multiple-active"; readonly policy: Name }
   /** `is-managed` is false, or the resource, its node or the cluster is in maintenance. */
   | { readonly kind: "unmanaged" }
   /** A mandatory order makes the stop or demote wait for an action of the instance `waitsFor`, which cannot run. */

@@ -4,6 +4,7 @@
  */
 import { isDown } from "../../cib/status.js";
 import { at } from "../../model/collections.js";
+import { publicText } from "../../model/public-text.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
 import { nodeReports } from "../node-reports.js";
@@ -19,7 +20,9 @@ export function planFencing(model: Model): Fencing[] {
     if (node.fence && node.unclean) {
       return [{ node: node.index, action, reason: describeUnclean(node.unclean), ...priorityDelay(model, node) }];
     }
-    return node.unfence ? [{ node: node.index, action: "on", reason: UNFENCING_REASONS[node.unfence.cause] }] : [];
+    return node.unfence
+      ? [{ node: node.index, action: "on", reason: publicText`${UNFENCING_REASONS[node.unfence.cause]}` }]
+      : [];
   });
 }
 

@@ -2,7 +2,9 @@
  * The plan: the steps that take each instance from its observed state to its placement, and the nodes to fence.
  * Nodes and instances are array indexes.
  */
+
 import type { Millis } from "../../model/duration.js";
+import type { PublicText } from "../../model/public-text.js";
 import type { Source } from "../compile/source.js";
 import type { Retry } from "./retry-backoff.js";
 
@@ -107,7 +109,7 @@ export interface Fencing {
   readonly node: number;
   /** `on` is unfencing. */
   readonly action: "reboot" | "off" | "on";
-  readonly reason: string;
+  readonly reason: PublicText;
   /** `priority-fencing-delay`, if it applies to this node. */
   readonly delayMs?: Millis;
 }

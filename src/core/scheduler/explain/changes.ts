@@ -1,6 +1,8 @@
 /** Classifies the steps of an instance as one change, such as a move, and gives the reasons for them. */
 
 import { at } from "../../model/collections.js";
+import type { Name } from "../../model/names.js";
+import { type PublicText, publicText } from "../../model/public-text.js";
 import { causeCode } from "../../model/trace.js";
 import type { InstanceOrder } from "../compile/model.js";
 import type { Blocker, LifeCycleStep, StepOperation } from "../diff/plan.js";
@@ -66,7 +68,10 @@ export function whyChanged(context: ExplainContext, change: InstanceChange): Exp
   const { active } = context.observed(instance);
   if (change.change === "start" && active.some(({ node, pending }) => node === change.to && pending === "start")) {
     return [
-      { code: causeCode("start-pending"), text: `an earlier start of ${context.name(instance)} has not finished` },
+      {
+        code: causeCode("start-pending"),
+        text: publicText`an earlier start of ${context.name(instance)} has not finished`,
+      },
     ];
   }
   // An order does not explain a step that the new placement needs anyway.
@@ -100,7 +105,7 @@ export function whyPlaced(
 }
 
 /** The verb phrase for each change. It completes "will ..." and "should ...". */
-export const CHANGE_VERBS: Readonly<Record<InstanceChange["change"], string>> = {
+export const CHANGE_VERBS = {
   start: "start",
   stop: "stop",
   move: "move",
@@ -110,7 +115,7 @@ export const CHANGE_VERBS: Readonly<Record<InstanceChange["change"], string>> = 
   reload: "be reloaded",
   promote: "be promoted",
   demote: "be demoted",
-};
+} as const satisfies Record<InstanceChange["change"], string>;
 
 function describeCause(context: ExplainContext, { instance, node, cause }: LifeCycleStep): ExplanationPoint[] {
   const name = context.name(instance);
@@ -123,28 +128,30 @@ function describeCause(context: ExplainContext, { instance, node, cause }: LifeC
     case "multiple-active":
       return [describeRestriction(context, instance, { kind: "multiple-active", policy: resource.multipleActive })];
     case "parameters-changed":
-      return [{ code: causeCode(cause.kind), text: `the parameters of ${name} have changed` }];
+      return [{ code: causeCode(cause.kind), text: publicText`the parameters of ${name} have changed` }];
     case "requested":
-      return [{ code: causeCode("restart-requested"), text: `an administrator asked to restart ${name}` }];
+      return [{ code: causeCode("restart-requested"), text: publicText`an administrator asked to restart ${name}` }];
     case "unfinished-migration":
-      return [{ code: causeCode(cause.kind), text: `an earlier live migration of ${name} did not finish` }];
+      return [{ code: causeCode(cause.kind), text: publicText`an earlier live migration of ${name} did not finish` }];
     case "migration-cleanup":
       return [
         {
           code: causeCode(cause.kind),
-          text: `${name} has migrated away from ${context.nodeName(node)}, and only the cleanup stop there remains`,
+          text: publicText`${name} has migrated away from ${context.nodeName(node)}, and only the cleanup stop there remains`,
         },
       ];
     case "unfencing":
       return [
         {
           code: causeCode(cause.kind),
-          text: `${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again`,
+          text: publicText`${name} requires unfencing, and ${context.nodeName(cause.node)} must be unfenced again`,
         },
       ];
     case "order": {
       const [other] = instanceChanges(context, cause.instance);
-      const outcome = other ? `${other.blocked ? "must" : "will"} ${CHANGE_VERBS[other.change]}` : "is stopped";
+      const outcome = other
+        ? publicText`${other.blocked ? "must" : "will"} ${CHANGE_VERBS[other.change]}`
+        : publicText`is stopped`;
       return [describeOrder(context, instance, cause.order, cause.instance, outcome)];
     }
   }
@@ -155,17 +162,17 @@ function describeOrder(
   instance: number,
   order: number,
   other: number,
-  outcome: string,
+  outcome: PublicText,
 ): ExplanationPoint {
   const { source } = at(context.model.orders, order);
   const name = context.name(instance);
   const link =
     source.kind === "group"
-      ? `${name} is in group ${source.id} ${other < instance ? "after" : "before"}`
-      : `${describeSource(source)} makes ${name} depend on`;
+      ? publicText`${name} is in group ${source.id} ${other < instance ? "after" : "before"}`
+      : publicText`${describeSource(source)} makes ${name} depend on`;
   return {
     code: causeCode("ordered-after", context.name(other), sourceId(source)),
-    text: `${link} ${context.name(other)}, which ${outcome}`,
+    text: publicText`${link} ${context.name(other)}, which ${outcome}`,
     next: followUpOn(context, other),
   };
 }
@@ -188,31 +195,31 @@ function describeBlocker(context: ExplainContext, instance: number, blocker: Blo
       return [describeUnfenced(context, name, context.nodeName(blocker.node))];
     case "unreachable": {
       const presence = context.model.observation.nodes[blocker.node]?.presence;
-      const text = `${name} may be active on ${context.nodeName(blocker.node)}, which cannot run operations now`;
+      const text = publicText`${name} may be active on ${context.nodeName(blocker.node)}, which cannot run operations now`;
       return [{ text }, ...(presence && presence !== "online" ? [describeNode(context, blocker.node, presence)] : [])];
     }
     case "lease":
-      return [{ text: `${context.nodeName(blocker.node)} may hold ${name} until its lease expires` }];
+      return [{ text: publicText`${context.nodeName(blocker.node)} may hold ${name} until its lease expires` }];
     case "policy":
       return [describeRestriction(context, instance, blocker.source)];
     case "occupied": {
       const other = context.name(blocker.instance);
       const text =
         other === name
-          ? `another instance of ${name} must stop or be demoted first, and is blocked`
-          : `${other} must make room for ${name} first, and is blocked`;
+          ? publicText`another instance of ${name} must stop or be demoted first, and is blocked`
+          : publicText`${other} must make room for ${name} first, and is blocked`;
       return [{ text, next: followUpOn(context, blocker.instance) }];
     }
     case "order":
       return [describeWait(context, instance, at(orders, blocker.order), blocker.instance)];
     case "colocation": {
-      const text = `${name} has a mandatory colocation with ${context.name(blocker.instance)}, which is blocked`;
+      const text = publicText`${name} has a mandatory colocation with ${context.name(blocker.instance)}, which is blocked`;
       return [{ text, next: followUpOn(context, blocker.instance) }];
     }
     case "cycle": {
       const sources = blocker.orders.flatMap((order) => orders[order]?.source ?? []);
       const command = sources.map((source) => removalCommand(context, source)).findLast(Boolean);
-      return [{ text: `there is an ordering cycle in ${formatList(sources.map(describeSource))}`, command }];
+      return [{ text: publicText`there is an ordering cycle in ${formatList(sources.map(describeSource))}`, command }];
     }
   }
 }
@@ -223,19 +230,20 @@ function describeWait(
   { first, source }: InstanceOrder,
   other = first.instances[0],
 ): ExplanationPoint {
-  const rule = `${describeSource(source)} makes ${context.name(instance)} wait for`;
-  if (other === undefined) return { text: `${rule} a resource without instances` };
+  const rule = publicText`${describeSource(source)} makes ${context.name(instance)} wait for`;
+  if (other === undefined) return { text: publicText`${rule} a resource without instances` };
   // A group member also waits for the later members, which must stop before it can start.
   const verb = CHANGE_VERBS[first.instances.includes(other) ? first.action : "stop"];
-  return { text: `${rule} ${context.name(other)}, which will not ${verb}`, next: followUpOn(context, other) };
+  return { text: publicText`${rule} ${context.name(other)}, which will not ${verb}`, next: followUpOn(context, other) };
 }
 
-function describeUnfenced({ model }: ExplainContext, name: string, node: string): ExplanationPoint {
-  const text = `${name} may be active on ${node}, which is unclean and cannot be fenced`;
+function describeUnfenced({ model }: ExplainContext, name: Name, node: Name): ExplanationPoint {
+  const text = publicText`${name} may be active on ${node}, which is unclean and cannot be fenced`;
   const command = `crm node clearstate ${node}  # only after making sure that ${node} is powered off`;
-  if (!model.settings.options["stonith-enabled"]) return { text: `${text} (stonith-enabled is false)`, command };
-  if (!model.input.quorate) return { text: `${text} without quorum`, command };
-  if (model.input.dc === node) return { text: `${text} while it is the DC` };
+  if (!model.settings.options["stonith-enabled"])
+    return { text: publicText`${text} (stonith-enabled is false)`, command };
+  if (!model.input.quorate) return { text: publicText`${text} without quorum`, command };
+  if (model.input.dc === node) return { text: publicText`${text} while it is the DC` };
   const hasDevice = model.settings.primitives.some(({ isFenceDevice }) => isFenceDevice);
-  return { text: `${text} ${hasDevice ? "now" : "without a fence device"}`, command };
+  return { text: publicText`${text} ${hasDevice ? "now" : "without a fence device"}`, command };
 }

@@ -1,6 +1,9 @@
 /** The building blocks of explanations, and indexed read access to the scheduler run that they describe. */
+
 import type { Constraint } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
+import type { Name, NodeName, ResourceId } from "../../model/names.js";
+import { joinPublic, type Public, type PublicText, publicText } from "../../model/public-text.js";
 import type { Model, Source } from "../compile/model.js";
 import type { LifeCycleStep, Plan } from "../diff/plan.js";
 import type { TransitionGraph } from "../graph.js";
@@ -18,13 +21,24 @@ export interface ExplainedRun {
 /** One reason in the explanation of a placement or an action. */
 export interface ExplanationPoint {
   /** A clause that names its subject and can follow "because". */
-  readonly text: string;
+  readonly text: PublicText;
+  /** The same clause with an agent's output or an attribute's value, for readers who may see those. */
+  readonly privateText?: string | undefined;
   /** The cause code for trace events (model/trace.ts). */
   readonly code?: string | undefined;
   /** The command that removes the cause. */
   readonly command?: string | undefined;
   /** Set if the cause lies with another instance. */
   readonly next?: FollowUp | undefined;
+}
+
+export function fullText({ text, privateText }: ExplanationPoint): string {
+  return privateText ?? text;
+}
+
+export function withSuffix<T extends ExplanationPoint>(point: T, suffix: PublicText): T {
+  const { text, privateText } = point;
+  return { ...point, text: publicText`${text}${suffix}`, privateText: privateText && privateText + suffix };
 }
 
 /** A further question about `instance`, on `node` if it concerns one. `points` answers it. */
@@ -90,12 +104,12 @@ export class ExplainContext {
   }
 
   /** The instances of an anonymous clone share their name. */
-  name(instance: number): string {
+  name(instance: number): ResourceId {
     const { kind, resource, historyId } = this.observed(instance);
     return kind === "anonymous" ? resource.id : historyId;
   }
 
-  nodeName(node: number): string {
+  nodeName(node: number): NodeName {
     return at(this.model.observation.nodes, node).name;
   }
 
@@ -160,13 +174,17 @@ export function sameValue(a: NodeAndRole | undefined, b: NodeAndRole | undefined
 const MAX_LISTED = 5;
 
 /** `a, b and c`, without duplicates. A long list ends in `and 7 more`. */
-export function formatList(items: readonly string[], conjunction = "and"): string {
-  const distinct = [...new Set(items)];
+export function formatList<T extends string>(
+  items: readonly T[] & Public<readonly T[]>,
+  conjunction: "and" | "or" = "and",
+): PublicText {
+  const distinct = [...new Set(items as readonly Name[])];
   const shown =
     distinct.length > MAX_LISTED + 1
-      ? [...distinct.slice(0, MAX_LISTED), `${distinct.length - MAX_LISTED} more`]
+      ? [...distinct.slice(0, MAX_LISTED), publicText`${distinct.length - MAX_LISTED} more`]
       : distinct;
-  return shown.length < 2 ? shown.join("") : `${shown.slice(0, -1).join(", ")} ${conjunction} ${shown.at(-1)}`;
+  if (shown.length < 2) return joinPublic(shown, "");
+  return publicText`${joinPublic(shown.slice(0, -1), ", ")} ${conjunction} ${shown.at(-1)}`;
 }
 
 /** How many links of a dependency chain are shown before skipping to the root cause. */
@@ -185,12 +203,13 @@ export function withRootCauses(
   const result: ExplanationPoint[] = [];
   const stack = points.map((point) => ({ point, depth: 0 })).reverse();
   for (let top = stack.pop(); top; top = stack.pop()) {
-    const { text, code, command, next } = top.point;
+    const { command, next, ...point } = top.point;
+    const text = fullText(point);
     const follow = next && !explainedElsewhere(next.instance) && isNew(`${next.node} ${text}`);
     const causes = follow ? next.points() : [];
     if (isNew(text) && (causes.length === 0 || top.depth < MAX_CHAIN_LINKS)) {
       // The remedy for a chain is at its root: do not suggest deleting a constraint that only passes the problem on.
-      result.push({ text, code, command: causes.length === 0 && command && isNew(command) ? command : undefined });
+      result.push({ ...point, command: causes.length === 0 && command && isNew(command) ? command : undefined });
     }
     // A point also covers the shorter one that consists of its first clause.
     seen.add(text.replace(/, .*/, ""));

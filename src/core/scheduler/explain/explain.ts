@@ -1,8 +1,10 @@
 /** The answers of `crm why` and `crm explain`. An unknown resource or node has no paragraphs. */
+
 import type { NodeName, ResourceId } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import type { Reason } from "../reason.js";
 import { CHANGE_VERBS, type InstanceChange, instanceChanges, whyChanged, whyPlaced } from "./changes.js";
-import { ExplainContext, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
+import { ExplainContext, type ExplainedRun, type ExplanationPoint, fullText, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
 import { whyLeftAlone } from "./stuck.js";
 import { whyHere } from "./why-here.js";
@@ -58,7 +60,7 @@ export function explainPlacement(run: ExplainedRun, resource: ResourceId): Parag
 /** Why a resource is placed where it is or, with `notOn`, why it is not placed on that node. */
 export function placementReasons(run: ExplainedRun, resource: ResourceId, notOn?: NodeName): Reason[] {
   const paragraphs = notOn === undefined ? explainState(run, resource) : explainNode(run, resource, notOn);
-  return [...new Set(paragraphs.flatMap(({ points }) => points.map(({ text }) => text)))];
+  return [...new Set(paragraphs.flatMap(({ points }) => points.map(fullText)))];
 }
 
 /** Also finds orphans and single instances of a unique clone. */
@@ -84,7 +86,7 @@ function explainAbsence(context: ExplainContext, resource: ResourceId, node: num
   const isReady = (each: number) =>
     !context.model.termsOf(each, node, false).some(({ source }) => source.kind === "not-ready");
   const preference =
-    movable && instances.every(isReady) ? [{ text: `${name} is eligible, but not preferred`, command }] : [];
+    movable && instances.every(isReady) ? [{ text: publicText`${name} is eligible, but not preferred`, command }] : [];
   const heading = `${present.size > 0 ? context.name(instance) : resource} is not placed on ${name}:`;
   return [{ heading, points: withRootCauses([...preference, ...whyNot(context, candidate)]) }];
 }

@@ -1,4 +1,5 @@
 /** The wording of relations between instances: colocations, requirements, clone limits and capacities. */
+import { type PublicText, publicText } from "../../model/public-text.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
 import type { Capacity, Colocation, Limit, Relation, Selector } from "../solve/problem.js";
@@ -7,24 +8,25 @@ import { describeSource, removalCommand, sourceId } from "./sources.js";
 import { type DependencyRelation, isDependency, Trial, totalDemand } from "./trial.js";
 
 /** `db`, or `promoted db`. */
-export function selectorName(context: ExplainContext, { variables, role }: Selector): string {
+export function selectorName(context: ExplainContext, { variables, role }: Selector): PublicText {
   const names = variables.map((each) =>
     variables.length > 1 ? context.observed(each).resource.id : context.name(each),
   );
-  return `${role ? `${role} ` : ""}${formatList(names, "or") || "a resource without instances"}`;
+  return publicText`${role ? publicText`${role} ` : ""}${formatList(names, "or") || "a resource without instances"}`;
 }
 
 /** `web is in group g with vip`, or `constraint c keeps vip with db`. */
-export function describeColocation(context: ExplainContext, relation: Colocation<Source>): string {
+export function describeColocation(context: ExplainContext, relation: Colocation<Source>): PublicText {
   const dependent = selectorName(context, relation.dependent);
   const primary = selectorName(context, relation.primary);
-  if (relation.source.kind === "group") return `${dependent} follows ${primary} in group ${relation.source.id}`;
+  if (relation.source.kind === "group")
+    return publicText`${dependent} follows ${primary} in group ${relation.source.id}`;
   // An order between interleaved clones is compiled to a colocation.
   if (context.constraint(relation.source)?.kind.startsWith("order"))
-    return `${describeSource(relation.source)} makes ${dependent} depend on the local instance of ${primary}`;
+    return publicText`${describeSource(relation.source)} makes ${dependent} depend on the local instance of ${primary}`;
   const preposition = relation.score > 0 ? "with" : "away from";
   const scope = relation.classes ? " (by node attribute)" : "";
-  return `${describeSource(relation.source)} keeps ${dependent} ${preposition} ${primary}${scope}`;
+  return publicText`${describeSource(relation.source)} keeps ${dependent} ${preposition} ${primary}${scope}`;
 }
 
 /** Describes the primary that a dependent needs, and its planned state. `missingOn` is the node that lacks it. */
@@ -48,37 +50,40 @@ export function describeDependency(
   );
   if (source.kind === "group") {
     const [name, other] = [dependent, primary].map(({ variables }) => selectorName(context, { variables }));
-    return { code, text: `${name} is in group ${source.id} after ${other}, which ${plannedState}` };
+    return { code, text: publicText`${name} is in group ${source.id} after ${other}, which ${plannedState}` };
   }
   const other = selectorName(context, { variables: primary.variables });
-  const outcome = primary.role ? `and ${other} ${plannedState}` : `which ${plannedState}`;
+  const outcome = primary.role ? publicText`and ${other} ${plannedState}` : publicText`which ${plannedState}`;
   if (relation.kind === "colocation")
-    return { code, text: `${describeColocation(context, relation)}, ${outcome}`, command };
-  const needed = `${relation.minimum > 1 ? `${relation.minimum} instances of ` : ""}${selectorName(context, primary)}`;
+    return { code, text: publicText`${describeColocation(context, relation)}, ${outcome}`, command };
+  const needed = publicText`${relation.minimum > 1 ? publicText`${relation.minimum} instances of ` : ""}${selectorName(context, primary)}`;
   return {
     code,
-    text: `${describeSource(source)} makes ${selectorName(context, dependent)} depend on ${needed}, ${outcome}`,
+    text: publicText`${describeSource(source)} makes ${selectorName(context, dependent)} depend on ${needed}, ${outcome}`,
     command,
   };
 }
 
 /** `runs on lb1`, `will be promoted on lb2`, `will stop`... */
-function describeOutcome(context: ExplainContext, { variables, role }: Selector, missingOn?: number): string {
+function describeOutcome(context: ExplainContext, { variables, role }: Selector, missingOn?: number): PublicText {
   const placed = new Trial(context).matching({ variables, role });
-  const state = role ? `be ${role}` : "run";
+  const state = role ? publicText`be ${role}` : "run";
   if (placed.length === 0) {
     const [only] = variables.length === 1 ? variables.flatMap((each) => context.observed(each).node ?? []) : [];
-    if (only !== undefined) return `will not ${state} on ${context.nodeName(only)}`;
-    if (role) return `will not ${state}`;
-    return variables.some((each) => context.observed(each).active.length > 0) ? "will stop" : "is stopped";
+    if (only !== undefined) return publicText`will not ${state} on ${context.nodeName(only)}`;
+    if (role) return publicText`will not ${state}`;
+    return variables.some((each) => context.observed(each).active.length > 0)
+      ? publicText`will stop`
+      : publicText`is stopped`;
   }
-  if (placed.length > 1 && missingOn !== undefined) return `will not ${state} on ${context.nodeName(missingOn)}`;
+  if (placed.length > 1 && missingOn !== undefined)
+    return publicText`will not ${state} on ${context.nodeName(missingOn)}`;
   const steps = placed.flatMap((each) => context.steps(each));
-  const future = `${steps.some(({ blocked }) => blocked) ? "should" : "will"} ${state}`;
-  return `${steps.length > 0 ? future : role ? `is ${role}` : "runs"} on ${placedOn(context, placed)}`;
+  const future = publicText`${steps.some(({ blocked }) => blocked) ? "should" : "will"} ${state}`;
+  return publicText`${steps.length > 0 ? future : role ? publicText`is ${role}` : "runs"} on ${placedOn(context, placed)}`;
 }
 
-function placedOn(context: ExplainContext, instances: readonly number[]): string {
+function placedOn(context: ExplainContext, instances: readonly number[]): PublicText {
   return formatList(instances.flatMap((each) => context.placed(each) ?? []).map(({ node }) => context.nodeName(node)));
 }
 
@@ -100,21 +105,21 @@ export function describeViolation(
   const outranks = variables.some(
     (each) => context.variable(each).priority > context.variable(assignment.instance).priority,
   );
-  const rule = `${describeSource(relation.source)} keeps ${context.name(assignment.instance)} away from ${other}`;
+  const rule = publicText`${describeSource(relation.source)} keeps ${context.name(assignment.instance)} away from ${other}`;
   return {
-    text: `${rule}, which ${outranks ? "has a higher priority and " : ""}${plannedState}`,
+    text: publicText`${rule}, which ${outranks ? "has a higher priority and " : ""}${plannedState}`,
     command: removalCommand(context, relation.source),
   };
 }
 
 export function describeLimit({ source, members, total, perNode }: Limit<Source>): ExplanationPoint {
-  if (source.kind !== "clone") return { text: `${describeSource(source)} limits the number of instances` };
+  if (source.kind !== "clone") return { text: publicText`${describeSource(source)} limits the number of instances` };
   const max = total ?? perNode;
-  const instances = `${members.role ? "promoted " : ""}instance${max === 1 ? "" : "s"}`;
+  const instances = publicText`${members.role ? "promoted " : ""}instance${max === 1 ? "" : "s"}`;
   const scope = total === undefined ? " per node" : "";
   return {
     code: causeCode(source.option, source.id, max),
-    text: `clone ${source.id} allows ${max === 0 ? "no" : `only ${max}`} ${instances}${scope} (${source.option})`,
+    text: publicText`clone ${source.id} allows ${max === 0 ? "no" : publicText`only ${max}`} ${instances}${scope} (${source.option})`,
   };
 }
 
@@ -131,9 +136,9 @@ function describeShortage(
   const free = Math.max(0, (capacity.available[node] ?? 0) - totalDemand(capacity, present));
   const arrivingPriority = Math.max(...arriving.map((each) => context.variable(each).priority));
   const rank = present.every((each) => context.variable(each).priority > arrivingPriority) ? "higher-priority " : "";
-  const others = present.length > 0 ? ` after ${rank}${names(present)}` : "";
-  const amounts = `${totalDemand(capacity, arriving)} needed, ${free} free${others}`;
+  const others = present.length > 0 ? publicText` after ${rank}${names(present)}` : "";
+  const amounts = publicText`${totalDemand(capacity, arriving)} needed, ${free} free${others}`;
   return {
-    text: `${context.nodeName(node)} lacks ${describeSource(capacity.source)} for ${names(arriving)} (${amounts})`,
+    text: publicText`${context.nodeName(node)} lacks ${describeSource(capacity.source)} for ${names(arriving)} (${amounts})`,
   };
 }

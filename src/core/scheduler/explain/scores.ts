@@ -1,10 +1,11 @@
 /** Scores: the table that `crm resource scores` prints, and the comparison of a trial with the solution. */
 
+import { publicText } from "../../model/public-text.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source, Term } from "../compile/model.js";
 import { type Colocation, MANDATORY_SCORE } from "../solve/problem.js";
-import { type Assignment, ExplainContext, type ExplainedRun, type ExplanationPoint } from "./context.js";
+import { type Assignment, ExplainContext, type ExplainedRun, type ExplanationPoint, withSuffix } from "./context.js";
 import { describeColocation, selectorName } from "./relations.js";
 import { describeSource, describeTerm, removalCommand, sourceId } from "./sources.js";
 import { Trial } from "./trial.js";
@@ -69,7 +70,7 @@ export function scoreDifferences(context: ExplainContext, trial: Trial): Explana
     ...differences.filter(({ score }) => score > 0).slice(0, MAX_TERMS),
     ...outweighed
       .slice(0, MAX_TERMS)
-      .map(({ text, instance }) => ({ text: `${text}, but that is outweighed`, instance })),
+      .map(({ code: _code, command: _command, ...point }) => withSuffix(point, publicText`, but that is outweighed`)),
   ];
   // Say why the scores of another resource count.
   const links = trial.arrivals.flatMap(({ via, replaces, instance }) =>
@@ -101,8 +102,8 @@ function scoredPoints(context: ExplainContext, placement: Trial, trial: Trial): 
   const advisory = advisoryTerms(context, placement, trial).map(({ relation, at: assignment }) => {
     const { source, score, primary } = relation;
     const other = selectorName(context, primary);
-    const effect = `gives ${context.name(assignment.instance)} a score of ${score} for running with ${other}`;
-    const text = `${describeSource(source)} ${effect} on ${context.nodeName(assignment.node)}`;
+    const effect = publicText`gives ${context.name(assignment.instance)} a score of ${score} for running with ${other}`;
+    const text = publicText`${describeSource(source)} ${effect} on ${context.nodeName(assignment.node)}`;
     return {
       code: causeCode("colocation-score", sourceId(source), score),
       text,

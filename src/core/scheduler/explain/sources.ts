@@ -3,7 +3,9 @@
 import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
+import type { Name } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
+import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source, Term, Unavailability } from "../compile/source.js";
@@ -11,14 +13,14 @@ import { ticketState } from "../input.js";
 import { nodeReports, type OperationHistory } from "../node-reports.js";
 import { describeUnclean } from "../observe/nodes.js";
 import { classifyResult as classify } from "../observe/results.js";
-import { type Assignment, type ExplainContext, type ExplanationPoint, formatList } from "./context.js";
+import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, withSuffix } from "./context.js";
 
 /** A short name for a source, such as `constraint c-web` or `group g-web`. */
-export function describeSource(source: Source): string {
-  if (source.kind === "clone") return `${source.option} of ${source.id}`;
-  if (source.kind === "capacity") return `${source.attribute} capacity`;
-  if (source.kind === "node") return source.state;
-  return "id" in source ? `${source.kind} ${source.id}` : source.kind;
+export function describeSource(source: Source): PublicText {
+  if (source.kind === "clone") return publicText`${source.option} of ${source.id}`;
+  if (source.kind === "capacity") return publicText`${source.attribute} capacity`;
+  if (source.kind === "node") return publicText`${source.state}`;
+  return "id" in source ? publicText`${source.kind} ${source.id}` : publicText`${source.kind}`;
 }
 
 /** The id of the constraint, group or clone, if the source is one. */
@@ -34,20 +36,32 @@ export function removalCommand(context: ExplainContext, source: Source): string 
   return source.kind === "constraint" ? `crm configure delete ${source.id}` : undefined;
 }
 
-/** The values of the node attributes that the rules of a location constraint read, as in ` (pingd=0)`. */
-function describeRuleInputs(context: ExplainContext, source: Source, node: number): string {
+/**
+ * Adds the values of the node attributes that the rules of a location constraint read, as in ` (pingd=0)`. Only
+ * numbers are public, because a rule can also test an attribute that holds an agent's output.
+ */
+function withRuleInputs(context: ExplainContext, text: PublicText, source: Source, node: number): ExplanationPoint {
   const constraint = context.constraint(source);
-  if (constraint?.kind !== "location-rule") return "";
+  if (constraint?.kind !== "location-rule") return { text };
   const { attributes } = at(context.model.settings.nodes, node);
-  const names = new Set(
-    constraint.rules.flatMap(attributesIn).filter((name) => name !== "#uname" && !name.includes("%")),
-  );
-  const values = [...names].map((name) =>
-    attributes[name] === undefined ? `${name} is not set` : `${name}=${attributes[name]}`,
+  const names = [...new Set(constraint.rules.flatMap(attributesIn))].filter(
+    (name) => name !== "#uname" && !name.includes("%"),
   );
   const references = constraint.rules.flatMap(attributeConditions).flatMap(describeValueSource);
-  if (references.length > 0) values.push(`compared with ${formatList(references)}`);
-  return values.length > 0 ? ` (${values.join(", ")})` : "";
+  const comparison = references.length > 0 ? [publicText`compared with ${formatList(references)}`] : [];
+  if (names.length + comparison.length === 0) return { text };
+  const publicValues = names.map((name) => {
+    const value = attributes[name];
+    if (value === undefined) return publicText`${name} is not set`;
+    return /^-?\d{1,7}$/.test(value) ? publicText`${name}=${Number(value)}` : publicText`${name} is set`;
+  });
+  const values = names.map((name, index) =>
+    attributes[name] === undefined ? publicValues[index] : `${name}=${attributes[name]}`,
+  );
+  return {
+    text: publicText`${text} (${joinPublic([...publicValues, ...comparison], ", ")})`,
+    privateText: `${text} (${[...values, ...comparison].join(", ")})`,
+  };
 }
 
 function attributeConditions({ conditions }: Rule): AttributeCondition[] {
@@ -57,12 +71,12 @@ function attributeConditions({ conditions }: Rule): AttributeCondition[] {
 }
 
 /** Names what `value-source` refers to. The value is left out, because a parameter may be a secret. */
-function describeValueSource({ value, valueSource }: AttributeCondition): string[] {
-  if (valueSource === "param") return [`parameter ${value}`];
-  return valueSource === "meta" ? [`meta-attribute ${value}`] : [];
+function describeValueSource({ value, valueSource }: AttributeCondition): PublicText[] {
+  if (valueSource === "param") return [publicText`parameter ${value}`];
+  return valueSource === "meta" ? [publicText`meta-attribute ${value}`] : [];
 }
 
-function attributesIn(rule: Rule): string[] {
+function attributesIn(rule: Rule): Name[] {
   const tested = attributeConditions(rule).map(({ attribute }) => attribute);
   return rule.scoreAttribute === undefined ? tested : [...tested, rule.scoreAttribute];
 }
@@ -84,44 +98,48 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
     case "constraint":
     case "group":
     case "clone": {
-      const ban = subject.promoted ? `forbids promoting ${name} on` : `bans ${name} from`;
-      const preference = `gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
-      const text = `${describeSource(source)} ${banned ? ban : preference} ${node}`;
+      const ban = subject.promoted ? publicText`forbids promoting ${name} on` : publicText`bans ${name} from`;
+      const preference = publicText`gives ${name} a ${subject.promoted ? "promotion " : ""}score of ${amount} on`;
+      const text = publicText`${describeSource(source)} ${banned ? ban : preference} ${node}`;
       return {
-        text: text + describeRuleInputs(context, source, subject.node),
+        ...withRuleInputs(context, text, source, subject.node),
         command: removalCommand(context, source),
       };
     }
     case "node":
       return describeNode(context, subject.node, source.state);
     case "negative-score":
-      return { text: `a negative total score (${source.total}) keeps ${name} off ${node}` };
+      return { text: publicText`a negative total score (${source.total}) keeps ${name} off ${node}` };
     case "health":
-      return { text: `${node} has a health score of ${amount}` };
-    case "not-ready":
-      return { text: `${node} cannot take over ${topLevelId(context, instance)}: ${source.reason}` };
+      return { text: publicText`${node} has a health score of ${amount}` };
+    case "not-ready": {
+      const text = publicText`${node} cannot take over ${topLevelId(context, instance)}`;
+      return { text: publicText`${text}: it is not ready`, privateText: `${text}: ${source.reason}` };
+    }
     case "opt-in": {
       const id = topLevelId(context, instance);
-      const text = `symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
+      const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
       return { text, command: `crm configure location ${id}-on-${node} ${id} 0: ${node}` };
     }
     case "exclusive-discovery":
       return {
-        text: `constraint ${source.id} limits ${name} to nodes other than ${node} (resource-discovery=exclusive)`,
+        text: publicText`constraint ${source.id} limits ${name} to nodes other than ${node} (resource-discovery=exclusive)`,
       };
     case "rebalance":
-      return { text: `${node} runs fewer instances of the clone, which has no stickiness` };
+      return { text: publicText`${node} runs fewer instances of the clone, which has no stickiness` };
     case "stickiness":
       return {
-        text: `${name} is already ${subject.promoted ? "promoted" : "running"} on ${node} (stickiness ${amount})`,
+        text: publicText`${name} is already ${subject.promoted ? "promoted" : "running"} on ${node} (stickiness ${amount})`,
       };
     case "promotion-score":
-      if (banned) return { text: `the promotion score of ${name} on ${node} is missing or negative` };
-      return { text: `the agent of ${name} set a promotion score of ${amount} on ${node}` };
+      if (banned) return { text: publicText`the promotion score of ${name} on ${node} is missing or negative` };
+      return { text: publicText`the agent of ${name} set a promotion score of ${amount} on ${node}` };
     case "fail-count":
       return describeFailCount(context, subject, source);
     case "move":
-      return { text: `an administrator asked to move ${source.resource} ${score > 0 ? "to" : "away from"} ${node}` };
+      return {
+        text: publicText`an administrator asked to move ${source.resource} ${score > 0 ? "to" : "away from"} ${node}`,
+      };
     default:
       return describeRestriction(context, instance, source);
   }
@@ -140,7 +158,7 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
     case "ticket": {
       const standby = ticketState(context.model.input, source.ticket)?.standby;
       const state = standby ? "in standby" : "not granted";
-      return { text: `${name} needs ticket ${source.ticket} (constraint ${source.id}), which is ${state}` };
+      return { text: publicText`${name} needs ticket ${source.ticket} (constraint ${source.id}), which is ${state}` };
     }
     case "failure":
       return describeFailure(context, instance, source.node);
@@ -155,71 +173,71 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
     case "stop-all-resources":
       return describeProperty("stop-all-resources");
     case "no-quorum":
-      return { text: `the partition has no quorum (no-quorum-policy=${source.policy})` };
+      return { text: publicText`the partition has no quorum (no-quorum-policy=${source.policy})` };
     case "no-fence-device":
       if (context.model.settings.hasLeases)
         return {
-          text: `${name} needs fencing, but no fence device is configured`,
+          text: publicText`${name} needs fencing, but no fence device is configured`,
           command: `crm configure primitive NAME stonith:AGENT params ...  # or, if it may run on two nodes at once: crm resource meta ${resource.id} set requires quorum`,
         };
       return {
-        text: "stonith-enabled is true, but no fence device is configured",
+        text: publicText`stonith-enabled is true, but no fence device is configured`,
         command: "crm configure primitive NAME stonith:AGENT params ...",
       };
     case "shutdown-lock": {
       const holder = context.nodeName(source.node);
       const command = `crm resource refresh ${resource.id} ${holder}`;
-      return { text: `${name} is locked to ${holder}, which was shut down cleanly (shutdown-lock)`, command };
+      return { text: publicText`${name} is locked to ${holder}, which was shut down cleanly (shutdown-lock)`, command };
     }
     case "immovable": {
       const other = source.waitsFor === undefined ? "another resource" : context.name(source.waitsFor);
       return {
-        text: `${name} cannot move: ${describeSource(source.order)} makes it wait for ${other}, which is blocked`,
+        text: publicText`${name} cannot move: ${describeSource(source.order)} makes it wait for ${other}, which is blocked`,
       };
     }
     case "multiple-active": {
       const nodes = formatList(active.map((each) => context.nodeName(each.node)));
-      return { text: `${name} is active on ${nodes} at the same time (multiple-active=${source.policy})` };
+      return { text: publicText`${name} is active on ${nodes} at the same time (multiple-active=${source.policy})` };
     }
     case "unmanaged":
       return describeUnmanaged(context, instance);
     case "migrating":
-      return { text: `a live migration of ${name} is in progress` };
+      return { text: publicText`a live migration of ${name} is in progress` };
     case "draining":
-      return { text: `${name} moves only after the source of the previous live migration has stopped` };
+      return { text: publicText`${name} moves only after the source of the previous live migration has stopped` };
     case "orphan":
       return {
         text: context.model.settings.resourcesById.has(name.replace(/:\d+$/, ""))
-          ? `${name} is a surplus instance from an earlier clone configuration`
-          : `${name} is no longer in the configuration`,
+          ? publicText`${name} is a surplus instance from an earlier clone configuration`
+          : publicText`${name} is no longer in the configuration`,
       };
     case "node":
       return describeNode(context, node ?? active[0]?.node ?? 0, source.state);
     default:
-      return { text: `${describeSource(source)} restricts ${name}` };
+      return { text: publicText`${describeSource(source)} restricts ${name}` };
   }
 }
 
-export function topLevelId(context: ExplainContext, instance: number): string {
+export function topLevelId(context: ExplainContext, instance: number): Name {
   const { resource } = context.observed(instance);
   return (resource.clone ?? resource.group ?? resource).id;
 }
 
-const NODE_STATES: Readonly<Record<Unavailability, readonly [state: string, command?: string]>> = {
-  offline: ["is offline"],
-  unclean: ["is unclean"],
-  pending: ["has not finished joining the cluster"],
-  awaited: ["is waiting for its cluster daemon to restart"],
-  standby: ["is in standby", "crm node online"],
-  maintenance: ["is in maintenance", "crm node ready"],
-  shutdown: ["is shutting down"],
+const NODE_STATES: Readonly<Record<Unavailability, readonly [state: PublicText, command?: string]>> = {
+  offline: [publicText`is offline`],
+  unclean: [publicText`is unclean`],
+  pending: [publicText`has not finished joining the cluster`],
+  awaited: [publicText`is waiting for its cluster daemon to restart`],
+  standby: [publicText`is in standby`, "crm node online"],
+  maintenance: [publicText`is in maintenance`, "crm node ready"],
+  shutdown: [publicText`is shutting down`],
 };
 
 export function describeNode(context: ExplainContext, node: number, state: Unavailability): ExplanationPoint {
   const name = context.nodeName(node);
   const { standbyOnFail: failed, unclean } = at(context.model.observation.nodes, node);
   if (state === "standby" && failed !== undefined) {
-    const text = `${name} is in standby after a failure of ${failed} (on-fail=standby)`;
+    const text = publicText`${name} is in standby after a failure of ${failed} (on-fail=standby)`;
     return {
       code: causeCode("standby-on-fail", name, failed),
       text,
@@ -227,9 +245,13 @@ export function describeNode(context: ExplainContext, node: number, state: Unava
     };
   }
   if (state === "unclean" && unclean && context.detailed)
-    return { text: `${name} is unclean (${describeUnclean(unclean)})` };
+    return { text: publicText`${name} is unclean (${describeUnclean(unclean)})` };
   const [description, command] = NODE_STATES[state];
-  return { code: causeCode(state, name), text: `${name} ${description}`, command: command && `${command} ${name}` };
+  return {
+    code: causeCode(state, name),
+    text: publicText`${name} ${description}`,
+    command: command && `${command} ${name}`,
+  };
 }
 
 function describeFailCount(
@@ -240,41 +262,41 @@ function describeFailCount(
   const name = context.name(assignment.instance);
   const { resource, failCounts } = context.observed(assignment.instance);
   const node = context.nodeName(assignment.node);
-  const times = source.count === 1 ? "once" : `${source.count} times`;
+  const times = source.count === 1 ? "once" : publicText`${source.count} times`;
   const retry = retryClause(context, assignment.instance, assignment.node);
   const retriesEnabled = context.model.settings.options["failure-retry-max-delay"] > 0;
   const text =
     source.count >= INFINITY
-      ? `${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there (fail count INFINITY)`
-      : `${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
+      ? publicText`${name} failed on ${node} and is ${retriesEnabled ? "banned" : "not retried"} there (fail count INFINITY)`
+      : publicText`${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === assignment.node)?.expiresAt : undefined;
   const expiry =
-    expiresAt === undefined ? "" : `; this expires in ${formatTimeSpan(expiresAt - context.model.input.now)}`;
+    expiresAt === undefined ? "" : publicText`; this expires in ${formatTimeSpan(expiresAt - context.model.input.now)}`;
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
-    text: text + (retry || expiry),
+    text: publicText`${text}${retry || expiry}`,
     command: `crm resource cleanup ${resource.id} ${node}`,
   };
 }
 
 /** Says when the next retry on the node is. Empty if none is planned. */
-function retryClause({ run, model }: ExplainContext, instance: number, node: number): string {
+function retryClause({ run, model }: ExplainContext, instance: number, node: number): PublicText {
   const retry = run.plan.retries.find((each) => each.instance === instance && each.node === node);
-  if (!retry) return "";
+  if (!retry) return publicText``;
   const waitMs = retry.dueAt - model.input.now;
-  return `; retry ${retry.attempt} is due ${waitMs > 0 ? `in ${formatTimeSpan(waitMs)}` : "now"}`;
+  return publicText`; retry ${retry.attempt} is due ${waitMs > 0 ? publicText`in ${formatTimeSpan(waitMs)}` : "now"}`;
 }
 
-function formatTimeSpan(ms: number): string {
-  return ms < 120_000 ? `${Math.max(1, Math.ceil(ms / 1000))} s` : `${Math.round(ms / 60_000)} min`;
+function formatTimeSpan(ms: number): PublicText {
+  return ms < 120_000 ? publicText`${Math.max(1, Math.ceil(ms / 1000))} s` : publicText`${Math.round(ms / 60_000)} min`;
 }
 
-const FAILURE_EFFECTS: Readonly<Record<string, string>> = {
-  "hard-error": ", which rules out that node",
-  "fatal-error": ", which rules out every node",
-  "on-fail-stop": " and has on-fail=stop",
-  demote: " and has on-fail=demote",
-  block: ", which blocks the resource until it is cleaned up",
+const FAILURE_EFFECTS: Readonly<Record<string, PublicText>> = {
+  "hard-error": publicText`, which rules out that node`,
+  "fatal-error": publicText`, which rules out every node`,
+  "on-fail-stop": publicText` and has on-fail=stop`,
+  demote: publicText` and has on-fail=demote`,
+  block: publicText`, which blocks the resource until it is cleaned up`,
 };
 
 /** Describes the failure that affects an instance on a node. A migration may have failed on its other node. */
@@ -285,7 +307,8 @@ export function describeFailure(context: ExplainContext, instance: number, node:
   const failure = active.find((each) => each.node === node)?.failure;
   const [ban] = bans.flatMap((each) => (each.node === node && "record" in each ? [each] : []));
   const record = ban?.record ?? failure?.record;
-  if (!record) return { code: causeCode("failed", name), text: `${context.name(instance)} failed on ${name}`, command };
+  if (!record)
+    return { code: causeCode("failed", name), text: publicText`${context.name(instance)} failed on ${name}`, command };
   if (record.operation === "migrate_to" && (classify(record) !== "failure" || record.migrateTarget === name)) {
     return describeFailedMigration(context, instance, record);
   }
@@ -293,7 +316,7 @@ export function describeFailure(context: ExplainContext, instance: number, node:
     const state = record.expectedRc === OcfRc.notRunning ? "running" : "unpromoted";
     return {
       code: causeCode("unexpected-state", state, name),
-      text: `a monitor found ${context.name(instance)} ${state} on ${name} unexpectedly`,
+      text: publicText`a monitor found ${context.name(instance)} ${state} on ${name} unexpectedly`,
       command,
     };
   }
@@ -307,7 +330,7 @@ export function describeFailure(context: ExplainContext, instance: number, node:
   const obstacle = context.model.settings.leasesReplaceFencing
     ? "there is no fence device"
     : "stonith-enabled is false";
-  const unfenced = ` and ${obstacle}${effect}`;
+  const unfenced = publicText` and ${obstacle}${effect}`;
   const point = describeFailedOperation(
     context,
     instance,
@@ -316,26 +339,29 @@ export function describeFailure(context: ExplainContext, instance: number, node:
     lacksFencing ? unfenced : effect,
     effect && consequence,
   );
-  return { ...point, text: point.text + retryClause(context, context.counterpart(instance, node), node) };
+  return withSuffix(point, retryClause(context, context.counterpart(instance, node), node));
 }
 
 function describeFailedOperation(
   context: ExplainContext,
   instance: number,
-  node: string,
+  node: Name,
   record: OperationHistory,
-  effect = "",
+  effect = publicText``,
   consequence?: string,
 ): ExplanationPoint {
-  const operation = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
+  const operation: Name = record.operation === "monitor" && record.interval === 0 ? "probe" : record.operation;
+  const result = EXECUTION_ERRORS[record.status] ?? describeExitCode(record.rc);
+  const failed = publicText`the ${operation} of ${context.name(instance)} failed on ${node}`;
   return {
     code: causeCode(
       "failed",
-      `${operation}:${context.name(instance)}@${node}`,
-      record.status === 0 ? `rc=${record.rc}` : `status=${record.status}`,
+      publicText`${operation}:${context.name(instance)}@${node}`,
+      record.status === 0 ? publicText`rc=${record.rc}` : publicText`status=${record.status}`,
       consequence,
     ),
-    text: `the ${operation} of ${context.name(instance)} failed on ${node} (${describeResult(record)})${effect}`,
+    text: publicText`${failed} (${result})${effect}`,
+    privateText: record.exitReason ? `${failed} (${result}: ${record.exitReason})${effect}` : undefined,
     command: `crm resource cleanup ${context.observed(instance).resource.id} ${node}`,
   };
 }
@@ -371,44 +397,47 @@ function describeFailedMigration(
   if (arrival && target !== undefined) return describeFailedOperation(context, instance, target, arrival);
   return {
     code: causeCode("migration-interrupted", target),
-    text: `the live migration of ${context.name(instance)} to ${target} was interrupted`,
+    text: publicText`the live migration of ${context.name(instance)} to ${target} was interrupted`,
   };
 }
 
 /** By `OperationHistory.status`: the cases in which the agent gave no exit code. */
-const EXECUTION_ERRORS: Readonly<Record<number, string>> = { [-1]: "interrupted", 2: "timed out", 7: "not installed" };
-
-function describeResult({ status, rc, exitReason }: OperationHistory): string {
-  const result = EXECUTION_ERRORS[status] ?? describeExitCode(rc);
-  return exitReason ? `${result}: ${exitReason}` : result;
-}
+const EXECUTION_ERRORS: Readonly<Record<number, PublicText>> = {
+  [-1]: publicText`interrupted`,
+  2: publicText`timed out`,
+  7: publicText`not installed`,
+};
 
 function describeUnmanaged(context: ExplainContext, instance: number): ExplanationPoint {
   const { resource, active, node } = context.observed(instance);
   const { settings, observation } = context.model;
   if (settings.options["maintenance-mode"]) return describeProperty("maintenance-mode");
   if (resource.maintenance) return describeMeta(context, instance, "maintenance", "true", "maintenance", " off");
-  if (resource.orphan) return { text: `${resource.id} is no longer configured, but stop-orphan-resources is false` };
+  if (resource.orphan)
+    return { text: publicText`${resource.id} is no longer configured, but stop-orphan-resources is false` };
   const host = node ?? active.find((each) => observation.nodes[each.node]?.maintenance)?.node;
   if (resource.managed && host !== undefined) return describeNode(context, host, "maintenance");
   return describeMeta(context, instance, "is-managed", "false", "manage");
 }
 
-function describeProperty(name: string): ExplanationPoint {
-  return { text: `${name} is true`, command: `crm configure property ${name}=false` };
+function describeProperty(name: Name): ExplanationPoint {
+  return { text: publicText`${name} is true`, command: `crm configure property ${name}=false` };
 }
 
 /** Names the place where a meta-attribute is set, which may be a parent, a template or the defaults. */
 function describeMeta(
   context: ExplainContext,
   instance: number,
-  name: string,
-  value: string,
+  name: Name,
+  value: Name,
   verb: string,
   commandSuffix = "",
 ): ExplanationPoint {
   const { resource } = context.observed(instance);
-  const origin = resource.originOf(name) ?? resource.id;
+  const origin: Name = resource.originOf(name) ?? resource.id;
   const target = context.model.settings.resourcesById.has(origin) ? origin : topLevelId(context, instance);
-  return { text: `${origin} has ${name}=${value}`, command: `crm resource ${verb} ${target}${commandSuffix}` };
+  return {
+    text: publicText`${origin} has ${name}=${value}`,
+    command: `crm resource ${verb} ${target}${commandSuffix}`,
+  };
 }

@@ -1,11 +1,13 @@
 /** The summary of a transition: as data for the journal, and as the text under "Transition Summary". */
-import { type Cause, cause, causeCode } from "../../model/trace.js";
+import type { ResourceId } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
+import { causeCode } from "../../model/trace.js";
 import { isAbandoned } from "../diff/fencing.js";
 import { instanceLabel } from "../diff/numbers.js";
 import type { Fencing } from "../diff/plan.js";
 import { type ExplainedLine, MAX_EXPLAINED_LINES } from "../graph.js";
 import { type InstanceChange, instanceChanges, whyChanged } from "./changes.js";
-import { ExplainContext, type ExplainedRun, type ExplanationPoint, withRootCauses } from "./context.js";
+import { ExplainContext, type ExplainedRun, type ExplanationPoint, fullText, withRootCauses } from "./context.js";
 import { isStuck, whyLeftAlone } from "./stuck.js";
 import { whyNowhere } from "./why-not.js";
 
@@ -24,20 +26,22 @@ export function summarize(run: ExplainedRun): ExplainedLine[] {
       change: action === "on" ? "unfence" : "fence",
       subject: context.nodeName(node),
       because: [reason],
+      publicBecause: [reason],
       causes: [{ code: fencingCode(run, node, action), text: reason }],
     }),
   );
   for (const each of allChanges(context)) {
     // Nothing executes or confirms an abandoned stop, so it would be listed again in every transition.
     if (each.blocked || (each.change === "stop" && each.steps.every((step) => isAbandoned(run.model, step)))) continue;
-    const causes = lines.length < MAX_EXPLAINED_LINES ? reasonsFor(context, each) : [];
+    const reasons = lines.length < MAX_EXPLAINED_LINES ? reasonsFor(context, each) : [];
     lines.push({
       change: each.change,
       subject: each.label,
       ...(each.from === undefined ? {} : { from: context.nodeName(each.from) }),
       ...(each.to === undefined ? {} : { to: context.nodeName(each.to) }),
-      because: causes.map(({ text }) => text),
-      causes,
+      because: reasons.map(fullText),
+      publicBecause: reasons.map(({ text }) => text),
+      causes: reasons.map((point) => ({ code: point.code ?? "other", text: fullText(point) })),
     });
   }
   return lines;
@@ -55,7 +59,7 @@ export function transitionSummary(run: ExplainedRun, { why = false } = {}): stri
   const width = [...changes, ...unchanged].reduce((widest, { label }) => Math.max(widest, label.length), 0);
   const heading = (change: string, label: string, where: string) =>
     `  * ${change.replace(/^./, (letter) => letter.toUpperCase()).padEnd(10)} ${label.padEnd(width)}     ( ${where} )`;
-  const because = (reasons: readonly Cause[]) => reasons.map(({ text }) => `      because: ${text}`);
+  const because = (reasons: readonly ExplanationPoint[]) => reasons.map((each) => `      because: ${fullText(each)}`);
   return [
     ...run.plan.fencing.map((fencing) => fencingLine(context, fencing)),
     ...changes.flatMap((each) => [
@@ -70,7 +74,7 @@ export function transitionSummary(run: ExplainedRun, { why = false } = {}): stri
 interface UnchangedResource {
   readonly label: string;
   readonly state: string;
-  readonly reasons: readonly Cause[];
+  readonly reasons: readonly ExplanationPoint[];
 }
 
 function stuckInstances({ run }: ExplainContext): UnchangedResource[] {
@@ -132,18 +136,17 @@ function allChanges(context: ExplainContext): LabeledChange[] {
   });
 }
 
-function reasonsFor(context: ExplainContext, change: LabeledChange): Cause[] {
+function reasonsFor(context: ExplainContext, change: LabeledChange): readonly ExplanationPoint[] {
   const hasOwnLine = (instance: number) => context.steps(instance).some(({ blocked }) => change.blocked || !blocked);
   const points = change.parts.flatMap((part) => whyChanged(context, part));
   return truncateReasons(withRootCauses(points, hasOwnLine), context.observed(change.instance).resource.id);
 }
 
-function truncateReasons(points: readonly ExplanationPoint[], id: string): Cause[] {
-  const reasons = points.map(({ code = "other", text }) => ({ code, text }));
+function truncateReasons(reasons: readonly ExplanationPoint[], id: ResourceId): readonly ExplanationPoint[] {
   if (reasons.length <= MAX_REASONS) return reasons;
   return [
     ...reasons.slice(0, MAX_REASONS - 1),
-    cause("more", [], `${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})`),
+    { code: "more", text: publicText`${reasons.length - MAX_REASONS + 1} more reasons apply (crm explain ${id})` },
   ];
 }
 

@@ -1,4 +1,5 @@
 /** Why other resources did not make room: forces an assignment, solves again, and reports what that would cost. */
+import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import { solveAssuming } from "../solve/alternatives.js";
 import type { Placement } from "../solve/problem.js";
 import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, sameValue } from "./context.js";
@@ -11,18 +12,20 @@ export function explainTradeOff(context: ExplainContext, { instance, node, promo
   if (!context.takeSolverRun()) return [];
   const role = promoted ? "promoted" : undefined;
   const alternative = solveAssuming(context.model.problem, { variables: [instance], role, node });
-  const action = `${promoted ? "promoting" : "running"} ${context.name(instance)} on ${context.nodeName(node)}`;
+  const action = publicText`${promoted ? "promoting" : "running"} ${context.name(instance)} on ${context.nodeName(node)}`;
   if (alternative.kind === "unknown") return [];
   if (alternative.kind === "possible") return describeCost(context, alternative.placement, instance, action);
   const sources = new Set(alternative.relations.map(({ source }) => describeSource(source)));
-  return sources.size > 1 ? [{ text: `${action} is ruled out by the combination of ${[...sources].join(", ")}` }] : [];
+  return sources.size > 1
+    ? [{ text: publicText`${action} is ruled out by the combination of ${joinPublic([...sources], ", ")}` }]
+    : [];
 }
 
 function describeCost(
   context: ExplainContext,
   placement: Placement,
   instance: number,
-  action: string,
+  action: PublicText,
 ): ExplanationPoint[] {
   const trial = new Trial(context);
   for (const [each, value] of placement.entries())
@@ -33,14 +36,14 @@ function describeCost(
     const state = displacedInstances.some((each) => !trial.value(each)) ? "stopped" : "unpromoted";
     const highest = Math.max(...displacedInstances.map((each) => context.variable(each).priority));
     const ownPriority = context.variable(instance).priority;
-    const priorities = highest > ownPriority ? ` (priority ${highest} against ${ownPriority})` : "";
-    return [{ text: `${action} would leave ${names} ${state}${priorities}` }];
+    const priorities = highest > ownPriority ? publicText` (priority ${highest} against ${ownPriority})` : "";
+    return [{ text: publicText`${action} would leave ${names} ${state}${priorities}` }];
   }
   const moved = [...trial.changes.keys()].filter((each) => each !== instance).map((each) => context.name(each));
   if (moved.length === 0) return [];
-  const text = `${action} would also move ${formatList(moved)}`;
+  const text = publicText`${action} would also move ${formatList(moved)}`;
   if (scoreLost(context, trial) <= 0) return [{ text }];
-  return [{ text: `${text}, and lower the total score` }, ...scoreDifferences(context, trial)];
+  return [{ text: publicText`${text}, and lower the total score` }, ...scoreDifferences(context, trial)];
 }
 
 /** The instances that a trial stops or demotes, unless another instance of the same clone takes over. */

@@ -1,6 +1,7 @@
 /** Why an instance is placed on its node, or promoted there: what it follows, or how that node beat the runner-up. */
+import { publicText } from "../../model/public-text.js";
 import { causeCode } from "../../model/trace.js";
-import { type Assignment, type ExplainContext, type ExplanationPoint, formatList, selects } from "./context.js";
+import { type Assignment, type ExplainContext, type ExplanationPoint, selects } from "./context.js";
 import { describeDependency } from "./relations.js";
 import { isDependency, Trial } from "./trial.js";
 import { describeTie, evaluateCandidate } from "./why-not.js";
@@ -13,7 +14,7 @@ export function whyHere(context: ExplainContext, assignment: Assignment): readon
     const { id, cloneMax } = resource.clone;
     const running = new Trial(context).matching({ variables: context.model.instancesOf(resource.id) }).length;
     if (running < cloneMax || running === context.model.problem.nodeCount)
-      return [{ code: causeCode("clone-everywhere"), text: `clone ${id} runs on every eligible node` }];
+      return [{ code: causeCode("clone-everywhere"), text: publicText`clone ${id} runs on every eligible node` }];
   }
   if (
     kind === "unique" &&
@@ -24,7 +25,7 @@ export function whyHere(context: ExplainContext, assignment: Assignment): readon
     return [
       {
         code: causeCode("clone-has-room"),
-        text: `clone ${resource.clone.id} has room for an instance on ${context.nodeName(assignment.node)}`,
+        text: publicText`clone ${resource.clone.id} has room for an instance on ${context.nodeName(assignment.node)}`,
       },
     ];
   }
@@ -60,7 +61,7 @@ function compareNodes(context: ExplainContext, assignment: Assignment): readonly
   const better = rejections.filter(({ lost }) => lost < 0).flatMap(({ points }) => points());
   const [runnerUp] = eligible;
   if (!runnerUp) {
-    const text = `no other node can ${assignment.promoted ? "promote" : "run"} ${context.name(assignment.instance)}`;
+    const text = publicText`no other node can ${assignment.promoted ? "promote" : "run"} ${context.name(assignment.instance)}`;
     const excluded = rejections
       .filter(({ kind }) => context.explainsExclusions || kind !== "forbidden")
       .flatMap(({ points }) => points());
@@ -70,7 +71,7 @@ function compareNodes(context: ExplainContext, assignment: Assignment): readonly
   }
   if (runnerUp.lost > 0) return [...better, ...runnerUp.points()];
   const tied = eligible.filter(({ kind }) => kind === "tie").map(({ node }) => context.nodeName(node));
-  return [...better, describeTie(context, assignment, formatList(tied))];
+  return [...better, describeTie(context, assignment, tied)];
 }
 
 /** The assignments that could have been chosen instead. */

@@ -5,6 +5,8 @@
  * follow, a lower score, and only then a rival for the node. A rival is often there only because the instance left.
  */
 
+import type { NodeName } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import { INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
@@ -98,7 +100,7 @@ function evaluateTrial(
   }
   if (lost > 0) return { kind: "lower-score", lost, points: scores };
   if (rival && lost === 0)
-    return { kind: "tie", lost, points: () => [describeTie(context, rival, context.nodeName(candidate.node))] };
+    return { kind: "tie", lost, points: () => [describeTie(context, rival, [context.nodeName(candidate.node)])] };
   return { kind: "trade-off", lost, points: () => whyBetterTrialLost(context, trial, candidate) };
 }
 
@@ -110,16 +112,20 @@ const TIE_BREAKERS = {
   minimal: "node order",
 } as const;
 
-export function describeTie(context: ExplainContext, winner: Assignment, losers: string): ExplanationPoint {
+export function describeTie(
+  context: ExplainContext,
+  winner: Assignment,
+  losers: readonly NodeName[],
+): ExplanationPoint {
   const node = context.nodeName(winner.node);
   const code = causeCode(winner.promoted ? "promotion-tie" : "tie", node);
-  const tie = `${node} ties with ${losers} on ${winner.promoted ? "promotion " : ""}score`;
+  const tie = publicText`${node} ties with ${formatList(losers)} on ${winner.promoted ? "promotion " : ""}score`;
   if (!sameValue(context.variable(winner.instance).current, winner)) {
-    return { code, text: `${tie} and wins by ${TIE_BREAKERS[context.model.problem.strategy]}` };
+    return { code, text: publicText`${tie} and wins by ${TIE_BREAKERS[context.model.problem.strategy]}` };
   }
   return {
     code,
-    text: `${tie}, and ${context.name(winner.instance)} is already ${winner.promoted ? "promoted " : ""}on ${node}`,
+    text: publicText`${tie}, and ${context.name(winner.instance)} is already ${winner.promoted ? "promoted " : ""}on ${node}`,
   };
 }
 
@@ -127,9 +133,9 @@ export function describeTie(context: ExplainContext, winner: Assignment, losers:
 function whyBetterTrialLost(context: ExplainContext, trial: Trial, candidate: Assignment): readonly ExplanationPoint[] {
   const name = context.name(candidate.instance);
   const anchored = trial.arrivals.find(({ replaces }) => context.variable(replaces).anchored);
-  if (anchored) return [{ text: `${context.name(anchored.replaces)} has infinite stickiness` }];
+  if (anchored) return [{ text: publicText`${context.name(anchored.replaces)} has infinite stickiness` }];
   if (context.run.solution.exhausted.includes(candidate.instance)) {
-    return [{ text: `the search for a better placement of ${name} reached its step limit` }];
+    return [{ text: publicText`the search for a better placement of ${name} reached its step limit` }];
   }
   const relations = trial.arrivals.flatMap(({ replaces }) => context.relationsOf(replaces));
   const withoutInfluence = relations.flatMap((each) =>
@@ -141,7 +147,9 @@ function whyBetterTrialLost(context: ExplainContext, trial: Trial, candidate: As
   );
   if (withoutInfluence.length === 0) return explainTradeOff(context, candidate);
   const held = context.name(trial.arrivals[0]?.instance ?? candidate.instance);
-  return [{ text: `${held} is not moved for ${formatList(withoutInfluence)} (critical=false or influence=false)` }];
+  return [
+    { text: publicText`${held} is not moved for ${formatList(withoutInfluence)} (critical=false or influence=false)` },
+  ];
 }
 
 function isBanned(context: ExplainContext, candidate: Assignment): boolean {
@@ -273,7 +281,7 @@ export function whyNowhere(context: ExplainContext, instance: number, promoted: 
     .nodesFor(instance)
     .toSorted((a, b) => Number(b === current?.node) - Number(a === current?.node));
   const [node] = nodes;
-  if (node === undefined) return [{ text: "the cluster has no nodes" }];
+  if (node === undefined) return [{ text: publicText`the cluster has no nodes` }];
   const candidate = { instance, node, promoted };
   if (fixed) return describeBans(context, candidate);
   const globalBans = scoreTerms(context, candidate).filter(({ source }) => GLOBAL_BANS.includes(source.kind));

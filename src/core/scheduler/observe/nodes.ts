@@ -1,6 +1,7 @@
 /** The state of each node, and whether it must and can be fenced (Pacemaker Explained, "Node State"). */
 import type { PartialMembership } from "../../cib/imported-status.js";
 import { parseBoolean } from "../../model/boolean.js";
+import { type PublicText, publicText } from "../../model/public-text.js";
 import type { ScheduleInput } from "../input.js";
 import type { NodeReport } from "../node-reports.js";
 import type { NodeSettings, Settings } from "../resolve/settings.js";
@@ -126,11 +127,12 @@ export function canFence(
 }
 
 /** Completes the sentence "NODE is unclean: ...". */
-export function describeUnclean(cause: UncleanCause): string {
-  if (cause.kind === "failure") return `${cause.operation} of ${cause.resource} failed there`;
-  if (cause.kind === "active-while-offline") return `it went offline while ${cause.resource} was active there`;
-  if (cause.kind === "ticket") return `it runs a resource that needs the lost ticket ${cause.ticket}`;
-  return UNCLEAN_TEXTS[cause.kind];
+export function describeUnclean(cause: UncleanCause): PublicText {
+  if (cause.kind === "failure") return publicText`${cause.operation} of ${cause.resource} failed there`;
+  if (cause.kind === "active-while-offline")
+    return publicText`it went offline while ${cause.resource} was active there`;
+  if (cause.kind === "ticket") return publicText`it runs a resource that needs the lost ticket ${cause.ticket}`;
+  return publicText`${UNCLEAN_TEXTS[cause.kind]}`;
 }
 
 const UNCLEAN_TEXTS = {

@@ -5,7 +5,7 @@
 
 import type { AgentName } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeName, ResourceId } from "../../model/names.js";
+import type { Name, NodeName, ResourceId } from "../../model/names.js";
 import type { Role } from "../../model/role.js";
 import type { Score } from "../../model/score.js";
 import type { OperationHistory } from "../node-reports.js";
@@ -40,8 +40,8 @@ export type Presence = "online" | "pending" | "awaited" | "offline";
 
 export type UncleanCause =
   | { readonly kind: "lost" | "unseen" | "daemon-lost" | "pending-timeout" | "rejected" | "requested" | "no-quorum" }
-  | { readonly kind: "failure"; readonly resource: ResourceId; readonly operation: string }
-  | { readonly kind: "ticket"; readonly ticket: string }
+  | { readonly kind: "failure"; readonly resource: ResourceId; readonly operation: Name }
+  | { readonly kind: "ticket"; readonly ticket: Name }
   | { readonly kind: "active-while-offline"; readonly resource: ResourceId };
 
 export interface ObservedNode {

@@ -7,6 +7,7 @@ import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 import { summariseCommand } from "../../../../src/core/node/journal/dc-events.js";
 import { buildStatusModel } from "../../../../src/status/model.js";
 import { renderMetrics } from "../../../../src/web/metrics.js";
@@ -71,7 +72,7 @@ const revision = {
 const state = { ...baseState, ...secretValues, revision, activity: "start failed (LEAK)" };
 
 test("the public view and reports contain only allow-listed values and fields", () => {
-  for (const projection of [PUBLIC_PROJECTION, reportProjection([revision], ["lb1"])]) {
+  for (const projection of [PUBLIC_PROJECTION, reportProjection(state, [])]) {
     const text = JSON.stringify([
       projectResponse({ kind: "state", state }, projection),
       projectResponse({ kind: "history", revisions: [revision] }, projection),
@@ -82,7 +83,7 @@ test("the public view and reports contain only allow-listed values and fields", 
 });
 
 test("the public view gives the same metrics as the full state", async () => {
-  const mismatches = [{ node: "lb2", setting: "token", message: "lb2 has another token" }] as const;
+  const mismatches = [{ node: "lb2", setting: "token", message: publicText`lb2 has another token` }] as const;
   const unready = member([], { attributes: { "#readiness-vip": "unready 1 details hidden" } });
   for (const fullState of [
     clusterState(),

@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { KEPT_ENTRIES } from "../../../../src/core/journal/entries.js";
 import type { JournalEntry } from "../../../../src/core/journal/entry.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 import { JournalFile } from "../../../../src/daemon/store/journal-file.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 
 function entry(number: number, epoch = 1): JournalEntry {
-  const event = { kind: "quorum", quorate: true, note: `${number} of "3"\nvotes` } as const;
+  const event = { kind: "quorum", quorate: true, note: publicText`${number} of "3"\nvotes` } as const;
   return { id: { view: { epoch, node: "lb1", incarnation: 1 }, number }, time: number, node: "lb1", event };
 }
 

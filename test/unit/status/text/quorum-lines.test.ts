@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { MembershipConfig } from "../../../../src/core/cib/membership-config.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { voteCounts } from "../../../../src/status/membership.js";
 import { quorumLines, quorumToolLines } from "../../../../src/status/text/quorum-lines.js";
@@ -22,9 +23,9 @@ function quorumState(
     ...state,
     membership,
     quorate,
-    quorumNote: `${votes} of ${expected} votes`,
+    quorumNote: publicText`${votes} of ${expected} votes`,
     view: { id, members: members.map((node) => ({ node, incarnation: 1 })) },
-    status: { ...state.status, quorum: { view: id, quorate, votes, expected, requiredVotes, note: "" } },
+    status: { ...state.status, quorum: { view: id, quorate, votes, expected, requiredVotes, note: publicText`` } },
   };
 }
 

@@ -6,6 +6,7 @@ import type { Configuration, Values } from "../../../../src/core/cib/configurati
 import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { FencingRecord } from "../../../../src/core/cib/status.js";
 import { REVOKED_TICKET } from "../../../../src/core/cib/tickets.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import {
   DEFAULT_DISPLAY,
@@ -197,7 +198,7 @@ Pending Fencing Actions:
 
 test("failed fencing suggests manual confirmation", () => {
   const lost = { ...member([]), state: "lost" as const };
-  const failed = fencingRecord({ state: "failed", action: "off", reason: "exit code 1" });
+  const failed = fencingRecord({ state: "failed", action: "off", reason: publicText`exit code 1` });
   const text = screen(clusterState({ nodes: { lb1: lost }, status: { fencing: [failed] } }), onlySections("nodes"));
   assert.match(
     text,
@@ -215,10 +216,10 @@ test("a lost node without a fence device suggests manual confirmation", () => {
 });
 
 test("without quorum and without a DC", () => {
-  const state = clusterState({ state: { quorate: false, dc: undefined, quorumNote: "1 of 3 votes" } });
+  const state = clusterState({ state: { quorate: false, dc: undefined, quorumNote: publicText`1 of 3 votes` } });
   assert.match(screen(state), /\* Current DC: NONE\n/);
   assert.match(screen(state), /\* Quorum: no, 1 of 3 votes\n/);
-  const withDc = clusterState({ state: { quorate: false, quorumNote: "1 of 3 votes" } });
+  const withDc = clusterState({ state: { quorate: false, quorumNote: publicText`1 of 3 votes` } });
   assert.match(screen(withDc), /\* Current DC: lb1 \(version 0\.1\.0\) - partition WITHOUT quorum\n/);
 });
 

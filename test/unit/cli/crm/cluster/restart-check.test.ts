@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findKeyProblem, findRestartObstacle } from "../../../../../src/cli/crm/cluster/restart-check.js";
+import { publicText } from "../../../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../../../src/core/protocol/client-api.js";
 import { clusterState } from "../../../status/cluster-states.js";
 
@@ -22,7 +23,9 @@ test("a restart is refused only if it would cost an armed peer its quorum", () =
 });
 
 test("a changed key file prevents the restart of a member, but not of a node that is alone", () => {
-  const wrongOn = (node: string) => ({ mismatches: [{ node, setting: "key-file", message: "wrong" }] as const });
+  const wrongOn = (node: string) => ({
+    mismatches: [{ node, setting: "key-file", message: publicText`wrong` }] as const,
+  });
   assert.equal(findKeyProblem({ ...stateWith(["lb1", "lb2"], 0), ...wrongOn("lb1") }), "wrong");
   assert.equal(findKeyProblem({ ...stateWith(["lb1", "lb2"], 0), ...wrongOn("lb2") }), undefined);
   assert.equal(findKeyProblem({ ...stateWith(["lb1"], 0), ...wrongOn("lb1") }), undefined);

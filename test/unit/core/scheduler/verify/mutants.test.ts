@@ -2,8 +2,10 @@
  * Each mutant breaks one stage of the scheduler. The verifier must report a violation with the mutant, and none without
  * it.
  */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { publicText } from "../../../../../src/core/model/public-text.js";
 import { mapValues } from "../../../../../src/core/model/records.js";
 import { compile } from "../../../../../src/core/scheduler/compile/compile.js";
 import type { Model } from "../../../../../src/core/scheduler/compile/model.js";
@@ -71,7 +73,7 @@ const neverMoves: Mutant = {
 const skipsProbes: Mutant = { diff: (...input) => ({ ...diff(...input), probes: [] }) };
 const skipsFencing: Mutant = { diff: (...input) => ({ ...diff(...input), fencing: [] }) };
 const fencesN2: Mutant = {
-  diff: (...input) => ({ ...diff(...input), fencing: [{ node: 1, action: "off", reason: "" }] }),
+  diff: (...input) => ({ ...diff(...input), fencing: [{ node: 1, action: "off", reason: publicText`` }] }),
 };
 const stopsUnmanaged: Mutant = {
   diff(model, solution) {
