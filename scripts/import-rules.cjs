@@ -54,7 +54,7 @@ const SRC = {
   client: { folders: ["core", "formats", "wire"], packages: ["zod"] },
   daemon: { folders: ["core", "formats", "agents", "wire"], packages: ["commander", "pino", "zod"] },
   sim: { folders: ["core", "formats", "wire"], packages: ["commander"] },
-  status: { folders: ["core", "formats"], packages: [] },
+  status: { folders: ["core", "formats"], packages: ["zod"] },
   tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
   web: { folders: ["core", "client", "status"], packages: ["fastify", "preact", "prom-client", "zod"] },
   cli: {

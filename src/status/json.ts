@@ -1,5 +1,5 @@
 /**
- * Renders the status as JSON, as described by status.schema.json. Times are ISO 8601 in UTC.
+ * Renders the status as JSON, as described by json-schema.ts. Times are ISO 8601 in UTC.
  *
  * `format` must change with every incompatible change. Adding a field is compatible.
  */
@@ -7,7 +7,7 @@
 import { formatAgent } from "../core/cib/configuration.js";
 import { quorumValues } from "../core/cib/options/quorum-options.js";
 import { formatVersion } from "../core/cib/revision.js";
-import type { OperationRecord } from "../core/cib/status.js";
+import { isLastFailureKey, type OperationRecord } from "../core/cib/status.js";
 import { visibleFencingHistory } from "../core/fencing/summary.js";
 import { memberNames } from "../core/membership/view.js";
 import { sortedKeys, sortedNames } from "../core/model/names.js";
@@ -23,12 +23,13 @@ import { DEFAULT_DISPLAY } from "./display-options.js";
 import { describeRolloutStep, fileProblems, fileRows } from "./files.js";
 import { checkHealth } from "./health.js";
 import { type FailureBan, failedActions, failureBans } from "./history.js";
+import type { GroupJson, InstanceJson, StatusJson } from "./json-schema.js";
 import { voteCounts } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { takeoverProblems } from "./readiness.js";
 import { type TicketView, ticketViews } from "./tickets.js";
 
-export function statusJson(model: StatusModel) {
+export function statusJson(model: StatusModel): StatusJson {
   const { state, view } = model;
   const tickets = ticketViews(state);
   return {
@@ -164,7 +165,7 @@ function nodeJson(node: NodeView, model: StatusModel) {
     attributes,
     operations: sortedKeys(operations).flatMap((key) => {
       const record = operations[key];
-      return record && !key.endsWith("_last_failure_0") ? [recordJson(record)] : [];
+      return record && !isLastFailureKey(key) ? [recordJson(record)] : [];
     }),
   };
 }
@@ -186,24 +187,21 @@ function recordJson(record: OperationRecord) {
   };
 }
 
-function resourceJson(resource: ResourceView): object {
-  switch (resource.kind) {
-    case "primitive":
-      return instanceJson(resource);
-    case "group":
-      return groupJson(resource);
-    case "clone": {
-      const { replicas, managed, disabled, ...clone } = resource;
-      return { ...clone, instances: replicas.map(resourceJson), managed, disabled };
-    }
-  }
+function resourceJson(resource: ResourceView): StatusJson["resources"][number] {
+  if (resource.kind !== "clone") return replicaJson(resource);
+  const { replicas, managed, disabled, ...clone } = resource;
+  return { ...clone, instances: replicas.map(replicaJson), managed, disabled };
 }
 
-function groupJson(group: GroupView): object {
+function replicaJson(replica: InstanceView | GroupView): InstanceJson | GroupJson {
+  return replica.kind === "group" ? groupJson(replica) : instanceJson(replica);
+}
+
+function groupJson(group: GroupView): GroupJson {
   return { ...group, members: group.members.map(instanceJson) };
 }
 
-function instanceJson({ historyId: _, agent, on: activeOn, ...instance }: InstanceView): object {
+function instanceJson({ historyId: _, agent, on: activeOn, ...instance }: InstanceView): InstanceJson {
   return { ...instance, agent: formatAgent(agent), activeOn };
 }
 

@@ -13,11 +13,11 @@ import { fileRows } from "./overview/file-rows.js";
 import { simulateNodeLosses } from "./overview/node-loss.js";
 import { linkRows, nodeRows } from "./overview/node-rows.js";
 import { resourceRows } from "./overview/resource-rows.js";
+import type { Overview } from "./overview/schema.js";
 import { ticketRows } from "./overview/ticket-rows.js";
-import type { Overview } from "./overview/types.js";
 import { buildVerdict } from "./overview/verdict.js";
 
-export type * from "./overview/types.js";
+export type * from "./overview/schema.js";
 
 /** The first call for a cluster state runs the scheduler once for each node that has resources. */
 export function buildOverview(model: StatusModel): Overview {

@@ -1,7 +1,6 @@
 /** One description of each route serves for registering it, validating its parameters and generating OpenAPI. */
 import type { FastifyInstance, FastifyReply } from "fastify";
 import { z } from "zod";
-import statusSchema from "../status/status.schema.json" with { type: "json" };
 import { HttpError } from "./http-error.js";
 
 declare module "fastify" {
@@ -20,8 +19,7 @@ export interface Route<Query extends z.ZodObject = z.ZodObject> {
   readonly query?: Query;
   /** The default is application/json. */
   readonly contentType?: string;
-  /** `status` stands for status.schema.json. */
-  readonly response: z.ZodType | "status";
+  readonly response: z.ZodType;
   /** The meaning of each status code that the handler can throw. */
   readonly errors: Readonly<Record<number, string>>;
   /** Returns the serialized body, or nothing if it has taken over the reply. */
@@ -67,7 +65,6 @@ function parseQuery(schema: z.ZodObject | undefined, query: unknown): Record<str
 }
 
 export function openApiDocument(routes: readonly Route[], version: string) {
-  const { $schema: _dialect, $id: _id, ...status } = statusSchema as Record<string, unknown>;
   return {
     openapi: "3.1.0",
     info: { title: "quorate-web", version, description: "Read-only. Later versions may add fields to any object." },
@@ -75,10 +72,7 @@ export function openApiDocument(routes: readonly Route[], version: string) {
     paths: Object.fromEntries(routes.map((each) => [each.path.replace(/:(\w+)/g, "{$1}"), pathItem(each)])),
     components: {
       securitySchemes: { bearer: { type: "http", scheme: "bearer" }, basic: { type: "http", scheme: "basic" } },
-      schemas: {
-        Error: jsonSchema(z.object({ error: z.string() })),
-        Status: JSON.parse(JSON.stringify(status).replaceAll('"$ref":"#', '"$ref":"#/components/schemas/Status')),
-      },
+      schemas: { Error: jsonSchema(z.object({ error: z.string() })) },
     },
   };
 }
@@ -98,7 +92,7 @@ function pathItem({ path, summary, isHealthCheck, query, contentType = "applicat
     ...(!isHealthCheck && { 401: "The token is missing or wrong.", 403: "The Host header is not a loopback address." }),
     ...errors,
   };
-  const schema = response === "status" ? { $ref: "#/components/schemas/Status" } : jsonSchema(response);
+  const schema = jsonSchema(response);
   const errorContent = { "application/json": { schema: { $ref: "#/components/schemas/Error" } } };
   const responses = {
     200: { description: "Success.", content: { [contentType.replace(/;.*/, "")]: { schema } } },

@@ -1,6 +1,9 @@
 /** The routes of quorate-web. None of them sends a request to the daemon. */
 import { z } from "zod";
+import { INCIDENT } from "../status/incidents/incident.js";
 import { statusJson } from "../status/json.js";
+import { STATUS } from "../status/json-schema.js";
+import { OVERVIEW } from "../status/overview/schema.js";
 import type { Analyst } from "./analysis.js";
 import { eventsOf, incidentsOf } from "./documents.js";
 import { type Feed, JOURNAL_ENTRIES } from "./feed.js";
@@ -8,7 +11,7 @@ import { CHECKED_ROLES, type CheckedResource, checkNode, checkResource, indexRes
 import { HttpError } from "./http-error.js";
 import { renderMetrics } from "./metrics.js";
 import { openApiDocument, type Route, route } from "./route.js";
-import { EVENTS, EXPLANATION, FAILURE_SIMULATION, HEALTHY, INCIDENTS, OVERVIEW } from "./schemas.js";
+import { EVENTS, EXPLANATION, FAILURE_SIMULATION, HEALTHY } from "./schemas.js";
 import type { Snapshot } from "./snapshot.js";
 import { MAX_STREAMS, type Streams } from "./stream.js";
 
@@ -104,7 +107,7 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
         return snapshot.cached("metrics", async () => Buffer.from(await renderMetrics(snapshot.model)));
       },
     }),
-    document("status", "The status, as from `crm_mon --output-as=json`", "status", ({ model }) => statusJson(model)),
+    document("status", "The status, as from `crm_mon --output-as=json`", STATUS, ({ model }) => statusJson(model)),
     route({
       path: "/api/v1/overview",
       summary: "The verdict and the tables of the dashboard",
@@ -113,7 +116,7 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
       handle: () => overviews.analyse(requireSnapshot(feed), "overview"),
     }),
     document("events", `The newest ${JOURNAL_ENTRIES} journal entries, oldest first`, EVENTS, eventsOf),
-    document("incidents", "The events, grouped into failovers and other incidents", INCIDENTS, incidentsOf),
+    document("incidents", "The events, grouped into failovers and other incidents", z.array(INCIDENT), incidentsOf),
     route({
       path: "/api/v1/stream",
       summary: "Server-sent events with `{connected, error, overview, incidents}`, on every change and every 5 seconds",

@@ -1,66 +1,67 @@
 /** The shape of incidents. Times are in milliseconds since 1970, by the clock of the DC that recorded them. */
+import { z } from "zod";
 import type { JournalEntry } from "../../core/journal/entry.js";
+import type { Shape } from "../shape.js";
 
-export type IncidentKind =
-  | "node-loss"
-  | "quorum-loss"
-  | "resource-failure"
-  /** Fencing that no loss or failure explains, such as at an administrator's request. */
-  | "fencing"
-  | "node-join"
-  | "node-shutdown"
-  /** Resources were moved, started or stopped because of a command, a rule or a node attribute. */
-  | "planned-change"
-  /** A new version of managed files. */
-  | "rollout"
-  /** A problem with a link, a disk, an address or the daemon itself. */
-  | "fault";
+export type Incident = Shape<typeof INCIDENT>;
+export type IncidentKind = Incident["kind"];
+export type IncidentOutcome = Incident["outcome"];
+export type IncidentPhase = Incident["phases"][number];
+export type IncidentEvent = Incident["events"][number];
 
-/**
- * `recovered`: the affected resources run again, or the fault has ended. `completed`: the cluster has done what it
- * planned, if anything. `unresolved`: an action failed, a resource was left stopped, or the fault has not ended.
- * `interrupted`: the membership changed first, and a later incident continues.
- */
-export type IncidentOutcome = "ongoing" | "recovered" | "completed" | "unresolved" | "interrupted";
+const TIME = z.number().describe("Milliseconds since 1970.");
 
-export interface Incident {
-  /** The id of the first journal entry, such as `7@lb1/12`. It stays the same as the incident develops. */
-  readonly id: string;
-  readonly kind: IncidentKind;
-  readonly severity: "info" | "warning" | "critical";
-  readonly outcome: IncidentOutcome;
-  /** When it began. For a lost node, that is its last heartbeat. */
-  readonly time: number;
-  /** From `time` to the end of the last resource action, or else of the last phase. Omitted while ongoing. */
-  readonly durationMs?: number;
-  /** What happened: `lb1 lost`. May contain an agent's exit reason, which is untrusted text. */
-  readonly title: string;
-  /** What the cluster did: `lb1 fenced; vip started on lb2`. May be empty. */
-  readonly result: string;
-  /** The title and the result in one line. */
-  readonly summary: string;
-  /** Sorted by start. Phases may overlap. */
-  readonly phases: readonly IncidentPhase[];
-  /** The first journal entries, in one line each. */
-  readonly events: readonly IncidentEvent[];
-  readonly omittedEvents: number;
-}
+const PHASE = z.object({
+  kind: z.enum(["detection", "fencing", "lease-expiry", "stop", "start", "other"]),
+  label: z.string().describe("For example `Fence lb1` or `Start vip, proxy on lb2`."),
+  start: TIME,
+  end: TIME.optional().describe("Omitted while the phase is running."),
+  state: z
+    .enum(["running", "done", "failed", "interrupted"])
+    .describe("`interrupted`: the membership changed before a result was recorded."),
+});
 
-export interface IncidentPhase {
-  readonly kind: "detection" | "fencing" | "lease-expiry" | "stop" | "start" | "other";
-  /** For example `Fence lb1` or `Start vip, proxy on lb2`. */
-  readonly label: string;
-  readonly start: number;
-  /** Omitted while the phase is running. */
-  readonly end?: number;
-  /** `interrupted`: the membership changed before a result was recorded. */
-  readonly state: "running" | "done" | "failed" | "interrupted";
-}
-
-export interface IncidentEvent {
-  readonly time: number;
-  readonly text: string;
-}
+export const INCIDENT = z.object({
+  id: z.string().describe("The id of the first journal entry, such as `7@lb1/12`. It stays as the incident develops."),
+  kind: z.enum([
+    "node-loss",
+    "quorum-loss",
+    "resource-failure",
+    // Fencing that no loss or failure explains, such as at an administrator's request.
+    "fencing",
+    "node-join",
+    "node-shutdown",
+    // Resources were moved, started or stopped because of a command, a rule or a node attribute.
+    "planned-change",
+    // A new version of managed files.
+    "rollout",
+    // A problem with a link, a disk, an address or the daemon itself.
+    "fault",
+  ]),
+  severity: z.enum(["info", "warning", "critical"]),
+  outcome: z.enum([
+    "ongoing",
+    // The affected resources run again, or the fault has ended.
+    "recovered",
+    // The cluster has done what it planned, if anything.
+    "completed",
+    // An action failed, a resource was left stopped, or the fault has not ended.
+    "unresolved",
+    // The membership changed first, and a later incident continues.
+    "interrupted",
+  ]),
+  time: TIME.describe("When it began. For a lost node, that is its last heartbeat."),
+  durationMs: z
+    .number()
+    .optional()
+    .describe("Until the end of the last resource action, or else of the last phase. Omitted while ongoing."),
+  title: z.string().describe("What happened: `lb1 lost`. May contain an agent's exit reason, which is untrusted text."),
+  result: z.string().describe("What the cluster did: `lb1 fenced; vip started on lb2`. May be empty."),
+  summary: z.string().describe("The title and the result in one line."),
+  phases: z.array(PHASE).describe("Sorted by start. Phases may overlap."),
+  events: z.array(z.object({ time: TIME, text: z.string() })).describe("The first journal entries, one line each."),
+  omittedEvents: z.number(),
+});
 
 /** The journal entries of one incident, in journal order. */
 export interface EntryGroup {

@@ -2,7 +2,7 @@
 import { type BackendServer, backendServers, nodeBackends } from "../backends.js";
 import type { StatusModel } from "../model.js";
 import { upCount } from "./node-rows.js";
-import type { BackendRow, Label, ServerRow } from "./types.js";
+import type { BackendRow, Label, ServerRow } from "./schema.js";
 
 export function backendRows(model: StatusModel): BackendRow[] {
   const rows = new Map<string, BackendRow>();

@@ -4,7 +4,7 @@ import { type ManagedFile, NO_FILES } from "../../core/cib/managed-files.js";
 import { EXPIRY_WARNING_MS } from "../files.js";
 import type { StatusModel } from "../model.js";
 import { pluralize } from "../text/lines.js";
-import type { FileRow, Label } from "./types.js";
+import type { FileRow, Label } from "./schema.js";
 
 const DAY_MS = 86_400_000;
 

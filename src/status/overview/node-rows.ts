@@ -2,7 +2,7 @@
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import { assessNodeFencing } from "../fencing-readiness.js";
 import type { StatusModel } from "../model.js";
-import type { Label, LinkRow, NodeRow } from "./types.js";
+import type { Label, LinkRow, NodeRow } from "./schema.js";
 
 export function nodeRows(model: StatusModel): NodeRow[] {
   const { state, view } = model;

@@ -14,7 +14,7 @@ import { OUTCOME_LABELS, operationName } from "../history.js";
 import type { StatusModel } from "../model.js";
 import { passiveResources } from "../passive-resources.js";
 import type { NodeLosses } from "./node-loss.js";
-import type { Label, ResourceRow, Standby, Tone } from "./types.js";
+import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
 
 export function resourceRows(model: StatusModel, losses: NodeLosses): ResourceRow[] {
   return model.view.resources.flatMap((resource) => {

@@ -1,7 +1,7 @@
 /** The ticket table of the overview. */
 import type { StatusModel } from "../model.js";
 import { describeArbitration, ticketViews } from "../tickets.js";
-import type { TicketRow } from "./types.js";
+import type { TicketRow } from "./schema.js";
 
 export function ticketRows({ state, now }: StatusModel): TicketRow[] {
   return ticketViews(state).map(({ name, granted, standby, lastGranted, arbitration }) => ({

@@ -8,7 +8,7 @@ import { pluralize } from "../text/lines.js";
 import { missingTickets } from "../tickets.js";
 import { usesAvailabilityMode } from "../two-node.js";
 import type { NodeLosses } from "./node-loss.js";
-import type { BackendRow, Overview, ResourceRow, ServerRow, Verdict } from "./types.js";
+import type { BackendRow, Overview, ResourceRow, ServerRow, Verdict } from "./schema.js";
 
 export function buildVerdict(
   model: StatusModel,

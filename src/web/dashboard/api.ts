@@ -1,7 +1,7 @@
 /** Hooks that read quorate-web's API. Paths are relative, so the page also works below a reverse proxy's prefix. */
 import { useEffect, useState } from "preact/hooks";
 import type { Incident } from "../../status/incidents/incident.js";
-import type { Overview } from "../../status/overview/types.js";
+import type { Overview } from "../../status/overview/schema.js";
 
 /** The server repeats its last event every 5 seconds. A server that lost power closes no connection. */
 const SILENCE_TIMEOUT_MS = 12_000;

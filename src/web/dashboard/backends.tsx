@@ -1,6 +1,6 @@
 /** The proxies' backends and, for HAProxy, their servers. */
 import { Fragment } from "preact";
-import type { BackendRow, Overview, ServerRow } from "../../status/overview/types.js";
+import type { BackendRow, Overview, ServerRow } from "../../status/overview/schema.js";
 import { type SectionProps, serverId } from "./selection.js";
 import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 

@@ -1,4 +1,4 @@
-import type { Label } from "../../status/overview/types.js";
+import type { Label } from "../../status/overview/schema.js";
 import type { FailureSimulation } from "../schemas.js";
 import { formatDuration } from "./format.js";
 

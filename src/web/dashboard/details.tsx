@@ -1,7 +1,7 @@
 /** The dialog for the selected object. A modal dialog confines the keyboard focus, and restores it when it closes. */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/types.js";
+import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/schema.js";
 import { shellLine } from "../../status/shell-line.js";
 import type { Explanation, FailureSimulation } from "../schemas.js";
 import { type Answer, useDocument } from "./api.js";

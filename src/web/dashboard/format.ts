@@ -1,4 +1,4 @@
-import type { ResourceRow } from "../../status/overview/types.js";
+import type { ResourceRow } from "../../status/overview/schema.js";
 
 /** Times are absolute and in the browser's time zone. A relative time would be wrong if the clocks differ. */
 const TIME = new Intl.DateTimeFormat(undefined, { timeStyle: "medium", hourCycle: "h23" });

@@ -1,7 +1,7 @@
 /** The incidents, each with a timeline of its phases. */
 import { useState } from "preact/hooks";
 import type { Incident, IncidentPhase } from "../../status/incidents/incident.js";
-import type { Tone } from "../../status/overview/types.js";
+import type { Tone } from "../../status/overview/schema.js";
 import { capitalize, formatDuration, formatShortTime } from "./format.js";
 import { Icon, Section } from "./widgets.js";
 

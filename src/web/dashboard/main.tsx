@@ -2,7 +2,7 @@
 
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { Overview } from "../../status/overview/types.js";
+import type { Overview } from "../../status/overview/schema.js";
 import { type Stream, useStream } from "./api.js";
 import { Backends } from "./backends.js";
 import { Details } from "./details.js";

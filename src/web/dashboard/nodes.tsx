@@ -1,5 +1,5 @@
 /** The nodes, and the links to them. */
-import type { NodeRow, Overview } from "../../status/overview/types.js";
+import type { NodeRow, Overview } from "../../status/overview/schema.js";
 import { formatShortTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, Section, Status, Table } from "./widgets.js";

@@ -1,6 +1,6 @@
 /** The resource table and its filter. */
 import { useState } from "preact/hooks";
-import type { ResourceRow } from "../../status/overview/types.js";
+import type { ResourceRow } from "../../status/overview/schema.js";
 import { describeNodes, formatShortTime, formatTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";

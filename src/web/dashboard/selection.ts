@@ -1,4 +1,4 @@
-import type { Overview, ServerRow } from "../../status/overview/types.js";
+import type { Overview, ServerRow } from "../../status/overview/schema.js";
 
 /** The object whose details are shown. */
 export interface Selection {

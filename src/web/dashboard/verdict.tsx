@@ -1,6 +1,6 @@
 /** The banner at the top: the verdict or, during an outage, why there is none. */
 import type { ComponentChildren } from "preact";
-import type { Overview, Tone } from "../../status/overview/types.js";
+import type { Overview, Tone } from "../../status/overview/schema.js";
 import type { Stream } from "./api.js";
 import { formatTime } from "./format.js";
 import { Command, Icon, Status } from "./widgets.js";

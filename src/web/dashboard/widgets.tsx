@@ -1,7 +1,7 @@
 /** The elements that all sections share. Texts are always children, never markup, so HTML in them is inert. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Label, Tone } from "../../status/overview/types.js";
+import type { Label, Tone } from "../../status/overview/schema.js";
 
 /** Each tone has its own shape, so that none depends on color. */
 const SHAPES: Readonly<Record<Tone, string>> = {

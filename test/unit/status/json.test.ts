@@ -1,12 +1,12 @@
-/** The JSON status matches its schema: no field is missing and none is undocumented. */
+/** The JSON status and the overview match their schemas: no field is missing and none is undocumented. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test } from "node:test";
-import { Ajv2020 } from "ajv/dist/2020.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { statusJson } from "../../../src/status/json.js";
+import { STATUS } from "../../../src/status/json-schema.js";
 import { buildStatusModel } from "../../../src/status/model.js";
+import { OVERVIEW } from "../../../src/status/overview/schema.js";
+import { buildOverview } from "../../../src/status/overview.js";
 import {
   API,
   CONFIGURATION,
@@ -20,15 +20,6 @@ import {
   VIP,
 } from "./cluster-states.js";
 import { SITE_PEM, stateWithFile } from "./file-states.js";
-
-const path = join(process.env.QUORATE_ROOT ?? process.cwd(), "src/status/status.schema.json");
-const schema: object = JSON.parse(readFileSync(path, "utf8"), (_, value) => forbidExtraFields(value));
-
-/** Forbids additional properties, which the published schema allows, to detect undocumented fields. */
-function forbidExtraFields(value: unknown): unknown {
-  const isObjectSchema = typeof value === "object" && value !== null && "properties" in value;
-  return isObjectSchema ? { ...value, additionalProperties: false } : value;
-}
 
 const FAILING_CLUSTER: ClusterState = clusterState({
   nodes: {
@@ -74,11 +65,11 @@ const DRIFTED_CLUSTER = stateWithFile({ lb1: { drift: { [SITE_PEM.path]: "the co
 const STATES = { healthy: clusterState(), failing: FAILING_CLUSTER, drifted: DRIFTED_CLUSTER };
 
 for (const [name, state] of Object.entries(STATES)) {
-  test(`the status of a ${name} cluster matches the schema`, () => {
-    const validate = new Ajv2020({ allErrors: true, formats: { "date-time": ISO_TIME } }).compile(schema);
-    validate(JSON.parse(JSON.stringify(statusJson(buildStatusModel(state, NOW)))));
-    assert.deepEqual(validate.errors ?? [], []);
+  test(`the status and the overview of a ${name} cluster match their schemas`, () => {
+    const model = buildStatusModel(state, NOW);
+    // Parsing drops the fields that the schema does not have.
+    const [status, overview] = JSON.parse(JSON.stringify([statusJson(model), buildOverview(model)]));
+    assert.deepEqual(STATUS.parse(status), status);
+    assert.deepEqual(OVERVIEW.parse(overview), overview);
   });
 }
-
-const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/;
