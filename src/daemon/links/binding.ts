@@ -2,7 +2,7 @@
  * Keeps a listener bound to this node's address on each link.
  *
  * An address that is not configured on the machine, for example because its interface is down, disables only that link
- * and is retried every second. An address that is already in use is a fatal error.
+ * and is retried every second. An address whose port cannot be taken (take-port.ts) is a fatal error.
  *
  * Nodes apply an address change at different times. A new address is therefore bound before the change (`prepare`), and
  * the old one stays bound for a while after it.

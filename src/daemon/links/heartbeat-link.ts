@@ -17,6 +17,7 @@ import { FailureBudget } from "./failure-budget.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
 import { type DropReason, HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
 import { isProbe } from "./probe.js";
+import { takePort } from "./take-port.js";
 
 /** After this many bad datagrams, only those from a peer's address and port are examined for the rest of the second. */
 const MAX_DROPS_PER_SECOND = 500;
@@ -52,7 +53,7 @@ export class HeartbeatLink {
     readonly link: number,
     settings: SealSettings,
     private readonly reader: HeartbeatReader,
-    logger: Logger,
+    private readonly logger: Logger,
     private readonly deliver: (from: NodeName, heartbeat: Heartbeat) => void,
     private readonly observer?: LinkObserver,
   ) {
@@ -63,10 +64,7 @@ export class HeartbeatLink {
 
   /** Rejects if the address is in use or is not local. */
   async bind(address: string, port: number, isPeerAddress: (address: string) => boolean): Promise<Socket> {
-    const family = isIPv6(address) ? 6 : 4;
-    // Peers are configured by IP address, so bypass the resolver.
-    const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, callback) => callback(null, ip, family) });
-    await bindSocket(socket, port, address);
+    const socket = await takePort({ protocol: "udp", address, port }, this.logger, (each) => bindSocket(each, address));
     socket.on("message", (datagram, source) => {
       if (
         !this.budget.isExhausted ||
@@ -143,7 +141,10 @@ export class HeartbeatLink {
   }
 }
 
-function bindSocket(socket: Socket, port: number, address: string): Promise<void> {
+function bindSocket(port: number, address: string): Promise<Socket> {
+  const family = isIPv6(address) ? 6 : 4;
+  // Peers are configured by IP address, so bypass the resolver.
+  const socket = createSocket({ type: `udp${family}`, lookup: (ip, _, callback) => callback(null, ip, family) });
   return new Promise((resolve, reject) => {
     socket.once("error", (error) => {
       socket.close();
@@ -151,7 +152,7 @@ function bindSocket(socket: Socket, port: number, address: string): Promise<void
     });
     socket.bind({ port, address, exclusive: true }, () => {
       socket.removeAllListeners("error");
-      resolve();
+      resolve(socket);
     });
   });
 }

@@ -10,6 +10,7 @@ import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
 import { PSK_TLS, type PskIdentity, parseIdentity } from "../../wire/psk.js";
 import { type Logger, RateLimitedLog } from "../log.js";
+import { takePort } from "./take-port.js";
 
 export const MAX_HANDSHAKES = 128;
 const HANDSHAKE_TIMEOUT_MS = 5000;
@@ -60,7 +61,10 @@ export class PskListener {
     logger: Logger,
   ): Promise<PskListener> {
     const listener = new PskListener(host, logger);
-    await once(listener.server.listen(port, address), "listening");
+    await takePort({ protocol: "tcp", address, port }, logger, async (each) => {
+      await once(listener.server.listen(each, address), "listening");
+      return listener.server;
+    });
     listener.server.on("error", (error) =>
       listener.limitedLog.warn("server", { error: error.message }, `cannot accept a connection: ${error.message}`),
     );
