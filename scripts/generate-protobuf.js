@@ -56,10 +56,10 @@ async function writeEnumsAndTypes() {
     enums.map(({ name }) => `export const ${name}: Readonly<Record<string, number>>;`),
   );
   write("messages.d.ts", [
-    'import type { Writer } from "protobufjs";',
+    'import type { Reader, Writer } from "protobufjs";',
     "export interface GeneratedMessage {",
     "  encode(message: object, writer?: Writer): Writer;",
-    "  decode(bytes: Uint8Array): object;",
+    "  decode(input: Reader | Uint8Array): object;",
     "}",
     "export const quorate: {",
     ...messages.map(({ name }) => `  readonly ${name}: GeneratedMessage;`),

@@ -16,6 +16,9 @@ import { type ClientFrame, clientFrame, type PeerFrame, peerFrame, type ServerFr
 // Strict codecs need to see unknown fields in order to refuse them.
 protobuf.Reader.discardUnknown = false;
 
+/** Two bytes can encode a message that takes hundreds in memory, so the size of a frame is no sufficient limit. */
+const MAX_CLIENT_FIELDS = 1_000_000;
+
 export type Decoded<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly code: "not-protobuf" | "invalid"; readonly reason: string };
@@ -28,29 +31,44 @@ export interface MessageCodec<T> {
 export const heartbeatCodec: MessageCodec<Heartbeat> = messageCodec(quorate.Heartbeat, heartbeat);
 export const peerMessageCodec: MessageCodec<PeerMessage> = messageCodec(quorate.PeerMessage, peerMessage);
 export const peerFrameCodec: MessageCodec<PeerFrame> = messageCodec(quorate.PeerFrame, peerFrame);
-export const clientFrameCodec: MessageCodec<ClientFrame> = messageCodec(quorate.ClientFrame, clientFrame);
+export const clientFrameCodec: MessageCodec<ClientFrame> = messageCodec(
+  quorate.ClientFrame,
+  clientFrame,
+  MAX_CLIENT_FIELDS,
+);
 export const serverFrameCodec: MessageCodec<ServerFrame> = messageCodec(quorate.ServerFrame, serverFrame);
 export const witnessFrameCodec: MessageCodec<WitnessFrame> = messageCodec(quorate.WitnessFrame, witnessFrame);
 export const joinFrameCodec: MessageCodec<JoinFrame> = messageCodec(quorate.JoinFrame, joinFrame);
 export const joinTokenCodec: MessageCodec<JoinToken> = messageCodec(quorate.JoinToken, joinToken);
 
-function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>): MessageCodec<T> {
+function messageCodec<T>(generated: GeneratedMessage, codec: Codec<T>, maxFields?: number): MessageCodec<T> {
   return {
     encode: (value) => generated.encode(codec.toWire(value) as object).finish(),
     decode: (bytes) => {
-      const message = parse(generated, bytes);
+      const message = parse(generated, bytes, maxFields);
       return message.ok ? validate(codec, message.value) : message;
     },
   };
 }
 
 /** Any exception of the generated decoder, such as for truncated input or invalid UTF-8, means malformed input. */
-function parse(generated: GeneratedMessage, bytes: Uint8Array): Decoded<object> {
+function parse(generated: GeneratedMessage, bytes: Uint8Array, maxFields: number | undefined): Decoded<object> {
   try {
-    return { ok: true, value: generated.decode(bytes) };
+    const reader = protobuf.Reader.create(bytes);
+    if (maxFields !== undefined) limitFields(reader, maxFields);
+    return { ok: true, value: generated.decode(reader) };
   } catch (error) {
     return { ok: false, code: "not-protobuf", reason: error instanceof Error ? error.message : String(error) };
   }
+}
+
+function limitFields(reader: protobuf.Reader, limit: number): void {
+  const readTag = reader.tag.bind(reader);
+  let count = 0;
+  reader.tag = () => {
+    if (++count > limit) throw new Error(`the message has more than ${limit} fields`);
+    return readTag();
+  };
 }
 
 function validate<T>(codec: Codec<T>, message: object): Decoded<T> {

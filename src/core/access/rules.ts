@@ -204,15 +204,10 @@ function findDenied(
 
 /** Compares attributes and the relative order of the children that both sides have, but not the children's content. */
 function isShallowEqual(before: CibElement, after: CibElement): boolean {
-  const [oldKeys, newKeys] = [before, after].map(({ children }) => [...keyedChildren(children).keys()]);
-  const commonKeys = oldKeys?.filter((key) => newKeys?.includes(key));
-  return (
-    deepEqual(before.attributes, after.attributes) &&
-    deepEqual(
-      commonKeys,
-      newKeys?.filter((key) => oldKeys?.includes(key)),
-    )
-  );
+  const [oldChildren, newChildren] = [keyedChildren(before.children), keyedChildren(after.children)];
+  const oldOrder = [...oldChildren.keys()].filter((key) => newChildren.has(key));
+  const newOrder = [...newChildren.keys()].filter((key) => oldChildren.has(key));
+  return deepEqual(before.attributes, after.attributes) && deepEqual(oldOrder, newOrder);
 }
 
 /**

@@ -38,6 +38,7 @@ import { mapParams, OBSCURED } from "../../core/cib/passwords.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions } from "../../core/cib/revision.js";
 import { lookUpSecret, referencedSecrets, SECRET_PLACEHOLDER } from "../../core/cib/secret-values.js";
+import { estimateBytes, LIMITS, limitIssues, sizeError } from "../../core/cib/validation/limits.js";
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
@@ -75,6 +76,16 @@ export class AccessControl {
     const user = this.resolveUser(caller);
     if (user.kind === "refused") return user;
     const { name, permissions } = user;
+    // The cheap checks come first, because the work of the others depends on the request.
+    const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
+    // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
+    if (isWrite && permissions && !permissions.some(({ kind }) => kind === "write"))
+      return denied(name, "change the configuration", "write");
+    // This runs agents on every node, and its result is part of the status.
+    if (request.kind === "check-readiness" && permissions && accessAt(permissions, "cib", "status") === "deny")
+      return denied(name, "see the status", "read status");
+    const tooLarge = sizeError("the request", request);
+    if (tooLarge) return refused(tooLarge, "invalid");
     const fileRefusal = checkFileRequest(caller, request, () => this.state().revision);
     if (fileRefusal) return fileRefusal;
     if (
@@ -86,16 +97,12 @@ export class AccessControl {
         `the configuration contains a hidden value (${OBSCURED}): replace it with the real value`,
         "invalid",
       );
-    if (!permissions) return { kind: "allowed", request };
-    const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
-    const decision = this.checkRestricted(name, permissions, request);
-    // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
-    if (isWrite && decision.kind !== "refused" && !permissions.some(({ kind }) => kind === "write"))
-      return denied(name, "change the configuration", "write");
-    return decision;
+    return permissions ? this.checkRestricted(name, permissions, request) : { kind: "allowed", request };
   }
 
   private checkRestricted(name: string, permissions: readonly Permission[], request: Request): AccessDecision {
+    if (!canWriteCib(permissions) && this.addedBytes(name, permissions, request) > LIMITS.delegatedBytes)
+      return denied(name, `add more than ${LIMITS.delegatedBytes / 1024} KiB in one request`, "write cib");
     switch (request.kind) {
       case "replace-configuration":
         return this.authorizeReplacement(name, permissions, request);
@@ -110,6 +117,13 @@ export class AccessControl {
         return denial ?? { kind: "allowed", request };
       }
     }
+  }
+
+  /** Counts only what the user may see, so that the limit does not reveal the length of a hidden value. */
+  private addedBytes(name: string, permissions: readonly Permission[], request: Request): number {
+    if (request.kind !== "replace-configuration") return estimateBytes(request);
+    const shown = this.filterConfiguration(this.currentRevision().configuration, name, permissions);
+    return estimateBytes({ ...request.configuration, xmlNotes: undefined }) - estimateBytes(shown);
   }
 
   /** Checks permission to create a join token, which lets its holder add a node. Returns undefined if allowed. */
@@ -347,6 +361,9 @@ function checkElements(
   before: Configuration,
   after: Configuration,
 ): Refused | undefined {
+  // The message names no object, because `after` can contain hidden ones.
+  if (limitIssues(after, 1).length > 0)
+    return refused("the changed configuration exceeds the size limits: run `crm configure verify` on it", "invalid");
   const [cib, changed] = [toCib(before), toCib(after)];
   const privileged = findPrivilegedChange(permissions, cib, changed);
   if (privileged) return denied(name, privileged.action, privileged.permission);

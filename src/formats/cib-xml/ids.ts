@@ -28,10 +28,12 @@ export function withUniqueIds(root: XmlElement): XmlElement {
     }
     children.forEach(collect);
   };
+  const lastSuffixes = new Map<string, number>();
   const claim = (id: string): string => {
     let unique = id;
-    for (let suffix = 1; taken.has(unique) || (unique !== id && allIds.has(unique)); suffix++)
-      unique = `${id}-${suffix}`;
+    let suffix = lastSuffixes.get(id) ?? 0;
+    while (taken.has(unique) || (unique !== id && allIds.has(unique))) unique = `${id}-${++suffix}`;
+    lastSuffixes.set(id, suffix);
     taken.add(unique);
     return unique;
   };

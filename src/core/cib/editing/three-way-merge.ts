@@ -96,7 +96,8 @@ function mergeList(
 }
 
 function keepsOrder(ids: readonly string[], baseIds: readonly string[]): boolean {
-  const newOrder = ids.filter((id) => baseIds.includes(id));
-  const oldOrder = baseIds.filter((id) => ids.includes(id));
+  const [newIds, oldIds] = [new Set(ids), new Set(baseIds)];
+  const newOrder = ids.filter((id) => oldIds.has(id));
+  const oldOrder = baseIds.filter((id) => newIds.has(id));
   return newOrder.join("\n") === oldOrder.join("\n");
 }

@@ -15,6 +15,8 @@ const MIB = 1024 * KIB;
 export const LIMITS = {
   /** A configuration with its secrets, or any request. */
   bytes: 4 * MIB,
+  /** What one request may add if its author's roles do not grant `write cib`. */
+  delegatedBytes: 256 * KIB,
   /** Nested objects and lists. A nested rule takes two levels; the protobuf codec fails at 100. */
   depth: 48,
   nameLength: 255,
@@ -24,6 +26,8 @@ export const LIMITS = {
   resourceBytes: 512 * KIB,
   /** The sum of `resourceBytes` over all instances: a transition carries the parameters in every action. */
   expandedBytes: 16 * MIB,
+  /** In XML, the id of an element contains those of its ancestors. */
+  xmlIdBytes: 48 * MIB,
   operations: 100,
   cloneInstances: 1000,
   /** Primitives after clones are expanded. */
@@ -53,7 +57,7 @@ export function utf8Length(text: string): number {
 }
 
 /** Approximate encoded size in bytes; Infinity if nested too deeply. Stops counting above `LIMITS.bytes`. */
-function estimateBytes(value: unknown, depth = 0): number {
+export function estimateBytes(value: unknown, depth = 0): number {
   if (typeof value === "string") return VALUE_OVERHEAD + utf8Length(value.slice(0, LIMITS.bytes));
   if (typeof value !== "object" || value === null) return VALUE_OVERHEAD;
   if (depth > LIMITS.depth) return Number.POSITIVE_INFINITY;
@@ -63,6 +67,15 @@ function estimateBytes(value: unknown, depth = 0): number {
     if (bytes > LIMITS.bytes) break;
   }
   return bytes;
+}
+
+/** Counts the path to every value, with the ids, names and intervals on it. `prefix` is the length of the path so far. */
+function estimateXmlIdBytes(value: unknown, prefix: number): number {
+  if (typeof value !== "object" || value === null) return prefix;
+  if (Array.isArray(value)) return sum(value.map((child) => estimateXmlIdBytes(child, prefix)));
+  const { id, name, interval } = value as Record<string, unknown>;
+  const own = prefix + sum([id, name, interval].map((part) => (typeof part === "string" ? part.length : 0)));
+  return sum(Object.entries(value).map(([key, child]) => estimateXmlIdBytes(child, own + key.length)));
 }
 
 /** Why `value` is too large or too deep, as a sentence about `subject`; undefined if it is neither. */
@@ -84,6 +97,8 @@ export function limitIssues(configuration: Configuration, nodeCount: number): re
     if (actual > limit) issues.keyError(path, `too many ${subject}: ${actual}, and the limit is ${limit}`);
   };
   checkResources(check, configuration, nodeCount);
+  if (issues.list.length === 0)
+    check([], "bytes in the ids of the CIB's XML elements", estimateXmlIdBytes(configuration, 0), LIMITS.xmlIdBytes);
   checkConstraints(check, configuration);
   return issues.list;
 }

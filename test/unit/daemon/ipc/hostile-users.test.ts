@@ -121,3 +121,21 @@ test("a redacted configuration cannot be loaded back", () => {
 test("an object with a hidden part cannot be deleted", () => {
   assert.match(withRole("write cib", "deny params:db:pin").replace({ resources: [JOB] }), /partly hidden by ACLs/);
 });
+
+test("rights and sizes are checked before a configuration is converted to XML", () => {
+  const params = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`p${index}`, ""]));
+  const resourcesWith = (id: string, count: number) => [primitive(id, "ocf:quorate:Dummy", { params: params(count) })];
+  // As XML, this would take a gigabyte.
+  const resources = resourcesWith("x".repeat(100_000), 10_000);
+  assert.match(withRole().replace({ resources }), /may not change the configuration/);
+  assert.match(withRole("read cib").replace({ resources }), /may not change the configuration/);
+  const { replace, edit } = withRole("read cib", "write meta:db");
+  assert.match(replace({ resources }), /exceeds the size limits/);
+  assert.match(replace({ resources: resourcesWith("x", 40_000) }), /may not add more than 256 KiB/);
+  assert.match(edit({ kind: "resource-meta", resource: "db", set: params(40_000), remove: [] }), /256 KiB/);
+});
+
+test("a user without a role cannot start readiness checks", () => {
+  assert.match(withRole().sendRequest({ kind: "check-readiness" }), /read status/);
+  assert.equal(withRole("read status").sendRequest({ kind: "check-readiness" }), "allowed");
+});
