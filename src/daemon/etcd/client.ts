@@ -27,13 +27,22 @@ export class EtcdClient {
   private readAt = Number.NEGATIVE_INFINITY;
   private endpoints: readonly Endpoint[] = [];
   private preferred = 0;
+  private refreshing: Promise<void> | undefined;
+  private closed = false;
 
-  constructor(readonly options: EtcdOptions) {}
+  constructor(
+    readonly options: EtcdOptions,
+    private readonly read = readCredentials,
+  ) {}
 
-  /** Resolves within `timeoutMs`. Never rejects. */
+  /** Resolves within `timeoutMs`, unless reading the credentials takes longer. Never rejects. */
   async request(request: EtcdRequest, timeoutMs: Millis): Promise<EtcdResult> {
+    const deadline = performance.now() + timeoutMs;
     try {
-      this.refreshCredentials();
+      this.refreshing ??= this.refreshCredentials().finally(() => {
+        this.refreshing = undefined;
+      });
+      await this.refreshing;
     } catch (error) {
       const { message: reason } = error as Error;
       const { passwordFile } = this.options;
@@ -43,18 +52,21 @@ export class EtcdClient {
         reason,
       };
     }
-    return this.tryEndpoints(request, timeoutMs);
+    const result = this.tryEndpoints(request, Math.max(1, Math.ceil(deadline - performance.now())));
+    if (this.closed) this.close();
+    return result;
   }
 
   /** Requests in flight are completed. */
   close(): void {
+    this.closed = true;
     for (const endpoint of this.endpoints) endpoint.close();
   }
 
-  /** Throws while the files are unusable, so that the problem shows now and not after the next restart. */
-  private refreshCredentials(): void {
+  /** Rejects while the files are unusable, so that the problem shows now and not after the next restart. */
+  private async refreshCredentials(): Promise<void> {
     if (performance.now() < this.readAt + REREAD_INTERVAL_MS) return;
-    const credentials = readCredentials(this.options);
+    const credentials = await this.read(this.options);
     if (!isDeepStrictEqual(credentials, this.credentials)) this.useCredentials(credentials);
     this.readAt = performance.now();
   }
@@ -62,7 +74,7 @@ export class EtcdClient {
   private useCredentials(credentials: EtcdCredentials): void {
     validateCredentials(credentials, this.options);
     const endpoints = this.options.endpoints.map((url) => new Endpoint(url, this.options, credentials));
-    this.close();
+    for (const endpoint of this.endpoints) endpoint.close();
     this.endpoints = endpoints;
     this.credentials = credentials;
   }

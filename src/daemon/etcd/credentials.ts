@@ -1,6 +1,6 @@
 /** Reads the certificates, the key and the password for etcd. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { readFile as readContent, stat } from "node:fs/promises";
 import type { EtcdOptions } from "../../core/cib/membership-config.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
@@ -12,24 +12,22 @@ export interface EtcdCredentials {
   readonly password: string | undefined;
 }
 
-/** Throws an error that names the file if one cannot be read. */
-export function readCredentials({ caFile, certFile, keyFile, passwordFile }: EtcdOptions): EtcdCredentials {
+/** Rejects with an error that names the file if one cannot be read. */
+export async function readCredentials(options: EtcdOptions): Promise<EtcdCredentials> {
   return {
-    ca: readFile(caFile),
-    cert: readFile(certFile),
-    key: readFile(keyFile),
-    password: readFile(passwordFile)
-      ?.toString()
-      .replace(/\r?\n$/, ""),
+    ca: await readFile(options.caFile),
+    cert: await readFile(options.certFile),
+    key: await readFile(options.keyFile),
+    password: (await readFile(options.passwordFile))?.toString().replace(/\r?\n$/, ""),
   };
 }
 
-function readFile(file: string | undefined): Buffer | undefined {
+async function readFile(file: string | undefined): Promise<Buffer | undefined> {
   if (file === undefined) return undefined;
   try {
-    const stats = statSync(file);
+    const stats = await stat(file);
     if (!stats.isFile() || stats.size > MAX_FILE_BYTES) throw new Error("not a regular file of at most 1 MiB");
-    return readFileSync(file);
+    return await readContent(file);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new Error(`cannot read ${file} (${code ?? message}); etcd's credentials must be on every node`);

@@ -4,7 +4,8 @@ import type { EtcdRequest, EtcdResult } from "../../core/etcd/messages.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { Logger } from "../log.js";
 import { WorkerProcess } from "../workers/worker-process.js";
-import type { EtcdService } from "./etcd-worker.js";
+import { readCredentials } from "./credentials.js";
+import type { CredentialService, EtcdService } from "./etcd-worker.js";
 
 const RESTART_DELAY_MS = 1000;
 /** A node that uses etcd sends a request at least every 10 s, so only a worker that is no longer needed is stopped. */
@@ -16,6 +17,8 @@ export class EtcdProxy {
   private worker: WorkerProcess<EtcdService> | undefined;
   private startAllowedAt = Number.NEGATIVE_INFINITY;
   private idleTimer: NodeJS.Timeout | undefined;
+  /** The options that were sent to the worker, as JSON. Root reads only their files for it. */
+  private readonly sentOptions = new Set<string>();
 
   constructor(private readonly logger: Logger) {}
 
@@ -46,6 +49,7 @@ export class EtcdProxy {
     this.idleTimer = setTimeout(() => void this.stopWorker(), IDLE_TIMEOUT_MS).unref();
     const callWorker = async () => {
       this.worker ??= this.start();
+      this.sentOptions.add(JSON.stringify(options));
       return this.worker.call(method, options, request, timeoutMs * WORKER_TIMEOUT_SHARE);
     };
     return new Promise<EtcdResult>((resolve) => {
@@ -60,7 +64,13 @@ export class EtcdProxy {
   private start(): WorkerProcess<EtcdService> {
     if (performance.now() < this.startAllowedAt) throw new Error("etcd-worker is not running; see the log");
     this.startAllowedAt = performance.now() + RESTART_DELAY_MS;
-    const worker = new WorkerProcess<EtcdService>("etcd-worker", {}, this.logger, (error) => {
+    const service: CredentialService = {
+      readCredentials: async (options) => {
+        if (!this.sentOptions.has(JSON.stringify(options))) throw new Error("etcd-worker asked for unknown files");
+        return readCredentials(options);
+      },
+    };
+    const worker = new WorkerProcess<EtcdService>("etcd-worker", service, this.logger, (error) => {
       this.logger.error(`${error.message} and will be restarted`);
       this.worker = undefined;
     });

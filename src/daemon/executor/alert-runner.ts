@@ -8,13 +8,12 @@
 import { SEARCH_PATH } from "../../agents/agent-files.js";
 import { type AlertRun, alertVariables } from "../../core/alerts/alert-runs.js";
 import type { WorkerLogger } from "../log.js";
-import { userIds } from "../system/accounts.js";
+import { CLUSTER_USER, userIds } from "../system/accounts.js";
 import { type AgentResult, runAgent } from "./agent-process.js";
 import { exitReason } from "./exit-reason.js";
 
 const MAX_CONCURRENT = 8;
 const MAX_QUEUED = 200;
-const USER = "hacluster";
 const DATE_TIMEOUT_MS = 5000;
 
 export class AlertRunner {
@@ -72,7 +71,7 @@ async function runAlertAgent({ path, timeoutMs, time, timestampFormat, environme
   });
   const variables = { PATH: SEARCH_PATH, LC_ALL: "C", ...environment, ...timestamps };
   const run = { path, args: [], environment: variables, input: "", timeoutMs };
-  const user = process.getuid?.() === 0 ? await userIds(USER).catch((error: Error) => error) : undefined;
+  const user = process.getuid?.() === 0 ? await userIds(CLUSTER_USER).catch((error: Error) => error) : undefined;
   // A failed lookup must not make the program run as root.
   if (user instanceof Error) return { kind: "not-run", code: "EAGAIN", reason: user.message };
   const result = await runAgent({ ...run, ...(user ? { user } : {}) });

@@ -4,11 +4,12 @@
  * The worker handles untrusted input and holds no state of its own, so it is restarted if it dies or hangs. To its
  * clients this looks like a restart of the daemon.
  */
+import { unlink } from "node:fs/promises";
 import type { Request, Response } from "../../core/protocol/client-api.js";
 import type { Logger } from "../log.js";
 import { DeltaEncoder } from "../workers/delta.js";
 import { WorkerProcess } from "../workers/worker-process.js";
-import type { IpcHost } from "./ipc-server.js";
+import { type IpcHost, IpcServer } from "./ipc-server.js";
 import type { IpcService, NodeService } from "./ipc-worker.js";
 import { ListSource, type Queryable } from "./replica.js";
 
@@ -67,6 +68,9 @@ export class IpcProxy {
     await new Promise(setImmediate);
     await this.worker?.call("close").catch(() => undefined);
     await this.worker?.terminate();
+    // The worker has dropped root, so it cannot remove its sockets.
+    for (const socket of [IpcServer.socketPath(this.runDirectory), IpcServer.readOnlySocketPath(this.runDirectory)])
+      await unlink(socket).catch(() => undefined);
   }
 
   private async start(): Promise<void> {

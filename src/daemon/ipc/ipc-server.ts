@@ -16,7 +16,7 @@ import { RefusalBudget } from "../../core/access/refusal-budget.js";
 import type { Revision } from "../../core/cib/revision.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { HistoryFrameEncoder } from "../../wire/history-frame.js";
-import { AccessControl } from "./access-control.js";
+import { AccessControl, type AccessDecision } from "./access-control.js";
 import { FairQueue, UserQueue } from "./fair-queue.js";
 import { IpcClient, QUERY_KINDS } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
@@ -60,13 +60,17 @@ export class IpcServer {
     return join(runDirectory, "quorated.sock");
   }
 
-  /** Rejects if a socket cannot be created. */
-  static async open(runDirectory: string, host: IpcHost): Promise<IpcServer> {
-    const ipc = new IpcServer(host, await ClientAuthenticator.open(runDirectory));
+  static readOnlySocketPath(runDirectory: string): string {
+    return join(runDirectory, "quorated.ro.sock");
+  }
+
+  /** Rejects if a socket cannot be created. `uid` is the user that a caller who is root is about to become. */
+  static async open(runDirectory: string, host: IpcHost, uid?: number): Promise<IpcServer> {
+    const ipc = new IpcServer(host, await ClientAuthenticator.open(runDirectory, uid));
     try {
       const path = IpcServer.socketPath(runDirectory);
       ipc.servers.push(await listenAt(path, ADMINISTRATORS, (socket) => ipc.accept(socket, false)));
-      const readOnly = join(runDirectory, "quorated.ro.sock");
+      const readOnly = IpcServer.readOnlySocketPath(runDirectory);
       ipc.servers.push(await listenAt(readOnly, READERS, (socket) => ipc.accept(socket, true)));
       return ipc;
     } catch (error) {
@@ -145,7 +149,7 @@ export class IpcServer {
       client.answer(id, { kind: "refused", code: "try-again", message });
       return;
     }
-    const decision = this.access.authorize(caller, request);
+    const decision = this.authorize(caller, request);
     if (decision.kind !== "allowed") {
       if (decision.kind === "refused") this.recordDenial(caller, request, decision.message);
       client.answer(id, decision);
@@ -165,6 +169,17 @@ export class IpcServer {
       else answer();
     });
     this.host.request(this.lastId, caller.name, decision.request);
+  }
+
+  /** A request has not been validated yet, so one that makes the checks throw must not end this process. */
+  private authorize(caller: Caller, request: Request): AccessDecision {
+    try {
+      return this.access.authorize(caller, request);
+    } catch (error) {
+      // The error's message can quote a hidden value.
+      const message = `the ${request.kind} request could not be checked and changed nothing (${(error as Error).name})`;
+      return { kind: "refused", code: "invalid", message };
+    }
   }
 
   /** Filters and encodes one revision per step. The oldest are left out if they do not fit into a frame. */

@@ -6,6 +6,7 @@ import { newestEntries } from "../../core/journal/state.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
 import { claimDirectory } from "../system/claim-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
+import { dropRoot, unprivilegedAccount } from "../workers/privileges.js";
 import { connectToMain } from "../workers/worker-process.js";
 import { type IpcHost, IpcServer } from "./ipc-server.js";
 import { ListReplica, type ListUpdate } from "./replica.js";
@@ -37,7 +38,9 @@ export function runIpcWorker(): void {
     open: async (runDirectory) => {
       await refresh();
       await claimDirectory(runDirectory, 0o755);
-      server = await IpcServer.open(runDirectory, host);
+      const account = await unprivilegedAccount(runDirectory, logger);
+      server = await IpcServer.open(runDirectory, host, account?.uid);
+      dropRoot(account);
       setInterval(() => exitIfRemoved(IpcServer.socketPath(runDirectory)), SOCKET_CHECK_MS).unref();
     },
     changed: () => server?.changed(),

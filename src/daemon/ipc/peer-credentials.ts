@@ -5,19 +5,22 @@
  * Never: a client is authenticated as another user. Clients cannot list the proof directories, a directory cannot be
  * hard-linked or moved there without write permission on it, and each proof is removed on first use.
  *
+ * Whatever else users leave in these directories stays there until the next boot. To remove it, root would have to walk
+ * a tree that its owner can change meanwhile.
+ *
  * A client without a proof is still served, because a full disk must not lock out administrators. Its claimed name is
  * marked as unverified.
  */
 import { lstatSync, rmdirSync } from "node:fs";
-import { chmod, mkdir, rm } from "node:fs/promises";
+import { chmod, mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { PROOF_DIRECTORIES } from "../../wire/frames.js";
 import { oneLine } from "../executor/exit-reason.js";
 import { userName } from "../system/accounts.js";
-import { ADMINISTRATORS, changeGroup, READERS } from "./ipc-sockets.js";
+import { ADMINISTRATORS, READERS, setOwners } from "./ipc-sockets.js";
 
 const MAX_USER_LENGTH = 64;
-/** The group can create entries, only root can list them, and the sticky bit protects them from other users. */
+/** The group can create entries, only the owner can list them, and the sticky bit protects them from other users. */
 const PROOF_DIRECTORY_MODE = 0o1730;
 /** The proof directory of each group. */
 const PROOF_DIRECTORY_BY_GROUP = { [ADMINISTRATORS]: PROOF_DIRECTORIES[0], [READERS]: PROOF_DIRECTORIES[1] };
@@ -35,13 +38,13 @@ export function isRoot({ name, isAuthenticated }: Caller): boolean {
 export class ClientAuthenticator {
   private constructor(private readonly directories: readonly string[]) {}
 
-  static async open(runDirectory: string): Promise<ClientAuthenticator> {
+  /** `owner` is the uid that will read and remove the proofs. */
+  static async open(runDirectory: string, owner = 0): Promise<ClientAuthenticator> {
     const directories: string[] = [];
     for (const [group, name] of Object.entries(PROOF_DIRECTORY_BY_GROUP)) {
       const directory = join(runDirectory, name);
-      await rm(directory, { recursive: true, force: true });
-      await mkdir(directory, { mode: 0o700 });
-      await changeGroup(group, directory);
+      await mkdir(directory, { recursive: true, mode: 0o700 });
+      await setOwners(directory, owner, group);
       await chmod(directory, PROOF_DIRECTORY_MODE);
       directories.push(directory);
     }

@@ -5,18 +5,17 @@
  * thread, where the same input would stop heartbeats. Every node starts the thread with the daemon, so that a new DC
  * does not load or compile the scheduler during a failover (warm-up.ts).
  */
-import { totalmem } from "node:os";
 import { Worker } from "node:worker_threads";
 import { formatDuration } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import type { SchedulerJob, SchedulerResult } from "../../core/planner/scheduler-job.js";
 import type { WorkerLogger } from "../log.js";
+import { MAX_HEAP_MIB } from "../workers/privileges.js";
 import type { Reply } from "./scheduler-thread.js";
 
 const DEFAULTS = {
   timeoutMs: 30_000,
-  /** Low enough that the thread hits this limit before the kernel kills the daemon. */
-  heapMiB: Math.min(2048, Math.floor(Math.min(totalmem(), process.constrainedMemory() || totalmem()) / 2 ** 21)),
+  heapMiB: MAX_HEAP_MIB,
   script: new URL("../../../../bin/tool.js", import.meta.url),
 };
 

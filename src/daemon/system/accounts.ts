@@ -5,6 +5,9 @@
 import { execFile } from "node:child_process";
 import type { Millis } from "../../core/model/duration.js";
 
+/** The account for work that needs no root. The package creates it. */
+export const CLUSTER_USER = "hacluster";
+
 const TIMEOUT_MS: Millis = 2000;
 const CACHE_MS: Millis = 60_000;
 /** The exit code of getent for a key that does not exist. */
@@ -16,8 +19,13 @@ export async function groupId(name: string): Promise<number | undefined> {
   return entry && Number(entry[2]);
 }
 
+export interface UserIds {
+  readonly uid: number;
+  readonly gid: number;
+}
+
 /** Undefined if there is no such user. Rejects if the lookup fails. */
-export async function userIds(name: string): Promise<{ readonly uid: number; readonly gid: number } | undefined> {
+export async function userIds(name: string): Promise<UserIds | undefined> {
   const entry = await lookUp("passwd", name);
   return entry && { uid: Number(entry[2]), gid: Number(entry[3]) };
 }

@@ -1,0 +1,55 @@
+/** What a worker gives up, so that hostile input can harm neither the daemon nor the machine's services. */
+import { statSync, writeFileSync } from "node:fs";
+import { totalmem } from "node:os";
+import type { WorkerLogger } from "../log.js";
+import { CLUSTER_USER, type UserIds, userIds } from "../system/accounts.js";
+
+const MEMORY_MIB = Math.min(totalmem(), process.constrainedMemory() || totalmem()) / 2 ** 20;
+/** Low enough that a worker hits this limit before the kernel has to kill a process. */
+export const MAX_HEAP_MIB = Math.min(2048, Math.floor(MEMORY_MIB / 2));
+
+/** The unit file shields the daemon from the OOM killer. A worker can be restarted, so it goes before any service. */
+export function dropOomProtection(): void {
+  try {
+    writeFileSync("/proc/self/oom_score_adj", "0");
+  } catch {
+    // Only lowering the value can be refused, so there was no protection.
+  }
+}
+
+/**
+ * The account for `dropRoot`. Undefined if this process is not root, or if the account does not exist, is not mapped in
+ * this user namespace, or cannot reach `directory`.
+ */
+export async function unprivilegedAccount(directory: string, logger: WorkerLogger): Promise<UserIds | undefined> {
+  if (process.getuid?.() !== 0) return undefined;
+  try {
+    const account = await userIds(CLUSTER_USER);
+    if (account) checkAccess(account, directory);
+    return account;
+  } catch (error) {
+    logger.warn(
+      `a worker keeps running as root, because it cannot run as ${CLUSTER_USER}: ${(error as Error).message}`,
+    );
+    return undefined;
+  }
+}
+
+function checkAccess({ uid, gid }: UserIds, directory: string): void {
+  try {
+    process.setgroups?.([]);
+    process.setegid?.(gid);
+    process.seteuid?.(uid);
+    statSync(`${directory}/.`);
+  } finally {
+    process.seteuid?.(0);
+    process.setegid?.(0);
+  }
+}
+
+/** Irreversible. It also cancels the parent-death signal, so the worker then exits when it sees its channel close. */
+export function dropRoot(account: UserIds | undefined): void {
+  if (!account) return;
+  process.setgid?.(account.gid);
+  process.setuid?.(account.uid);
+}
