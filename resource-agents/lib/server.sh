@@ -45,7 +45,7 @@ process_name_of() {
 # returns 1.
 server_start() {
   # It is usually under /run, which is empty after boot.
-  [ -d "${server_pid_file%/*}" ] || mkdir -p "${server_pid_file%/*}" 2>/dev/null
+  [ -d "${server_pid_file%/*}" ] || "$safe_file" mkdir "${server_pid_file%/*}" 2>/dev/null
   # HAProxy would start without its pid file, and then run unmanaged.
   pid_file_is_writable ||
     fail "$OCF_ERR_GENERIC" "cannot write the pid file $server_pid_file: check the free space, or set the parameter pidfile"

@@ -1,8 +1,8 @@
 /** `crm_mon`: shows the status once, after every change, or as a live screen. */
 
 import { spawn } from "node:child_process";
-import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { replaceFile } from "../../agents/safe-path.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { refuseUnsupportedEnvironment } from "../common/cib-environment.js";
@@ -40,7 +40,7 @@ function daemonize(argv: readonly string[], { pidFile }: MonOptions): number {
   const env = { ...process.env, [DAEMONIZED_VARIABLE]: "yes" };
   const background = spawn(process.execPath, [CRM_MON, ...argv], { detached: true, stdio: "ignore", env });
   background.unref();
-  if (pidFile !== undefined) replaceFile(pidFile, `${background.pid}\n`);
+  if (pidFile !== undefined) writeStatusFile(pidFile, `${background.pid}\n`);
   return ExitCode.ok;
 }
 
@@ -81,7 +81,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   const print = (state: Awaited<ReturnType<Session["state"]>>) => {
     const { lines, exitCode } = renderStatus(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);
-    else replaceFile(outputTo, `${lines.join("\n")}\n`);
+    else writeStatusFile(outputTo, `${lines.join("\n")}\n`);
     return exitCode;
   };
   try {
@@ -111,17 +111,11 @@ async function* watchStates(session: Session, { intervalMs }: MonOptions): Async
 }
 
 /** Replaces the file atomically, so that readers never see partial content. */
-function replaceFile(path: string, text: string): void {
-  const temporaryPath = `${path}.${process.pid}`;
+function writeStatusFile(path: string, text: string): void {
   try {
-    // The web server's user can often write to this directory: do not follow a link that it has planted.
-    rmSync(temporaryPath, { force: true });
-    writeFileSync(temporaryPath, text, { flag: "wx", mode: 0o644 });
-    renameSync(temporaryPath, path);
+    replaceFile(path, text, { mode: 0o644 });
   } catch (error) {
-    rmSync(temporaryPath, { force: true });
-    const reason = (error as Error).message.replaceAll(temporaryPath, path);
-    throw new CommandError(ExitCode.cannotCreate, `cannot write ${path}: ${reason}`);
+    throw new CommandError(ExitCode.cannotCreate, `cannot write ${path}: ${(error as Error).message}`);
   }
 }
 

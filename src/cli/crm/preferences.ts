@@ -4,9 +4,11 @@
  *
  * Invalid lines in the file are ignored, so that a bad preference never blocks access to the cluster.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+
+import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { removeFile, writePrivateFile } from "../../agents/safe-path.js";
 import { BOOLEAN, checkValue, type OptionSpec, oneOf, TEXT } from "../../core/cib/options/option.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { usageError } from "../common/command-error.js";
@@ -74,7 +76,7 @@ export function saveOverrides(): void {
 export function resetPreferences(): void {
   overrides = {};
   savedPreferences = {};
-  rmSync(preferencesPath(), { force: true });
+  removeFile(preferencesPath());
 }
 
 /** Parses `NAME=VALUE`, also accepting crmsh's `core.` prefix. Throws CommandError if it is invalid. */
@@ -116,11 +118,6 @@ function parseLine(line: string): [PreferenceName, string][] {
 
 function writePreferencesFile(values: PreferenceValues): void {
   savedPreferences = values;
-  mkdirSync(dirname(preferencesPath()), { recursive: true, mode: 0o700 });
-  writeFileSync(
-    preferencesPath(),
-    Object.entries(values)
-      .map(([name, value]) => `${name} = ${value}\n`)
-      .join(""),
-  );
+  const lines = Object.entries(values).map(([name, value]) => `${name} = ${value}\n`);
+  writePrivateFile(preferencesPath(), lines.join(""), "truncate", 0o700);
 }

@@ -1,5 +1,6 @@
 /** `crm_verify`: validates the live configuration or a CIB. Errors are always printed. See crm_verify(8). */
-import { writeFileSync } from "node:fs";
+
+import { writePrivateFile } from "../../agents/safe-path.js";
 import type { ConfigurationResult } from "../../formats/common/configuration-result.js";
 import { formatProblem, sortedProblems } from "../../formats/common/problem.js";
 import { printXml } from "../../formats/xml/printer.js";
@@ -106,7 +107,7 @@ function formatResult(result: ConfigurationResult): Omit<VerificationResult, "te
 
 function save(file: string, text: string): void {
   try {
-    writeFileSync(file, text, { mode: 0o600 });
+    writePrivateFile(file, text);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new CommandError(ExitCode.cannotCreate, `--save-xml ${file}: ${reason}`);

@@ -8,8 +8,11 @@
  * Traces are limited in size and number, so tracing a monitor for months cannot fill the disk. Passwords are masked.
  * Files are written in the background, and a write error loses only the trace.
  */
-import { mkdir, readdir, rm, writeFile } from "node:fs/promises";
+
+import { closeSync, openSync } from "node:fs";
+import { readdir, unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { withPinnedPath } from "../../agents/safe-path.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { describeExitCode } from "../../core/model/ocf.js";
@@ -50,13 +53,19 @@ function runName({ resource, operation, interval }: OperationRun): string {
   return `${resource}.${operation}${interval > 0 ? `_${formatDuration(interval)}` : ""}`;
 }
 
-async function writeTrace(directory: string, name: string, startedAt: Date, text: string): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o700 });
-  const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
-  const existingTraces = (await readdir(directory)).filter(isTrace).sort();
-  for (const file of existingTraces.slice(0, Math.max(0, existingTraces.length + 1 - MAX_TRACES)))
-    await rm(join(directory, file), { force: true });
-  await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
+/** Other users may control a configured directory. Its descriptor keeps them from redirecting the asynchronous calls. */
+async function writeTrace(path: string, name: string, startedAt: Date, text: string): Promise<void> {
+  const descriptor = withPinnedPath(`${path}/`, { directoryMode: 0o700 }, (pinned) => openSync(pinned, "r"));
+  const directory = `/proc/self/fd/${descriptor}`;
+  try {
+    const isTrace = (file: string) => file.startsWith(`${name}.`) && STAMP.test(file.slice(name.length + 1));
+    const existingTraces = (await readdir(directory)).filter(isTrace).sort();
+    for (const file of existingTraces.slice(0, Math.max(0, existingTraces.length + 1 - MAX_TRACES)))
+      await unlink(join(directory, file)).catch(() => undefined);
+    await writeFile(join(directory, `${name}.${formatStamp(startedAt)}`), text, { mode: 0o600, flag: "wx" });
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Reads and writes backup files and their passphrases. */
-import { lstat, open, rename, rm, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+
+import { lstat } from "node:fs/promises";
+import { replaceFile } from "../../../agents/safe-path.js";
 import { type Backup, InvalidBackup, type PassphraseSource, parseBackup } from "../../../client/backup-file.js";
 import { keyId } from "../../../client/join-client.js";
 import type { QuorateConfig } from "../../../formats/node-config/quorate-config.js";
@@ -69,14 +70,9 @@ export async function writeBackupFile(file: string, text: string): Promise<void>
   const existing = await lstat(file).catch(() => undefined);
   if (existing && !existing.isFile())
     throw new CommandError(ExitCode.cannotCreate, `${file} is not a regular file; for standard output, specify -`);
-  const temporary = join(dirname(file), `.${basename(file)}.${process.pid}`);
   try {
-    await writeFile(temporary, text, { mode: 0o600, flag: "wx", flush: true });
-    await rename(temporary, file);
-    const directory = await open(dirname(file), "r");
-    await directory.sync().finally(() => directory.close());
+    replaceFile(file, text, { flush: true });
   } catch (error) {
-    await rm(temporary, { force: true }).catch(() => undefined);
     throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${(error as Error).message}`);
   }
 }

@@ -1,5 +1,6 @@
 /** `crm configure show` and `save`: print all or part of the configuration as crm syntax, YAML or CIB XML. */
-import { writeFile } from "node:fs/promises";
+
+import { writePrivateFile } from "../../../agents/safe-path.js";
 import {
   allResources,
   type Configuration,
@@ -29,7 +30,7 @@ export async function show({ args, session }: Pick<Invocation, "args" | "session
 export async function save({ args, session }: Invocation): Promise<number> {
   const file = args.at(-1) ?? "";
   if (file === "-") await show({ args: args.slice(0, -1), session });
-  else await writePrivateFile(file, await configurationText(args.slice(0, -1), session, "included"));
+  else saveFile(file, await configurationText(args.slice(0, -1), session, "included"));
   warnAboutOmissions(session, (await session.pendingChanges.state()).revision, file);
   return ExitCode.ok;
 }
@@ -41,7 +42,7 @@ export async function exportCib({ args: [file = ""], session }: Invocation): Pro
   const { text, warnings } = exportForPacemaker(configuration, { nodeIds: nodeIdsByName(membership) });
   for (const warning of warnings) session.warn(warning);
   if (file === "-") session.print(text.trimEnd().split("\n"));
-  else await writePrivateFile(file, text);
+  else saveFile(file, text);
   warnAboutOmissions(session, revision, file);
   return ExitCode.ok;
 }
@@ -59,10 +60,12 @@ function warnAboutOmissions(session: Session, { configuration, files }: Revision
     session.warn(`the output omits ${omitted.join(", ")}; for a complete copy, run: crm cluster backup FILE`);
 }
 
-async function writePrivateFile(file: string, text: string): Promise<void> {
-  await writeFile(file, text, { mode: 0o600 }).catch((error: Error) => {
-    throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${error.message}`);
-  });
+function saveFile(file: string, text: string): void {
+  try {
+    writePrivateFile(file, text);
+  } catch (error) {
+    throw new CommandError(ExitCode.cannotCreate, `cannot write ${file}: ${(error as Error).message}`);
+  }
 }
 
 /** Formats the configuration. `args` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */

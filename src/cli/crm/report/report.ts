@@ -7,9 +7,10 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { arch, hostname, release } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
+import { closeSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { arch, hostname, release, tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import { openForWriting, removeFile, withPinnedPath, writePrivateFile } from "../../../agents/safe-path.js";
 import {
   type Projection,
   PUBLIC_PROJECTION,
@@ -70,9 +71,16 @@ export async function report({ args, options, session }: Invocation): Promise<nu
     ...(options.ownLog === false ? {} : { "quorated.log": maskLog(daemonLog(range)) }),
     ...Object.fromEntries(extraFiles.map((file) => [basename(file), maskLog(readFileOrError(file))])),
   };
-  mkdirSync(folder, { mode: 0o700 });
-  for (const [name, text] of Object.entries(contents)) writeFileSync(join(folder, name), mask(text), { mode: 0o600 });
-  if (options.directory !== true) archiveDirectory(folder, archive);
+  const writeFolder = (path: string) => {
+    withPinnedPath(path, {}, (pinned) => mkdirSync(pinned, { mode: 0o700 }));
+    for (const [name, text] of Object.entries(contents)) writePrivateFile(join(path, name), mask(text), "create");
+  };
+  try {
+    if (options.directory === true) writeFolder(folder);
+    else writeArchive(archive, basename(folder), writeFolder);
+  } catch (error) {
+    throw new CommandError(ExitCode.cannotCreate, `cannot save the report: ${(error as Error).message}`);
+  }
   session.info(`saved the report to ${options.directory === true ? folder : archive}`);
   return ExitCode.ok;
 }
@@ -207,18 +215,19 @@ function readFileOrError(file: string): string {
   }
 }
 
-/** Archives the directory and removes it. The archive is readable by its owner only. */
-function archiveDirectory(folder: string, archive: string): void {
-  // Created exclusively, because tar would follow a link that another user has planted.
-  const file = openSync(archive, "wx", 0o600);
-  const args = ["-czf", "-", "-C", dirname(folder), "--", basename(folder)];
-  const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8", stdio: ["ignore", file, "pipe"] });
-  closeSync(file);
-  if (status !== 0) {
-    throw new CommandError(
-      ExitCode.error,
-      `tar failed: ${error?.message ?? stderr.trim()}; the report files are in ${folder}`,
-    );
+/** The folder `name` is filled in a private directory, because other users may control the one of the archive. */
+function writeArchive(archive: string, name: string, writeFolder: (path: string) => void): void {
+  const file = openForWriting(archive, "create");
+  const directory = mkdtempSync(join(tmpdir(), "crm-"));
+  try {
+    writeFolder(join(directory, name));
+    const args = ["-czf", "-", "-C", directory, "--", name];
+    const { status, stderr, error } = spawnSync("tar", args, { encoding: "utf8", stdio: ["ignore", file, "pipe"] });
+    if (status === 0) return;
+    removeFile(archive);
+    throw new Error(`tar failed: ${error?.message ?? stderr.trim()}; to save a directory instead, use --directory`);
+  } finally {
+    closeSync(file);
+    rmSync(directory, { recursive: true });
   }
-  rmSync(folder, { recursive: true });
 }

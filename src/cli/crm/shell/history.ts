@@ -3,9 +3,11 @@
  *
  * Lines that may contain a password or a join token are not saved. I/O errors are ignored.
  */
-import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+
+import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { replaceFile, writePrivateFile } from "../../../agents/safe-path.js";
 import type { CommandHistory } from "./readline-input.js";
 
 const MAX_LINES = 1000;
@@ -13,15 +15,12 @@ const MAX_LINE_LENGTH = 4096;
 
 export function loadHistory(file = join(stateDirectory(), "quorate", "crm_history")): CommandHistory {
   const lines = readLines(file);
-  if (lines.length > MAX_LINES) ignoreErrors(() => replaceFile(file, lines.slice(-MAX_LINES)));
+  if (lines.length > MAX_LINES) ignoreErrors(() => replaceFile(file, `${lines.slice(-MAX_LINES).join("\n")}\n`));
   return {
     lines: lines.slice(-MAX_LINES).reverse(),
     add: (line) => {
       if (line.length > MAX_LINE_LENGTH || /passw|secret|\bjoin\b.*[\w-]{30}/i.test(line)) return;
-      ignoreErrors(() => {
-        mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-        appendFileSync(file, `${line}\n`, { mode: 0o600 });
-      });
+      ignoreErrors(() => writePrivateFile(file, `${line}\n`, "append", 0o700));
     },
   };
 }
@@ -32,13 +31,6 @@ function stateDirectory(): string {
 
 function readLines(file: string): string[] {
   return ignoreErrors(() => readFileSync(file, "utf8").split("\n").filter(Boolean)) ?? [];
-}
-
-/** Replaces the file atomically, because another shell may be reading it. */
-function replaceFile(file: string, lines: readonly string[]): void {
-  const temporary = `${file}.${process.pid}`;
-  writeFileSync(temporary, lines.map((line) => `${line}\n`).join(""), { mode: 0o600 });
-  renameSync(temporary, file);
 }
 
 function ignoreErrors<T>(action: () => T): T | undefined {

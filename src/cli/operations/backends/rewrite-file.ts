@@ -1,42 +1,48 @@
 /** Replaces the content of a user's file. The calls are synchronous, to keep the check close to the write. */
+
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
+import { openForWriting, withPinnedPath } from "../../../agents/safe-path.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 
 /**
- * Writes atomically, follows symbolic links, and keeps the mode and the owner. Returns false, and writes nothing, if
+ * Writes atomically, follows safe symbolic links, and keeps the mode and the owner. Returns false, and writes nothing, if
  * the file no longer contains `expected`. Throws CommandError (exit code 1) if the file is not writable.
  *
  * The file is overwritten in place if a new file cannot stand in for it: if the caller holds it open, if it has hard
  * links, if its directory is read-only, or if it belongs to another user.
  */
 export function rewriteFile(path: string, text: string, expected: string): boolean {
-  let temporary: string | undefined;
   try {
-    const stats = fs.statSync(path);
-    if (!stats.isFile()) throw new Error("not a regular file");
-    fs.accessSync(path, fs.constants.W_OK);
-    const isReplaceable = stats.nlink === 1 && !isHeldOpen(stats);
-    const target = isReplaceable ? fs.realpathSync(path) : path;
-    temporary = join(dirname(target), `.cib-${crypto.randomUUID()}`);
-    const isAtomic = isReplaceable && createLike(temporary, text, stats);
-    if (fs.readFileSync(target, "utf8") !== expected) return false;
-    if (isAtomic) fs.renameSync(temporary, target);
-    else overwrite(target, Buffer.from(text), stats.size);
-    return true;
+    return withPinnedPath(path, { follow: true }, (target) => rewriteEntry(target, text, expected));
   } catch (error) {
     throw new CommandError(ExitCode.error, `cannot write ${path}: ${(error as Error).message}`);
+  }
+}
+
+function rewriteEntry(path: string, text: string, expected: string): boolean {
+  if (!fs.statSync(path).isFile()) throw new Error("not a regular file");
+  const file = openForWriting(path, "keep");
+  const temporary = join(dirname(path), `.cib-${crypto.randomUUID()}`);
+  try {
+    const stats = fs.fstatSync(file);
+    const isAtomic = stats.nlink === 1 && !isHeldOpen(stats, file) && createLike(temporary, text, stats);
+    if (fs.readFileSync(path, "utf8") !== expected) return false;
+    if (isAtomic) fs.renameSync(temporary, path);
+    else overwrite(file, Buffer.from(text), stats.size);
+    return true;
   } finally {
-    if (temporary !== undefined && fs.existsSync(temporary)) fs.rmSync(temporary);
+    fs.closeSync(file);
+    if (fs.existsSync(temporary)) fs.unlinkSync(temporary);
   }
 }
 
 /** Whether this process or an ancestor has the file open. `pcs -f` reads the result through such a descriptor. */
-function isHeldOpen({ dev, ino }: fs.Stats): boolean {
+function isHeldOpen({ dev, ino }: fs.Stats, ownDescriptor: number): boolean {
   const isSameFile = (path: string) => {
     const stats = attempt(() => fs.statSync(path));
-    return stats?.dev === dev && stats.ino === ino;
+    return path !== `/proc/self/fd/${ownDescriptor}` && stats?.dev === dev && stats.ino === ino;
   };
   for (let pid: string | undefined = "self"; pid !== undefined; ) {
     const directory: string = `/proc/${pid}`;
@@ -57,10 +63,11 @@ function attempt<T>(read: () => T): T | undefined {
 }
 
 /** Grows the file with spaces first, so that a full disk leaves the old document valid. */
-function overwrite(path: string, bytes: Buffer, oldSize: number): void {
-  fs.appendFileSync(path, " ".repeat(Math.max(0, bytes.length - oldSize)));
-  fs.writeFileSync(path, bytes, { flag: "r+" });
-  fs.truncateSync(path, bytes.length);
+function overwrite(file: number, bytes: Buffer, oldSize: number): void {
+  const padded = Buffer.alloc(Math.max(0, bytes.length - oldSize), " ");
+  for (let done = 0; done < padded.length; ) done += fs.writeSync(file, padded, done, undefined, oldSize + done);
+  fs.writeFileSync(file, bytes);
+  fs.ftruncateSync(file, bytes.length);
 }
 
 /** Returns false if the caller may not create the file or give it this owner. */

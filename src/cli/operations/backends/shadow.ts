@@ -6,9 +6,10 @@
  * cannot overwrite later changes. And unless it was saved with a status, it shows the status of the live cluster.
  */
 
-import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { removeFile, replaceFile } from "../../../agents/safe-path.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
@@ -64,7 +65,7 @@ export class ShadowCib extends CibFile {
 
   async delete(): Promise<void> {
     await this.text();
-    await rm(this.path);
+    removeFile(this.path);
   }
 
   protected override async notFound(): Promise<CommandError> {
@@ -87,17 +88,12 @@ export class ShadowCib extends CibFile {
 
   /** CIB_shadow_dir may be shared, so this never writes into an existing file or through a link. */
   protected override async store(text: string, expected?: string): Promise<boolean> {
-    const temporary = join(shadowDirectory(), `.${crypto.randomUUID()}`);
     try {
-      await mkdir(shadowDirectory(), { recursive: true, mode: 0o700 });
-      await writeFile(temporary, text, { mode: 0o600, flag: "wx" });
       if (expected !== undefined && (await this.text()) !== expected) return false;
-      await rename(temporary, this.path);
+      replaceFile(this.path, text, { directoryMode: 0o700 });
       return true;
     } catch (error) {
       throw new CommandError(ExitCode.cannotCreate, `cannot write ${this.path}: ${(error as Error).message}`);
-    } finally {
-      await rm(temporary, { force: true }).catch(() => undefined);
     }
   }
 }

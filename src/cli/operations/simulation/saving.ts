@@ -1,5 +1,7 @@
 /** Saves the input, the result and the transition graph of a simulation. */
+
 import { writeFileSync } from "node:fs";
+import { writePrivateFile } from "../../../agents/safe-path.js";
 import type { Configuration } from "../../../core/cib/configuration.js";
 import { effectiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeUnconditionalSets } from "../../../core/cib/options/changes.js";
@@ -65,7 +67,8 @@ function withWatchdog(configuration: Configuration, haveWatchdog: boolean): Conf
 /** Writes to standard output for `-`. Files are private, because a CIB can contain passwords. */
 function writeOutput(path: string, text: string): void {
   try {
-    writeFileSync(path === "-" ? 1 : path, text, { mode: 0o600 });
+    if (path === "-") writeFileSync(1, text);
+    else writePrivateFile(path, text);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new CommandError(ExitCode.error, `cannot write ${path}: ${reason}`);
