@@ -124,7 +124,9 @@ test("an object with a hidden part cannot be deleted", () => {
 
 test("rights and sizes are checked before a configuration is converted to XML", () => {
   const params = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`p${index}`, ""]));
-  const resourcesWith = (id: string, count: number) => [primitive(id, "ocf:quorate:Dummy", { params: params(count) })];
+  const resourcesWith = (id: string, count: number) => [
+    primitive(id, "ocf:quorate:Dummy", { params: [{ id: "", score: 0, values: params(count) }] }),
+  ];
   // As XML, this would take a gigabyte.
   const resources = resourcesWith("x".repeat(100_000), 10_000);
   assert.match(withRole().replace({ resources }), /may not change the configuration/);
