@@ -17,6 +17,7 @@ import type {
   Values,
 } from "../cib/configuration.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
+import { mapSets } from "../cib/options/attribute-sets.js";
 import {
   CLONE_META,
   FENCE_DEVICE_PARAMS,
@@ -103,7 +104,10 @@ function comparedAttributes(value: unknown): readonly unknown[] {
 }
 
 function filterSets(sets: Options, filter: ValueFilter): Public<Options> {
-  return sets.map((set) => ({ ...pick(set, "id", "score", "rule"), values: filter(set.values) }));
+  return mapSets(sets, filter).map((set) => ({
+    ...pick(set, "id", "score", "rule"),
+    values: assumePublic(set.values),
+  }));
 }
 
 function publicNode(node: NodeConfig, filter: ValueFilter): Public<NodeConfig> {

@@ -7,16 +7,19 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Configuration } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../src/core/node/node.js";
 import { runSchedulerJob } from "../../../src/core/planner/scheduler-job.js";
 import type { ClusterState, Request, Response } from "../../../src/core/protocol/client-api.js";
+import type { NodeInput } from "../../../src/core/protocol/host-io.js";
 import { IpcServer } from "../../../src/daemon/ipc/ipc-server.js";
 import { newToken } from "../../../src/daemon/links/join-server.js";
 import { SchedulerInputArchive } from "../../../src/daemon/scheduler/scheduler-input-archive.js";
 import { type NodeCore, productionCore } from "../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../src/sim/scenario/configuration-text.js";
 import { Scenario } from "../../../src/sim/scenario/scenario.js";
+import { runVerb } from "../../../src/sim/scenario/verbs.js";
 import type { Etcd } from "../../../src/sim/world/etcd.js";
 import { START_WALL_MS } from "../../../src/sim/world/machine.js";
 import type { Precondition } from "../../../src/sim/world/resources.js";
@@ -33,6 +36,12 @@ interface Client {
   readonly reply: (response: Response) => void;
 }
 
+interface ClusterOptions {
+  readonly mapConfiguration?: (initial: Configuration) => Configuration;
+  /** Changes what the simulated hosts report to the core. */
+  readonly mapInput?: (input: NodeInput) => NodeInput;
+}
+
 export class SimulatedCluster {
   /** The requests that have reached the core, oldest first. */
   readonly requests: Request[] = [];
@@ -45,6 +54,7 @@ export class SimulatedCluster {
   private constructor(
     private readonly directory: string,
     configuration: string,
+    private readonly options: ClusterOptions,
   ) {
     this.schedulerInputs = SchedulerInputArchive.open(join(directory, "state"), directory, () => undefined);
     this.scenario = new Scenario(this.replyingCore(), false);
@@ -60,7 +70,8 @@ export class SimulatedCluster {
       [],
     );
     const nodeIds = Object.fromEntries(NODES.map((name, index) => [name, index + 1]));
-    this.scenario.preload(readConfiguration(configuration.split("\n"), nodeIds));
+    const initial = readConfiguration(configuration.split("\n"), nodeIds);
+    this.scenario.preload(options.mapConfiguration?.(initial) ?? initial);
     this.setClocks();
     this.scenario.begin();
     this.settle();
@@ -68,9 +79,9 @@ export class SimulatedCluster {
   }
 
   /** `configuration` is the initial configuration in crm syntax. */
-  static async open(configuration: string): Promise<SimulatedCluster> {
+  static async open(configuration: string, options: ClusterOptions = {}): Promise<SimulatedCluster> {
     const directory = await mkdtemp(join(tmpdir(), "quorate-sim-"));
-    const cluster = new SimulatedCluster(directory, configuration);
+    const cluster = new SimulatedCluster(directory, configuration, options);
     cluster.ipc = await IpcServer.open(directory, {
       request: (id, author, request) =>
         cluster.submit(request, { author, reply: (reply) => cluster.ipc?.reply(id, reply) }),
@@ -98,6 +109,17 @@ export class SimulatedCluster {
   /** Without an event, so that only a requested or periodic check notices. */
   setPrecondition(node: string, resource: string, precondition: Precondition): void {
     this.scenario.world.setPrecondition(node, resource, precondition, true);
+  }
+
+  /** Runs one step of a scenario (src/sim/scenario/verbs.ts). */
+  step(line: string): void {
+    const [verb = "", ...words] = line.split(" ");
+    runVerb(this.scenario, verb, words, [], readConfiguration);
+  }
+
+  /** From now on, virtual time passes only in `runFor`, `settle` and requests. */
+  stopClock(): void {
+    clearInterval(this.clock);
   }
 
   /** Runs until the cluster is idle. */
@@ -147,7 +169,8 @@ export class SimulatedCluster {
     const requests = new Map<number, Request>();
     return {
       ...productionCore,
-      step: (state, input, now) => {
+      step: (state, original, now) => {
+        const input = this.options.mapInput?.(original) ?? original;
         if (input.kind !== "request") return this.deliverReplies(productionCore.step(state, input, now), requests);
         requests.set(input.id, input.request);
         const author = this.clients.get(input.request)?.author ?? input.author;
