@@ -7,7 +7,6 @@
  * A library is not used because fast-xml-parser takes several times as long on a large CIB, and reading the CIB is a
  * large share of the run time of crm_simulate.
  */
-import { AttributeLayouts } from "./attribute-layouts.js";
 import { COMMENT_TAG, type XmlElement } from "./element.js";
 
 /** Upper limits on a document: its length in characters, its number of elements and its nesting depth. */
@@ -79,7 +78,6 @@ class XmlReader {
   private offset = 0;
   private elementCount = 0;
   private readonly openElements: OpenElement[] = [];
-  private readonly layouts = new AttributeLayouts();
   private root: XmlElement | undefined;
 
   constructor(
@@ -170,7 +168,7 @@ class XmlReader {
       throw new XmlSyntaxError(offset, `elements are nested more than ${this.limits.depth} levels deep`);
     }
     const tag = this.readName();
-    const opened: OpenElement = { tag, attributes: this.readAttributes(tag), children: [], offset };
+    const opened: OpenElement = { tag, attributes: this.readAttributes(), children: [], offset };
     const isSelfClosing = this.text[this.offset] === "/";
     if (isSelfClosing) this.offset++;
     this.expect(">");
@@ -199,24 +197,13 @@ class XmlReader {
       );
   }
 
-  private readAttributes(tag: string): Record<string, string> {
-    const layoutMatch = this.layouts.read(tag, this.text, this.offset);
-    if (layoutMatch) {
-      this.offset = layoutMatch.end;
-      return layoutMatch.attributes;
-    }
+  private readAttributes(): Record<string, string> {
     const attributes: Record<string, string> = {};
-    this.scanAttributes(attributes);
-    this.layouts.record(tag, Object.keys(attributes));
-    return attributes;
-  }
-
-  private scanAttributes(attributes: Record<string, string>): void {
     for (;;) {
       const offsetBeforeSpace = this.offset;
       this.skipSpace();
       const next = this.text[this.offset];
-      if (next === ">" || next === "/" || next === undefined) return;
+      if (next === ">" || next === "/" || next === undefined) return attributes;
       if (this.offset === offsetBeforeSpace)
         throw new XmlSyntaxError(this.offset, "expected a space before the attribute");
       const start = this.offset;

@@ -124,18 +124,6 @@ test("never throws", () => {
   );
 });
 
-test("an element is read the same way after its attribute layout has become frequent", () => {
-  const frequent = '<b x.y="1" z="2"/>'.repeat(100);
-  const readLast = (text: string) => {
-    const result = readXml(`<a>${text}</a>`);
-    return result.kind === "ok" ? result.root.children.at(-1)?.attributes : result.message;
-  };
-  const variants = ['z="4"', 'z="&amp;"', 'z="\t"', 'z="<"', "z='4'", 'z="4" w="5"', 'z="4" z="5"', 'z="4"w="5"', ""];
-  for (const element of [...variants.map((rest) => `<b x.y="3" ${rest}/>`), '<b x_y="3" z="4"/>']) {
-    assert.deepEqual(readLast(frequent + element), readLast(element), element);
-  }
-});
-
 test("lenient mode keeps text and CDATA, skips the document type and expands no entities", () => {
   const text = '<!DOCTYPE a [<!ENTITY e "x">]><a v="1 < 2 & 3">&lt;&e; <!-- c --><![CDATA[<&amp;]]></a>';
   const result = readXml(text, { lenient: true });
