@@ -9,16 +9,6 @@ import { md5 } from "../../model/md5.js";
 import { memoize, pick } from "../../model/records.js";
 import type { NodeSettings, OperationSettings } from "./settings.js";
 
-/** Recorded digests do not cover parameters with these names. */
-const EXCLUDED_PARAMETERS = new Set([
-  "id",
-  "crm_feature_set",
-  "on_node",
-  "on_node_uuid",
-  "op-digest",
-  "pcmk_external_ip",
-]);
-
 const ESCAPES: Values = {
   "&": "&amp;",
   "<": "&lt;",
@@ -32,7 +22,6 @@ const ESCAPES: Values = {
 /** 32 hexadecimal digits. */
 export function computeDigest(parameters: Values): string {
   const attributes = Object.keys(parameters)
-    .filter((name) => !EXCLUDED_PARAMETERS.has(name))
     .sort()
     .map((name) => ` ${name}="${parameters[name]?.replace(/[&<>"\t\n\r]/g, (special) => ESCAPES[special] ?? "")}"`);
   return md5(` <parameters${attributes.join("")}/>\n`);

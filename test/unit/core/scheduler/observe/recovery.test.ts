@@ -113,6 +113,7 @@ describe("changed definitions", () => {
     params,
     record: { imported: { xml: {}, status: 0, secureDigest: computeDigest({}), secureNames: ["port"] } },
   });
+  expectAfter("a:start", "a:stop a:start", { params: { id: "7" } });
   expectAfter("a:start=6 a:stop", "a:start", { params, ...withFailCount("start_0") });
   expectAfter("a:start=6 a:stop", "", { params: { password: "lrm://" }, ...withFailCount("start_0") });
   expectAfter("a:start", "a:stop a:start", { historyOnA: { agent: { class: "systemd", type: "r" } } });
