@@ -90,7 +90,7 @@ $ crm_resource -m -g resource-stickiness -r vip --output-as=xml
 </pacemaker-result>
 $ crm_resource -W -r vpi --output-as=xml
 <pacemaker-result api-version="2.25" request="crm_resource -W -r vpi --output-as=xml">
-  <status code="105" message="No such object">
+  <status code="105" message="The object does not exist">
     <errors>
       <error>Resource 'vpi' not found (did you mean &quot;vip&quot;?)</error>
     </errors>
@@ -262,7 +262,7 @@ $ crm_resource --force-check=10 -r vip --output-as=xml
   <resource-agent-action action="monitor" rsc="vip" class="ocf" type="IPaddr2">
     <agent-status code="7" message="not running"/>
   </resource-agent-action>
-  <status code="7" message="Not running"/>
+  <status code="7" message="The resource is stopped"/>
 </pacemaker-result>
 > {"kind":"force-operation","resource":"vip","operation":"monitor","level":"10"}
 exit 7

@@ -47,7 +47,7 @@ async function runBlock({ name, command }: Block): Promise<string> {
   const { stdout, stderr, exitCode } = await runTool(tool, argv, join(directory, "no.sock"), input, directory);
   const errors = stderr.replaceAll(directory, "TMPDIR").replace(/^/gm, "! ").replace(/! $/, "");
   const code = exitCode === 0 ? "" : `[${exitCode}]\n`;
-  return `# ${name}\n${command}\n${maskTimings(stdout)}${errors}${code}\n`;
+  return `# ${name}\n${command}\n${stdout}${errors}${code}\n`;
 }
 
 /** Parses a line such as `$ crm_simulate -p -S < web.xml`. Quoting is not supported. */
@@ -55,9 +55,4 @@ function parseCommand(command: string): { tool: "crm_simulate"; argv: readonly s
   const [, tool, argumentText = "", from] = /^\$ (crm_simulate) ?(.*?)(?: < (\S+))?$/.exec(command) ?? [];
   assert.equal(tool, "crm_simulate", command);
   return { tool: "crm_simulate", argv: argumentText.split(" ").filter(Boolean), from };
-}
-
-/** Masks the timings of `--profile`. */
-function maskTimings(text: string): string {
-  return text.replace(/ \.\.\. \d+\.\d\d secs/g, " ... T secs");
 }

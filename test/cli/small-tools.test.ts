@@ -93,19 +93,15 @@ test("crm_error", async () => {
     { daemon },
     `
 $ crm_error -X 105
-No such object
+The object does not exist
 $ crm_error -X -n -- 105 78
-CRM_EX_NOSUCH - No such object
-CRM_EX_CONFIG - Invalid configuration
+CRM_EX_NOSUCH - The object does not exist
+CRM_EX_CONFIG - The configuration is invalid
 $ crm_error 2
 No such file or directory
-$ crm_error -r -n -- -1005 2 -2000
-pcmk_rc_node_unknown - Node not found
-ENOENT - No such file or directory
-Unknown - Error
-$ crm_error -r -X 1
-! crm_error: --exit and --rc cannot be combined
-exit 64
+$ crm_error -r -- -1005
+! crm_error: --rc is not supported: Quorate never returns the codes of Pacemaker's library; use -X for exit codes
+exit 3
 $ crm_error -X x
 ! crm_error: invalid code 'x': use an integer
 exit 64

@@ -1,54 +1,56 @@
-/** The names and descriptions of Pacemaker's exit codes, as `crm_error -X -l` lists them. */
+/** Exit codes. Their numbers and names are those of Pacemaker's tools, so that scripts keep working. */
+import type { RefusalCode } from "../../core/model/refusal.js";
+
 const EXIT_CODE_TABLE: Readonly<Record<number, readonly [name: string, text: string]>> = {
   0: ["CRM_EX_OK", "OK"],
-  1: ["CRM_EX_ERROR", "Error occurred"],
-  2: ["CRM_EX_INVALID_PARAM", "Invalid parameter"],
-  3: ["CRM_EX_UNIMPLEMENT_FEATURE", "Unimplemented"],
-  4: ["CRM_EX_INSUFFICIENT_PRIV", "Insufficient privileges"],
-  5: ["CRM_EX_NOT_INSTALLED", "Not installed"],
-  6: ["CRM_EX_NOT_CONFIGURED", "Not configured"],
-  7: ["CRM_EX_NOT_RUNNING", "Not running"],
-  8: ["CRM_EX_PROMOTED", "Promoted"],
-  9: ["CRM_EX_FAILED_PROMOTED", "Failed in promoted role"],
-  64: ["CRM_EX_USAGE", "Incorrect usage"],
-  65: ["CRM_EX_DATAERR", "Invalid data given"],
-  66: ["CRM_EX_NOINPUT", "Input file not available"],
-  67: ["CRM_EX_NOUSER", "User does not exist"],
-  68: ["CRM_EX_NOHOST", "Host does not exist"],
-  69: ["CRM_EX_UNAVAILABLE", "Necessary service unavailable"],
-  70: ["CRM_EX_SOFTWARE", "Internal software bug"],
-  71: ["CRM_EX_OSERR", "Operating system error occurred"],
-  72: ["CRM_EX_OSFILE", "System file not available"],
-  73: ["CRM_EX_CANTCREAT", "Cannot create output file"],
-  74: ["CRM_EX_IOERR", "I/O error occurred"],
-  75: ["CRM_EX_TEMPFAIL", "Temporary failure, try again"],
-  76: ["CRM_EX_PROTOCOL", "Protocol violated"],
-  77: ["CRM_EX_NOPERM", "Insufficient privileges"],
-  78: ["CRM_EX_CONFIG", "Invalid configuration"],
-  100: ["CRM_EX_FATAL", "Fatal error occurred, will not respawn"],
-  101: ["CRM_EX_PANIC", "System panic required"],
-  102: ["CRM_EX_DISCONNECT", "Not connected"],
-  103: ["CRM_EX_OLD", "Update was older than existing configuration"],
-  104: ["CRM_EX_DIGEST", "Digest mismatch"],
-  105: ["CRM_EX_NOSUCH", "No such object"],
-  106: ["CRM_EX_QUORUM", "Quorum required"],
-  107: ["CRM_EX_UNSAFE", "Operation not safe"],
-  108: ["CRM_EX_EXISTS", "Requested item already exists"],
-  109: ["CRM_EX_MULTIPLE", "Multiple items match request"],
-  110: ["CRM_EX_EXPIRED", "Requested item has expired"],
-  111: ["CRM_EX_NOT_YET_IN_EFFECT", "Requested item is not yet in effect"],
-  112: ["CRM_EX_INDETERMINATE", "Could not determine status"],
-  113: ["CRM_EX_UNSATISFIED", "Not applicable under current conditions"],
-  124: ["CRM_EX_TIMEOUT", "Timeout occurred"],
-  190: ["CRM_EX_DEGRADED", "Service is active but might fail soon"],
-  191: ["CRM_EX_DEGRADED_PROMOTED", "Service is promoted but might fail soon"],
-  193: ["CRM_EX_NONE", "No exit status available"],
+  1: ["CRM_EX_ERROR", "The command failed"],
+  2: ["CRM_EX_INVALID_PARAM", "A parameter has an invalid value"],
+  3: ["CRM_EX_UNIMPLEMENT_FEATURE", "The feature is not supported"],
+  4: ["CRM_EX_INSUFFICIENT_PRIV", "Permission denied"],
+  5: ["CRM_EX_NOT_INSTALLED", "Required software is missing"],
+  6: ["CRM_EX_NOT_CONFIGURED", "The resource is misconfigured"],
+  7: ["CRM_EX_NOT_RUNNING", "The resource is stopped"],
+  8: ["CRM_EX_PROMOTED", "The resource is running in the promoted role"],
+  9: ["CRM_EX_FAILED_PROMOTED", "The promoted resource has failed"],
+  64: ["CRM_EX_USAGE", "The command line is invalid"],
+  65: ["CRM_EX_DATAERR", "The input is malformed"],
+  66: ["CRM_EX_NOINPUT", "The input cannot be read"],
+  67: ["CRM_EX_NOUSER", "The user is unknown"],
+  68: ["CRM_EX_NOHOST", "The host is unknown"],
+  69: ["CRM_EX_UNAVAILABLE", "A required service does not respond"],
+  70: ["CRM_EX_SOFTWARE", "The program has a bug"],
+  71: ["CRM_EX_OSERR", "A system call failed"],
+  72: ["CRM_EX_OSFILE", "A file of the operating system is missing"],
+  73: ["CRM_EX_CANTCREAT", "The output cannot be written"],
+  74: ["CRM_EX_IOERR", "Reading or writing failed"],
+  75: ["CRM_EX_TEMPFAIL", "The command may succeed later"],
+  76: ["CRM_EX_PROTOCOL", "A peer sent an unexpected message"],
+  77: ["CRM_EX_NOPERM", "Permission denied"],
+  78: ["CRM_EX_CONFIG", "The configuration is invalid"],
+  100: ["CRM_EX_FATAL", "The daemon has failed and must not be restarted"],
+  101: ["CRM_EX_PANIC", "The node must be reset"],
+  102: ["CRM_EX_DISCONNECT", "There is no connection to the daemon"],
+  103: ["CRM_EX_OLD", "The configuration has changed since it was read"],
+  104: ["CRM_EX_DIGEST", "A checksum is wrong"],
+  105: ["CRM_EX_NOSUCH", "The object does not exist"],
+  106: ["CRM_EX_QUORUM", "The cluster has no quorum"],
+  107: ["CRM_EX_UNSAFE", "The operation is unsafe"],
+  108: ["CRM_EX_EXISTS", "The object already exists"],
+  109: ["CRM_EX_MULTIPLE", "More than one object matches"],
+  110: ["CRM_EX_EXPIRED", "The rule no longer applies"],
+  111: ["CRM_EX_NOT_YET_IN_EFFECT", "The rule does not apply yet"],
+  112: ["CRM_EX_INDETERMINATE", "The outcome is unknown"],
+  113: ["CRM_EX_UNSATISFIED", "The conditions of the rule are not met"],
+  124: ["CRM_EX_TIMEOUT", "The time limit was reached"],
+  190: ["CRM_EX_DEGRADED", "The resource is running, but degraded"],
+  191: ["CRM_EX_DEGRADED_PROMOTED", "The resource is promoted, but degraded"],
+  193: ["CRM_EX_NONE", "There is no result yet"],
 };
 
 export const KNOWN_EXIT_CODES: readonly number[] = Object.keys(EXIT_CODE_TABLE).map(Number);
 
 export function exitCodeText(code: number): string {
-  return EXIT_CODE_TABLE[code]?.[1] ?? "Unknown exit status";
+  return EXIT_CODE_TABLE[code]?.[1] ?? "The exit code is unknown";
 }
 
 export function exitCodeName(code: number): string {
@@ -56,8 +58,6 @@ export function exitCodeName(code: number): string {
 }
 
 /** The exit codes that Quorate's commands use, a subset of Pacemaker's. */
-import type { RefusalCode } from "../../core/model/refusal.js";
-
 export const ExitCode = {
   ok: 0,
   error: 1,

@@ -30,10 +30,6 @@ async function run(options: SimulateOptions): Promise<number> {
     write(1, `crm_simulate ${await packageVersion()}\n`);
     return ExitCode.ok;
   }
-  if (options.profile !== undefined) {
-    const { profileDirectory } = await import("./profile.js");
-    return profileDirectory(options.profile, options.repeat, (line) => write(1, `${line}\n`));
-  }
   const { simulateCluster } = await import("../operations/simulation/simulation.js");
   const { errorLines: diagnostics, lines, exitCode } = await simulateCluster(options);
   if (diagnostics.length > 0) write(2, `${diagnostics.join("\n")}\n`);

@@ -1,4 +1,4 @@
-/** `crm_error`: describes exit codes, Pacemaker return codes and system error numbers. See crm_error(8). */
+/** `crm_error`: describes exit codes and system error numbers. See crm_error(8). */
 import { getSystemErrorMap } from "node:util";
 import { element } from "../../formats/xml/element.js";
 import { usageError } from "../common/command-error.js";
@@ -6,20 +6,19 @@ import type { ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { exitCodeName, exitCodeText, KNOWN_EXIT_CODES } from "../common/exit-codes.js";
 import { runTool, type Tool } from "../operations/tool.js";
-import { RETURN_CODES } from "./crm-error-codes.js";
 
 const CRM_ERROR: Tool = {
   name: "crm_error",
   usage: "[options] [-- CODE...]",
-  description: "Describe system error numbers, exit codes or Pacemaker return codes.",
+  description: "Describe system error numbers or exit codes.",
   options: {
     Options: [
       ["-X, --exit", "Treat the codes as exit codes."],
-      ["-r, --rc", "Treat the codes as return codes of Pacemaker's library."],
       ["-n, --name", "Also print the symbolic names."],
       ["-l, --list", "List all known codes (default if no code is given)."],
     ],
   },
+  unsupported: [["-r, --rc", "Quorate never returns the codes of Pacemaker's library; use -X for exit codes"]],
   hasOperands: true,
   run: async (options) => describeCodes(options, options.operands),
 };
@@ -35,26 +34,15 @@ interface CodeInfo {
 }
 
 function describeCodes(options: ParsedOptions, codes: readonly string[]): CommandOutput {
-  const { known, describe: describeCode } = selectTable(options);
+  const [known, describeCode] = options.has("exit")
+    ? [KNOWN_EXIT_CODES, describeExitCode]
+    : [systemErrorNumbers(), describeSystemError];
   const listAll = options.has("list") || codes.length === 0;
   const infos = (listAll ? known : codes.map(readCode)).map(describeCode);
   const xml = infos.map(({ code, name, text }) =>
     element("result-code", { code: String(code), ...(options.has("name") ? { name } : {}), description: text }),
   );
   return { lines: infos.map((info) => formatCode(info, options.has("name"), listAll)), xml };
-}
-
-interface CodeTable {
-  readonly known: readonly number[];
-  readonly describe: (code: number) => CodeInfo;
-}
-
-function selectTable(options: ParsedOptions): CodeTable {
-  if (options.has("exit") && options.has("rc")) throw usageError("--exit and --rc cannot be combined");
-  if (options.has("exit")) return { known: KNOWN_EXIT_CODES, describe: describeExitCode };
-  if (!options.has("rc")) return { known: systemErrorNumbers(), describe: describeSystemError };
-  const pacemakerCodes = Object.keys(RETURN_CODES).map(Number);
-  return { known: [...pacemakerCodes, ...systemErrorNumbers()].sort((a, b) => a - b), describe: describeReturnCode };
 }
 
 function formatCode({ code, name, text }: CodeInfo, withName: boolean, asListRow: boolean): string {
@@ -64,12 +52,6 @@ function formatCode({ code, name, text }: CodeInfo, withName: boolean, asListRow
 
 function describeExitCode(code: number): CodeInfo {
   return { code, name: exitCodeName(code), text: exitCodeText(code) };
-}
-
-/** Positive return codes are system error numbers. */
-function describeReturnCode(code: number): CodeInfo {
-  const [name, text] = RETURN_CODES[code] ?? ["Unknown", "Error"];
-  return code > 0 ? describeSystemError(code) : { code, name, text };
 }
 
 /** Accepts both signs. */

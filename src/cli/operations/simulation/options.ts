@@ -1,7 +1,13 @@
 /** The options of `crm_simulate`, which `crm configure simulate` also uses. */
 
 import { usageError } from "../../common/command-error.js";
-import { type ParsedOptions, type ProgramSpec, parseOptions, VERSION_OPTION } from "../../common/command-line.js";
+import {
+  type ParsedOptions,
+  type ProgramSpec,
+  parseOptions,
+  refuseUnsupportedOptions,
+  VERSION_OPTION,
+} from "../../common/command-line.js";
 
 export interface SimulateOptions {
   readonly show: "help" | "version" | undefined;
@@ -16,8 +22,6 @@ export interface SimulateOptions {
   readonly quiet: boolean;
   readonly allActions: boolean;
   readonly source: SimulationSource;
-  readonly profile: string | undefined;
-  readonly repeat: number;
   readonly modifications: Modifications;
   /** The results that `--op-fail` gives to operations of the simulated transition. */
   readonly failing: readonly InjectedResult[];
@@ -61,6 +65,8 @@ export interface InjectedResult {
   readonly rc: number;
 }
 
+const PROFILE_ADVICE = "use `time crm_simulate -R -x FILE`";
+
 export const CRM_SIMULATE: ProgramSpec = {
   name: "crm_simulate",
   usage: "[-R | -S | -X] [-L | -x FILE | -p] [options]",
@@ -70,8 +76,6 @@ export const CRM_SIMULATE: ProgramSpec = {
       ["-R, --run", "Run the scheduler and show the planned actions."],
       ["-S, --simulate", "Also simulate the transition and show the resulting status."],
       ["-X, --in-place", "Same as --simulate, and write the result back to the input file."],
-      ["-P, --profile <dir>", "Time the scheduler on every XML file in a directory."],
-      ["-N, --repeat <count>", "With --profile: the number of runs per file."],
     ],
     Input: [
       ["-L, --live-check", "The running cluster (default)."],
@@ -111,11 +115,16 @@ export const CRM_SIMULATE: ProgramSpec = {
     ],
     "Common options": [VERSION_OPTION, ["-?, --help", "Show this help.", ["-h", "--help-all"]]],
   },
+  unsupported: [
+    ["-P, --profile <dir>", PROFILE_ADVICE],
+    ["-N, --repeat <count>", PROFILE_ADVICE],
+  ],
 };
 
 /** Throws a usage error for an invalid command line. */
 export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
   const options = parseOptions(CRM_SIMULATE, argv);
+  refuseUnsupportedOptions(CRM_SIMULATE, options);
   const outputAs = options.get("output-as");
   if (outputAs !== undefined && outputAs !== "text") throw usageError(`unknown output format '${outputAs}': use text`);
   const inPlace = options.has("in-place");
@@ -133,8 +142,6 @@ export function readSimulateOptions(argv: readonly string[]): SimulateOptions {
     quiet: options.has("quiet"),
     allActions: options.has("all-actions"),
     source: readSource(options),
-    profile: options.get("profile"),
-    repeat: parseRepeatCount(options.get("repeat")),
     modifications: readModifications(options),
     failing: options.all("op-fail").map(parseInjectedResult),
     time: options.get("set-datetime"),
@@ -184,11 +191,4 @@ function parseInjectedResult(text: string): InjectedResult {
     );
   const [, resource = "", operation = "", interval, node = "", rc] = match;
   return { text, resource, operation, interval: Number(interval), node, rc: Number(rc) };
-}
-
-function parseRepeatCount(text: string | undefined): number {
-  if (text === undefined) return 1;
-  const count = Number(text);
-  if (!Number.isInteger(count) || count < 1) throw usageError(`invalid --repeat '${text}': use a positive integer`);
-  return count;
 }
