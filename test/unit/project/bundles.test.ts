@@ -1,7 +1,7 @@
 /** Tests bin/command.js and scripts/bundle.js on a small fake project with the real launchers. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readdirSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -129,4 +129,12 @@ test("a bundled module keeps its URL, and stack traces keep function names", (co
   const { status, stderr } = fixture.run("crm_mon", "fail");
   assert.equal(status, 1);
   assert.match(stderr, /Error: file:\S*\/dist\/src\/cli\/crm-mon\/main\.js\n {4}at \S*crmMon \(\S*\/crm_mon\.cjs:/);
+});
+
+test("the real commands import only the types of the status schemas, because zod is slow to load", () => {
+  const hasSchemas = (command: string) =>
+    /status\/(json-schema|overview\/schema|incidents\/incident)\.js/.test(
+      readFileSync(join(root, "dist/bundles", `${command}.json`), "utf8"),
+    );
+  assert.deepEqual(["crm", "crm_mon", "quorate-web"].filter(hasSchemas), ["quorate-web"]);
 });
