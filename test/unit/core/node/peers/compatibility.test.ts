@@ -10,7 +10,11 @@ import { type NodeCore, productionCore } from "../../../../../src/sim/node-core.
 import { World } from "../../../../../src/sim/world/world.js";
 import { peerMessageCodec } from "../../../../../src/wire/message-codecs.js";
 
-const ZONES: Feature = { level: 2, name: "zones", path: ["configuration", "nodes", "*", "attributes", "zone"] };
+const ZONES: Feature = {
+  level: 2,
+  name: "zones",
+  path: ["configuration", "nodes", "*", "attributes", "*", "values", "zone"],
+};
 /** Field 1000, varint 1. */
 const UNKNOWN_FIELD = Uint8Array.of(0xc0, 0x3e, 1);
 
@@ -105,7 +109,7 @@ it("an older DC refuses a request that it cannot decode completely", () => {
   const { world, set, attributesOn } = startCluster(withOlderCodec("a"));
   assert.equal(world.stateOf("b")?.dc, "a");
   assert.match(set("zone"), /^zone: .*cannot decode this request.*upgrade Quorate on a/m);
-  assert.equal(attributesOn("b"), undefined);
+  assert.deepEqual(attributesOn("b"), {});
 });
 
 it("a restore is not forwarded to a DC whose feature level is too low", () => {
@@ -131,7 +135,7 @@ it("a configuration is not forwarded to a DC that would not recognize its new fe
     return run(() => world.request("b", "replace", { kind: "replace-configuration", configuration, comment: "" }));
   };
   assert.match(replace({ zone: "1" }), /^replace: .*does not support zones.*upgrade Quorate on a/m);
-  assert.equal(attributesOn("a"), undefined);
+  assert.deepEqual(attributesOn("a"), {});
   replace({ rack: "1" });
   assert.deepEqual(attributesOn("a"), { rack: "1" });
 });
