@@ -5,7 +5,14 @@
  * share a name. In that case each section is a separate set.
  */
 import type { AttributeSet, Options, Rule } from "../../core/cib/configuration.js";
-import { BOOTSTRAP_SET, optionsOf, withDefaultId, withoutDefaultId } from "../../core/cib/options/attribute-sets.js";
+import {
+  BOOTSTRAP_SET,
+  isPlain,
+  optionsOf,
+  withDefaultId,
+  withoutDefaultId,
+} from "../../core/cib/options/attribute-sets.js";
+import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
 import { type Path, setPath } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import type { RelativePosition } from "./builder.js";
@@ -85,12 +92,14 @@ export function pairPositions(path: Path, pairs: readonly Pair[]): readonly Rela
 /** Collects `property`, `rsc_defaults` or `op_defaults` statements. Each statement is one attribute set. */
 export class OptionStatements {
   private sets: AttributeSet[];
+  private readonly hasPlainBase: boolean;
 
   constructor(
     base: Options,
     private readonly defaultId: string,
   ) {
     this.sets = [...withDefaultId(base, defaultId)];
+    this.hasPlainBase = isPlain(base);
   }
 
   /**
@@ -98,6 +107,12 @@ export class OptionStatements {
    * Returns the index of the set.
    */
   add(set: AttributeSet, replace: boolean): number {
+    // Bare defaults that update an existing configuration must not be overridden by one of its other sets.
+    if (!set.id && !replace && !this.hasPlainBase && this.defaultId !== BOOTSTRAP_SET) {
+      const before = this.sets;
+      this.sets = [...changeUnconditionalSets(before, { set: set.values, remove: [] })];
+      return this.sets.findIndex(({ values }) => !before.some((old) => old.values === values));
+    }
     const id = set.id || (replace ? "" : this.defaultId);
     const existing = this.sets.find((other) => other.id === id && id !== "");
     const updated =

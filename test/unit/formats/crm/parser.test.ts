@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
 import { type Configuration, EMPTY_CONFIGURATION } from "../../../../src/core/cib/configuration.js";
-import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
+import { effectiveValues, optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { formatProblem } from "../../../../src/formats/common/problem.js";
 import { parseCrmText, printCrmText } from "../../../../src/formats/crm/parser.js";
 import { configuration, corruptedText, NODE_IDS } from "../common/arbitrary-configuration.js";
@@ -150,6 +150,12 @@ property $id="x"
       "primitive a X p=1\nprimitive b X\nprimitive c X\ngroup g b c\nlocation l a 5: lb1\nproperty cluster-name=x",
     );
     const merged = (text: string) => read(text, { ...CONTEXT, base, merge: () => assert.fail() } as typeof CONTEXT);
+
+    it("writes bare defaults to the set that supplies them", () => {
+      const sets = read("rsc_defaults site: 5: priority=1\nrsc_defaults priority=2");
+      const config = read("rsc_defaults priority=9", { ...CONTEXT, base: sets, merge: () => sets } as typeof CONTEXT);
+      assert.deepEqual(effectiveValues(config.rscDefaults), { priority: "9" });
+    });
 
     it("replaces the named objects and keeps the others in order", () => {
       const config = merged("primitive b Y\nlocation l a 7: lb2\nprimitive d X\nproperty stonith-enabled=no");
