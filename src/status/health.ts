@@ -9,7 +9,7 @@
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
-import type { NodeName } from "../core/model/names.js";
+import { type NodeName, primitiveId } from "../core/model/names.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
 import { nodeBackends } from "./backends.js";
 import { activeCliConstraints } from "./constraints.js";
@@ -204,7 +204,7 @@ function isPermanent(constraint: LocationConstraint): boolean {
 /** A clone counts as stopped only if none of its instances is active. */
 function isUnexpectedlyStopped(resource: ResourceView, passive: ReadonlySet<string>): boolean {
   const isMissing = ({ on, disabled, historyId }: InstanceView) =>
-    on.length === 0 && !disabled && !passive.has(historyId.replace(/:\d+$/, ""));
+    on.length === 0 && !disabled && !passive.has(primitiveId(historyId));
   const instances = instanceViews(resource);
   return resource.kind === "clone" ? instances.every(isMissing) : instances.some(isMissing);
 }

@@ -5,7 +5,7 @@ import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import { preventsStart, readinessProblem } from "../core/cib/readiness.js";
 import type { OperationRecord } from "../core/cib/status.js";
-import { compareNames, type NodeName, sortedKeys } from "../core/model/names.js";
+import { compareNames, type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
 import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
@@ -90,7 +90,7 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
 
 /** A missing precondition needs no cleanup, so its failures are shown only while the same problem lasts. */
 function isStillUnready({ resource, lastRcChange }: OperationRecord, attributes: Values): boolean {
-  const problem = readinessProblem(attributes, resource.replace(/:\d+$/, ""));
+  const problem = readinessProblem(attributes, primitiveId(resource));
   return preventsStart(problem) && problem.since * 1000 <= lastRcChange;
 }
 

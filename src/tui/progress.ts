@@ -4,7 +4,7 @@
  */
 import { isProbe } from "../core/cib/operation-result.js";
 import type { FencingRecord, OperationRecord } from "../core/cib/status.js";
-import { type NodeName, sortedKeys } from "../core/model/names.js";
+import { type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
 import type { StatusModel } from "../status/model.js";
 import { fencingActionNoun } from "../status/text/fencing-lines.js";
 import { plainText } from "../status/text/lines.js";
@@ -40,7 +40,7 @@ function waitingTexts(status: StatusModel, fencing: readonly FencingRecord[]): s
 
 function operationText(node: NodeName, record: OperationRecord, { view, now }: StatusModel): string {
   const { operation, resource, interval, lastRcChange } = record;
-  const primitive = view.observation.instancesOf.get(resource.replace(/:\d+$/, ""))?.[0]?.resource;
+  const primitive = view.observation.instancesOf.get(primitiveId(resource))?.[0]?.resource;
   const timeout = primitive ? ` (timeout ${primitive.operation(operation, interval).timeout / 1000} s)` : "";
   return `${operation} ${resource} on ${node}${elapsedText(lastRcChange, now)}${timeout}`;
 }

@@ -1,4 +1,6 @@
 /** Turns the overview and the incidents into the tables of the live screen. */
+
+import { primitiveId } from "../core/model/names.js";
 import { formatScore } from "../core/model/score.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "../status/display-options.js";
@@ -148,7 +150,7 @@ function nodeItem(node: NodeRow, { self }: Overview): Item {
 function shownResources(status: StatusModel, { resources }: Overview, display: DisplayOptions): readonly ResourceRow[] {
   if (display.onlyNode === undefined && display.onlyResource === undefined) return resources;
   const instances = filterResources(status, display).flatMap(instanceViews);
-  const ids = new Set(instances.map(({ historyId }) => historyId.replace(/:\d+$/, "")));
+  const ids = new Set(instances.map(({ historyId }) => primitiveId(historyId)));
   const groups = new Set(resources.filter(({ id }) => ids.has(id)).map(({ group }) => group));
   return resources.filter(({ id }) => ids.has(id) || groups.has(id));
 }

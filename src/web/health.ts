@@ -1,4 +1,6 @@
 /** Health checks for external load balancers. Each returns the reason why it fails, or undefined if it passes. */
+
+import { primitiveId } from "../core/model/names.js";
 import type { ActiveView, InstanceView, ResourceView } from "../core/scheduler/current.js";
 import type { StatusModel } from "../status/model.js";
 import { mayRunResources, usesAvailabilityMode } from "../status/two-node.js";
@@ -45,7 +47,7 @@ export function indexResources({ view }: StatusModel): ReadonlyMap<string, Check
       return;
     }
     const members = resource.kind === "group" ? resource.members : [resource];
-    const ids = [cloneId, resource.id.replace(/:\d+$/, ""), resource.kind === "group" ? undefined : resource.historyId];
+    const ids = [cloneId, primitiveId(resource.id), resource.kind === "group" ? undefined : resource.historyId];
     for (const id of new Set(ids)) if (id !== undefined) add(id, promotable, members);
     if (resource.kind === "group") for (const member of members) visit(member, undefined, promotable);
   };
@@ -67,9 +69,7 @@ function hasQuorum(model: StatusModel): boolean {
 function checkQuorum(model: StatusModel, instances: readonly InstanceView[], local: readonly ActiveView[]) {
   if (hasQuorum(model)) return undefined;
   const { observation, settings } = model.view;
-  const requirements = instances.map(
-    ({ id }) => observation.instancesOf.get(id.replace(/:\d+$/, ""))?.[0]?.resource.requires,
-  );
+  const requirements = instances.map(({ id }) => observation.instancesOf.get(primitiveId(id))?.[0]?.resource.requires);
   if (requirements.includes("lease")) return "no quorum, so the lease is not renewed";
   const policy = settings.options["no-quorum-policy"];
   const keepsRunning =

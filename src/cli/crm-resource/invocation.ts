@@ -1,5 +1,6 @@
 /** The state that all commands of `crm_resource` share. */
 
+import { primitiveId } from "../../core/model/names.js";
 import { usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
 import type { Session } from "../operations/session.js";
@@ -25,7 +26,7 @@ export class ResourceInvocation {
 
   /** `resource` without an instance number. The agent of a unique clone passes its instance, such as `vm:1`. */
   get configuredResource(): string {
-    return this.resource.replace(/:\d+$/, "");
+    return primitiveId(this.resource);
   }
 
   /** Runs `crm resource NAME` with these arguments and options. */

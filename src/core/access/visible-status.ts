@@ -3,7 +3,7 @@
 import { failureAttributeResource } from "../cib/failure-attributes.js";
 import { readinessAttributeResource } from "../cib/readiness.js";
 import type { ClusterStatus, NodeStatus } from "../cib/status.js";
-import type { ResourceId } from "../model/names.js";
+import { primitiveId, type ResourceId } from "../model/names.js";
 
 export function visibleStatus(status: ClusterStatus, hidden: ReadonlySet<ResourceId>): ClusterStatus {
   if (hidden.size === 0) return status;
@@ -23,7 +23,7 @@ function visibleNode(node: NodeStatus, hidden: ReadonlySet<ResourceId>): NodeSta
   return {
     ...node,
     // Strip the instance number of a clone instance.
-    operations: Object.fromEntries(operations.filter(([, { resource }]) => !hidden.has(resource.replace(/:\d+$/, "")))),
+    operations: Object.fromEntries(operations.filter(([, { resource }]) => !hidden.has(primitiveId(resource)))),
     attributes: Object.fromEntries(
       attributes.filter(
         ([name]) => !hidden.has(failureAttributeResource(name) ?? readinessAttributeResource(name) ?? ""),

@@ -8,6 +8,11 @@ export type ResourceId = Name;
  */
 export type Name = string & { readonly isName?: true };
 
+/** The id of a primitive, given that of a clone instance (`db:1`) or its own. */
+export function primitiveId(instance: ResourceId): ResourceId {
+  return instance.replace(/:\d+$/, "");
+}
+
 export function compareNames(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -4,7 +4,7 @@ import { failureAttributeResource, isForOperation } from "../cib/failure-attribu
 import { lockAttribute } from "../cib/shutdown-locks.js";
 import { lastFailureKey, type NodeStatus } from "../cib/status.js";
 import type { RecordsToClear } from "../cib/status-changes.js";
-import type { ResourceId } from "../model/names.js";
+import { primitiveId, type ResourceId } from "../model/names.js";
 import type { ClearAction } from "../scheduler/graph.js";
 
 export function recordsToClear(
@@ -21,7 +21,7 @@ export function recordsToClear(
 
 /** The attributes that count failures of a resource, or of one instance if the id has a number (`ip:1`). */
 export function resourceFailureAttributes(attributes: NodeStatus["attributes"], id: ResourceId): readonly string[] {
-  const resource = id.replace(/:\d+$/, "");
+  const resource = primitiveId(id);
   const names = failCountAttributes(attributes, (other) => other === resource);
   return resource === id ? names : names.filter((name) => name.split("#")[0]?.endsWith(id));
 }

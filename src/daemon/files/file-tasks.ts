@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { FILE_LIMITS, type ManagedFile, withFiles, withoutContent } from "../../core/cib/managed-files.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
-import type { ResourceId } from "../../core/model/names.js";
+import { primitiveId, type ResourceId } from "../../core/model/names.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import { contentHash } from "../../formats/managed-files/content.js";
 import { oneLine } from "../executor/exit-reason.js";
@@ -46,7 +46,7 @@ export class FileTasks {
 
   /** The managed files whose rollouts reload the resource, which may be an instance of a clone. */
   pathsOf(resource: ResourceId): readonly string[] {
-    const primitive = resource.replace(/:\d+$/, "");
+    const primitive = primitiveId(resource);
     return this.managed.filter(({ resources }) => resources.includes(primitive)).map(({ path }) => path);
   }
 

@@ -42,6 +42,7 @@ import { estimateBytes, LIMITS, limitIssues, sizeError } from "../../core/cib/va
 import { pruneInvalid } from "../../core/cib/validation/prune-invalid.js";
 import { PERMITTED_LIMITS, truncate } from "../../core/journal/truncation.js";
 import { deepEqual } from "../../core/model/deep-equal.js";
+import { primitiveId } from "../../core/model/names.js";
 import { assumePublic } from "../../core/model/public-text.js";
 import { mapValues, memoize } from "../../core/model/records.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
@@ -202,7 +203,7 @@ export class AccessControl {
   /** `write status` and `write cib` do not extend to a resource that the user may not see. */
   private checkTargetVisible(name: string, permissions: readonly Permission[], request: Request): Refused | undefined {
     const id = request.kind === "query-device" ? request.device : "resource" in request ? request.resource : undefined;
-    if (id === undefined || !this.hiddenResourceIds(name, permissions).has(id.replace(/:\d+$/, ""))) return undefined;
+    if (id === undefined || !this.hiddenResourceIds(name, permissions).has(primitiveId(id))) return undefined;
     return denied(name, `act on ${id}`, `read ref:${id}`);
   }
 

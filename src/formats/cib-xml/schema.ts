@@ -2,6 +2,8 @@
  * Structural checks of a CIB's configuration: elements must be allowed in their parent, and ids must be unique. A
  * constraint on an unknown resource is only a warning, because Pacemaker ignores it.
  */
+
+import { primitiveId } from "../../core/model/names.js";
 import { quoted } from "../common/problem.js";
 import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
@@ -104,6 +106,6 @@ function checkReference(
   byId: ReadonlyMap<string, XmlElement>,
   problems: CibProblems,
 ): void {
-  if (byId.has(name) || byId.has(name.replace(/:\d+$/, ""))) return;
+  if (byId.has(name) || byId.has(primitiveId(name))) return;
   problems.warning(referrer, `unknown resource ${quoted(name)}; the reference is ignored`, attribute);
 }

@@ -3,6 +3,7 @@
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { DispatchedAction } from "../../core/journal/event.js";
+import { primitiveId } from "../../core/model/names.js";
 import { sameViewId } from "../../core/model/view-id.js";
 import type { EntryGroup, IncidentPhase } from "./incident.js";
 
@@ -33,12 +34,8 @@ export function findPhases(group: EntryGroup): IncidentPhase[] {
 
 /** Lists up to three names: `vip, proxy`, or else counts them: `12 resources`. */
 export function listResources(resources: readonly string[]): string {
-  const names = [...new Set(resources.map(baseName))];
+  const names = [...new Set(resources.map(primitiveId))];
   return names.length > 3 ? `${names.length} resources` : names.join(", ");
-}
-
-function baseName(instance: string): string {
-  return instance.replace(/:\d+$/, "");
 }
 
 function detectionPhase({ first: { event, time } }: EntryGroup): IncidentPhase[] {
@@ -84,7 +81,7 @@ export function timedActions(group: EntryGroup): TimedAction[] {
   const actions: TimedAction[] = [];
   const pending = new Map<string, number[]>();
   // The result of an anonymous clone's instance has no instance number.
-  const keyOf = ({ operation, resource, node }: DispatchedAction) => `${operation} ${baseName(resource)} ${node}`;
+  const keyOf = ({ operation, resource, node }: DispatchedAction) => `${operation} ${primitiveId(resource)} ${node}`;
   for (const entry of group.entries) {
     const { event, time } = entry;
     if (event.kind === "decided") pending.clear();

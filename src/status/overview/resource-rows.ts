@@ -5,7 +5,7 @@ import { formatAgent } from "../../core/cib/configuration.js";
 import { isFailedOperation } from "../../core/cib/operation-result.js";
 import { lastFailureKey, operationKey } from "../../core/cib/status.js";
 import { append } from "../../core/model/collections.js";
-import { sortedNames } from "../../core/model/names.js";
+import { primitiveId, sortedNames } from "../../core/model/names.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
 import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
@@ -19,8 +19,7 @@ import type { Label, ResourceRow, Standby, Tone } from "./schema.js";
 export function resourceRows(model: StatusModel, losses: NodeLosses): ResourceRow[] {
   return model.view.resources.flatMap((resource) => {
     const byPrimitive = new Map<string, InstanceView[]>();
-    for (const instance of instanceViews(resource))
-      append(byPrimitive, instance.historyId.replace(/:\d+$/, ""), instance);
+    for (const instance of instanceViews(resource)) append(byPrimitive, primitiveId(instance.historyId), instance);
     const rows = [...byPrimitive].map(([id, instances]) => primitiveRow(id, instances, model, losses));
     const group = rows[0]?.group;
     return group === undefined ? rows : [groupRow(group, rows), ...rows];

@@ -2,6 +2,7 @@
 import { failureAttributeResource } from "../../../core/cib/failure-attributes.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
 import type { CommandSummary } from "../../../core/journal/event.js";
+import { primitiveId } from "../../../core/model/names.js";
 import { isFailure } from "../../../status/text/journal-entries.js";
 
 export function isNotable({ event }: JournalEntry): boolean {
@@ -30,7 +31,7 @@ function isAgentUpdate({ request, names }: CommandSummary): boolean {
 
 /** A clone instance such as `api:0` also matches `api`. */
 export function concernsResource({ event }: JournalEntry, resource: string): boolean {
-  const matches = (id: string | undefined) => id === resource || id?.replace(/:\d+$/, "") === resource;
+  const matches = (id: string | undefined) => id === resource || primitiveId(id ?? "") === resource;
   switch (event.kind) {
     case "decided":
       return event.summary.some(

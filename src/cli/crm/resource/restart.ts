@@ -1,7 +1,7 @@
 /** `crm resource restart`: requests a restart and reports its progress until it has finished. */
 import { allResources, primitivesOf } from "../../../core/cib/configuration.js";
 import type { OperationRecord } from "../../../core/cib/status.js";
-import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import { type NodeName, primitiveId, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -73,7 +73,7 @@ export class RestartProgress {
   }
 
   private isOwnStartOrStop({ resource, operation }: OperationRecord): boolean {
-    return this.ids.has(resource.replace(/:\d+$/, "")) && (operation === "start" || operation === "stop");
+    return this.ids.has(primitiveId(resource)) && (operation === "start" || operation === "stop");
   }
 }
 

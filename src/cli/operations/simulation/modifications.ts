@@ -2,7 +2,7 @@
 import { NEW_NODE_STATUS } from "../../../core/cib/status.js";
 import type { TicketState } from "../../../core/cib/tickets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
-import type { NodeName } from "../../../core/model/names.js";
+import { type NodeName, primitiveId } from "../../../core/model/names.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { type SimulatedOperation, StatusEditor } from "../../../core/planner/status-editor.js";
 import { clusterNodes, type ScheduleInput, ticketState, withStatus } from "../../../core/scheduler/input.js";
@@ -61,7 +61,7 @@ export function resolveInjectedResult(
   { text, resource, ...injected }: InjectedResult,
 ): SimulatedOperation {
   checkNode(input, injected.node);
-  const primitive = resolve(input).resourcesById.get(resource.replace(/:\d+$/, ""));
+  const primitive = resolve(input).resourcesById.get(primitiveId(resource));
   if (primitive?.kind !== "primitive") throw noSuchObject(`${text}: there is no primitive resource '${resource}'`);
   const unique = primitive.clone?.unique;
   if (unique && resource === primitive.id) {

@@ -14,7 +14,7 @@ import { type NodeStatus, type OperationRecord, operationKey } from "../../cib/s
 import type { StatusChange } from "../../cib/status-changes.js";
 import { addressState } from "../../lease/state.js";
 import { actingView } from "../../membership/membership.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { traceCause } from "../../model/trace.js";
 import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
@@ -147,7 +147,7 @@ export function startCall(context: StepContext, call: Call): void {
 /** Looks up agent tracing for every run, so that a change also applies to monitors that are already recurring. */
 function withTrace(context: StepContext, spec: OperationSpec): OperationRun {
   const { configuration } = newestRevision(context.state);
-  const resource = spec.resource.replace(/:\d+$/, "");
+  const resource = primitiveId(spec.resource);
   const trace = traceForRun(configuration, resource, spec);
   return trace ? { ...spec, trace: { ...trace, hidden: secretNames(configuration, resource) } } : spec;
 }

@@ -15,6 +15,7 @@ import {
 import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
+import { primitiveId } from "../../model/names.js";
 import { describeExitCode } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
@@ -23,7 +24,6 @@ import { currentQuorum, newestRevision } from "../context/queries.js";
 import type { StepContext } from "../context/step-context.js";
 import { recheck } from "../readiness/checks.js";
 import { computePlan } from "../readiness/plan.js";
-import { primitiveId } from "../readiness/verdict.js";
 import { planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
 import { buildReport, sendReport } from "./report.js";

@@ -7,7 +7,7 @@
 
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { actingView } from "../../membership/membership.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
@@ -17,7 +17,6 @@ import type { StepContext } from "../context/step-context.js";
 import { configuredTimeoutMs } from "../executor/forced-operations.js";
 import { ACTIVE_CODES, CANCELS_MONITORS } from "../executor/operations.js";
 import { computePlan } from "../readiness/plan.js";
-import { primitiveId } from "../readiness/verdict.js";
 import type { Reload } from "./state.js";
 import { setFilesState } from "./writer.js";
 

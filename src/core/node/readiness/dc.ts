@@ -14,7 +14,7 @@ import { twoNodeAttributeResource } from "../../cib/two-node.js";
 import { attributeError } from "../../cib/validation/limits.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeName } from "../../model/names.js";
+import { type NodeName, primitiveId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
@@ -22,7 +22,6 @@ import type { PeerMessage } from "../../protocol/peer-messages.js";
 import type { StepContext } from "../context/step-context.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { primitiveId } from "./verdict.js";
 import { setReadinessDcState } from "./writer.js";
 
 /** After this time a request is answered with the results that have arrived. */

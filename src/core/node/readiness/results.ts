@@ -10,7 +10,7 @@ import { withoutDegraded } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
 import type { Millis } from "../../model/duration.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
 import type { StepContext } from "../context/step-context.js";
@@ -21,7 +21,7 @@ import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
 import type { Check, HeldFailure } from "./state.js";
 import { recordLostRace } from "./two-node.js";
-import { activeResources, interpretResult, isAddress, isSelfContained, primitiveId } from "./verdict.js";
+import { activeResources, interpretResult, isAddress, isSelfContained } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
 /** The longest that a check may delay the recovery from a failure. */

@@ -6,7 +6,7 @@
  */
 import type { AgentName } from "../../cib/configuration.js";
 import type { ReadinessProblem } from "../../cib/readiness.js";
-import type { ResourceId } from "../../model/names.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
@@ -25,10 +25,6 @@ export function isAddress({ type }: AgentName): boolean {
 /** The resources that may be active on this node. Instances of a unique clone count as their primitive. */
 export function activeResources({ executor: { execution } }: NodeState): ReadonlySet<ResourceId> {
   return new Set(Object.keys(execution.active).map(primitiveId));
-}
-
-export function primitiveId(instance: ResourceId): ResourceId {
-  return instance.replace(/:\d+$/, "");
 }
 
 /** Undefined if the resource is ready, or if the result is inconclusive. */

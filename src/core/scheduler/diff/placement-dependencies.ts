@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from "../../model/collections.js";
+import { primitiveId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import type { Model, Source } from "../compile/model.js";
 import {
@@ -134,7 +135,7 @@ function limitDependencies(context: PlannedPlacement, { members, total, perNode 
 /** Adds the former instances of the same primitive, which a change of `clone-max` or `globally-unique` has orphaned. */
 function withOrphans(model: Model, members: Selector): Selector {
   const ids = new Set(members.variables.map((index) => instanceAt(model, index).resource.id));
-  const orphans = orphansOf(model).filter(({ historyId }) => ids.has(historyId.replace(/:\d+$/, "")));
+  const orphans = orphansOf(model).filter(({ historyId }) => ids.has(primitiveId(historyId)));
   return { ...members, variables: [...members.variables, ...orphans.map(({ index }) => index)] };
 }
 

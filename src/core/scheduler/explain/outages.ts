@@ -1,7 +1,7 @@
 /** Estimates how long a transition interrupts each service, from the last measured duration of each operation. */
 
 import type { Millis } from "../../model/duration.js";
-import type { NodeName, ResourceId } from "../../model/names.js";
+import { type NodeName, primitiveId, type ResourceId } from "../../model/names.js";
 import type { Action } from "../graph.js";
 import type { ScheduleInput } from "../input.js";
 import { nodeReports } from "../node-reports.js";
@@ -91,7 +91,7 @@ function interruptions(context: ExplainContext): Interruption[] {
 
 /** The instances of a clone share their measurements. */
 function durationKey(resource: ResourceId, operation: string): string {
-  return `${resource.replace(/:\d+$/, "")} ${operation}`;
+  return `${primitiveId(resource)} ${operation}`;
 }
 
 /** The longest successful run of each operation in the history of any node. Simulated records have no duration. */

@@ -3,7 +3,7 @@
 import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
-import type { Name } from "../../model/names.js";
+import { type Name, primitiveId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import { formatScore, INFINITY } from "../../model/score.js";
@@ -207,7 +207,7 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
       return { text: publicText`${name} moves only after the source of the previous live migration has stopped` };
     case "orphan":
       return {
-        text: context.model.settings.resourcesById.has(name.replace(/:\d+$/, ""))
+        text: context.model.settings.resourcesById.has(primitiveId(name))
           ? publicText`${name} is a surplus instance from an earlier clone configuration`
           : publicText`${name} is no longer in the configuration`,
       };

@@ -6,6 +6,7 @@
  * fence device, or a resource that needs fencing and could be active there.
  */
 import { ExecutionStatus } from "../../cib/status.js";
+import { primitiveId } from "../../model/names.js";
 import { hasGlobalCallIds, type ScheduleInput } from "../input.js";
 import { type NodeReport, nodeReports, type ResourceHistory } from "../node-reports.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
@@ -54,6 +55,6 @@ function wasTakenOver(input: ScheduleInput, { resource, operations }: ResourceHi
  */
 export function isExemptFromFencing(settings: Settings, state: NodeReport | undefined): boolean {
   if (!settings.leasesReplaceFencing) return false;
-  const reported = new Set(state?.histories.map(({ resource }) => resource.replace(/:\d+$/, "")));
+  const reported = new Set(state?.histories.map(({ resource }) => primitiveId(resource)));
   return settings.primitives.every((primitive) => !needsFencing(primitive) || reported.has(primitive.id));
 }
