@@ -1,5 +1,6 @@
 /** `crm_resource --delete`. The resource's type must be given too, as a guard against a mistyped ID. */
 import { allResources, type Resource } from "../../core/cib/configuration.js";
+import { getOwn } from "../../core/model/records.js";
 import { usageError } from "../common/command-error.js";
 import { runCrmCommand } from "../crm/main.js";
 import { requireResource } from "../operations/object-names.js";
@@ -16,7 +17,7 @@ const KIND_BY_ELEMENT_NAME: Readonly<Record<string, Resource["kind"]>> = {
 export async function deleteResource({ session, options, resource, line }: ResourceInvocation): Promise<number> {
   const type = options.get("resource-type");
   if (type === undefined) throw usageError("--delete requires --resource-type primitive, group or clone");
-  const kind = Object.hasOwn(KIND_BY_ELEMENT_NAME, type) ? KIND_BY_ELEMENT_NAME[type] : undefined;
+  const kind = getOwn(KIND_BY_ELEMENT_NAME, type);
   if (kind === undefined)
     throw usageError(`unknown resource type '${type}': use one of ${Object.keys(KIND_BY_ELEMENT_NAME).join(", ")}`);
   const state = await session.state();

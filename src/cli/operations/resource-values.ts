@@ -5,6 +5,7 @@ import type { Edit } from "../../core/cib/editing/edits.js";
 import { currentMetaName } from "../../core/cib/legacy/options.js";
 import { definedNames } from "../../core/cib/options/attribute-sets.js";
 import { isSecretName, OBSCURED } from "../../core/cib/passwords.js";
+import { getOwn } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { makeXmlId } from "../../formats/cib-xml/ids.js";
@@ -31,7 +32,7 @@ export function queryValue(state: ClusterState, kind: ValueKind, id: string, nam
   const resource = requireResource(state, id);
   const values = resolvedValues(state, kind, resource);
   const storedName = kind === "meta" ? currentMetaName(name) : name;
-  const value = Object.hasOwn(values, storedName) ? values[storedName] : undefined;
+  const value = getOwn(values, storedName);
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${resource}'`);
   const item = textElement("item", value, { name });
   return { lines: [value], xml: [element("list", { name: "attributes", count: "1" }, [item])] };

@@ -8,6 +8,7 @@ import { isAgentPropertySet } from "../../core/cib/options/agent-properties.js";
 import { configuredProperty, effectiveProperty } from "../../core/cib/options/registry.js";
 import { sortedKeys } from "../../core/model/names.js";
 import { compilePattern, type Pattern } from "../../core/model/pattern.js";
+import { getOwn } from "../../core/model/records.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { element } from "../../formats/xml/element.js";
 import { noSuchObject, notSupported, usageError } from "../common/command-error.js";
@@ -17,7 +18,7 @@ import { ExitCode } from "../common/exit-codes.js";
 import { currentValues } from "../operations/current-values.js";
 import type { Environment, Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
-import { changeAttribute, type Lifetime, ownValue, readAttribute, readLifetime } from "./node-attribute.js";
+import { changeAttribute, type Lifetime, readAttribute, readLifetime } from "./node-attribute.js";
 
 const COMMANDS = ["query", "update", "delete"] as const;
 
@@ -170,9 +171,9 @@ function currentValue(state: ClusterState, node: string, target: AttributeTarget
     case "option":
       return propertyValue(state, name, target.set);
     case "capacity":
-      return ownValue(currentValues(configuration.nodes[node]?.utilization), name);
+      return getOwn(currentValues(configuration.nodes[node]?.utilization), name);
     case "default":
-      return ownValue(
+      return getOwn(
         currentValues(configuration[target.section === "rsc_defaults" ? "rscDefaults" : "opDefaults"]),
         name,
       );
@@ -188,7 +189,7 @@ function propertyValue({ revision, cluster, version }: ClusterState, name: strin
   const values = { ...currentValues(properties), ...agentSet?.values };
   // Pacemaker stores these facts as properties.
   const facts = { "cluster-name": cluster, "dc-version": version, "cluster-infrastructure": "quorate" };
-  return configuredProperty(values, name) ?? ownValue(values, name) ?? ownValue(facts, name);
+  return configuredProperty(values, name) ?? getOwn(values, name) ?? getOwn(facts, name);
 }
 
 function builtInDefault({ kind, name }: AttributeTarget): string | undefined {

@@ -1,4 +1,6 @@
 /** Reads and changes node attributes: transient (lifetime `reboot`) or permanent (`forever`). */
+
+import { getOwn } from "../../core/model/records.js";
 import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import { usageError } from "../common/command-error.js";
 import { currentValues } from "../operations/current-values.js";
@@ -16,8 +18,8 @@ export function readLifetime(text: string): Lifetime {
 export function readAttribute(state: ClusterState, node: string, name: string, lifetime: Lifetime): string | undefined {
   const { revision, status } = state;
   requireNode(state, node);
-  if (lifetime === "reboot") return ownValue(status.nodes[node]?.attributes, name);
-  return ownValue(currentValues(revision.configuration.nodes[node]?.attributes), name);
+  if (lifetime === "reboot") return getOwn(status.nodes[node]?.attributes, name);
+  return getOwn(currentValues(revision.configuration.nodes[node]?.attributes), name);
 }
 
 /** An undefined `value` deletes the attribute. */
@@ -34,9 +36,4 @@ export async function changeAttribute(
       ? { kind: "set-status-attributes", node, ...change }
       : { kind: "edit", edit: { kind: "node-attribute", node, ...change }, comment: `attribute ${name} of ${node}` };
   await session.request(request);
-}
-
-/** Ignores inherited properties, so that a name such as `constructor` is not found. */
-export function ownValue(values: Readonly<Record<string, string>> | undefined, name: string): string | undefined {
-  return values && Object.hasOwn(values, name) ? values[name] : undefined;
 }

@@ -61,8 +61,7 @@ export function referencedSecrets(
 }
 
 export function lookUpSecret(secrets: SecretValues = {}, owner: string, name: string): string | undefined {
-  const values = Object.hasOwn(secrets, owner) ? secrets[owner] : undefined;
-  return values && Object.hasOwn(values, name) ? values[name] : undefined;
+  return getOwn(getOwn(secrets, owner), name);
 }
 
 /** The names of a resource's secret parameters. */

@@ -7,7 +7,7 @@
 
 import { parseBoolean } from "../model/boolean.js";
 import type { Name } from "../model/names.js";
-import { mapValues } from "../model/records.js";
+import { getOwn, mapValues } from "../model/records.js";
 import type { Values } from "./configuration.js";
 
 export interface TicketState {
@@ -50,7 +50,7 @@ export const REVOKED_TICKET: TicketState = { granted: false, standby: false, att
 
 /** Uses `hasOwn` because the name is user input and could be `constructor`. */
 export function findTicket<T>(tickets: Readonly<Record<string, T>> | undefined, name: string): T | undefined {
-  return tickets && Object.hasOwn(tickets, name) ? tickets[name] : undefined;
+  return getOwn(tickets, name);
 }
 
 /** During a switchover the resources stop as in standby, so that `loss-policy=fence` fences no node. */

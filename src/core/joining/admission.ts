@@ -7,6 +7,7 @@ import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import { usesWatchdogFencing } from "../cib/options/registry.js";
 import type { NodeName } from "../model/names.js";
+import { getOwn } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
 
@@ -22,7 +23,7 @@ export type Admission =
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
 
 export function admitNode(membership: MembershipConfig, { node, addresses }: JoiningNode): Admission {
-  const existing = Object.hasOwn(membership.nodes, node) ? membership.nodes[node] : undefined;
+  const existing = getOwn(membership.nodes, node);
   if (!existing) return { kind: "new", edits: [...disableTwoNode(membership), { kind: "add-node", node, addresses }] };
   if (existing.addresses.join() === addresses.join()) return { kind: "known" };
   const message = `${node} is already a cluster node, at ${existing.addresses.join(", ")}: change this machine's host name, or remove that node with: crm cluster remove ${node}`;

@@ -25,6 +25,6 @@ export function memoize<T extends object, U extends object>(compute: (argument: 
 }
 
 /** Ignores inherited properties, for keys that users choose. */
-export function getOwn<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
-  return Object.hasOwn(record, key) ? record[key] : undefined;
+export function getOwn<T>(record: Readonly<Record<string, T>> | undefined, key: string): T | undefined {
+  return record && Object.hasOwn(record, key) ? record[key] : undefined;
 }

@@ -1,3 +1,4 @@
+import { getOwn } from "./records.js";
 /** The role of a resource instance on a node. `Started` is the active role of resources that are not promotable. */
 export type Role = "Stopped" | "Started" | "Unpromoted" | "Promoted";
 
@@ -13,5 +14,5 @@ const SPELLINGS: Readonly<Record<string, Role>> = {
 /** Parses a role, ignoring case. Also accepts the legacy names Master and Slave. */
 export function parseRole(text: string): Role | undefined {
   const word = text.toLowerCase();
-  return Object.hasOwn(SPELLINGS, word) ? SPELLINGS[word] : undefined;
+  return getOwn(SPELLINGS, word);
 }

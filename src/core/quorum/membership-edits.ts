@@ -26,6 +26,7 @@ import { validateEtcdOptions } from "../etcd/validation.js";
 import { formatDuration } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
+import { getOwn } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import { validateMembership } from "./membership-validation.js";
 import { votersOf } from "./quorum.js";
@@ -164,7 +165,7 @@ function ruleWithout(rule: TieBreaker, node: NodeName): TieBreaker {
 }
 
 function changeNode(config: MembershipConfig, node: NodeName, changes: Partial<MembershipNode>): MembershipEditResult {
-  const existing = Object.hasOwn(config.nodes, node) ? config.nodes[node] : undefined;
+  const existing = getOwn(config.nodes, node);
   if (!existing) return unknownNode(node);
   const next = { ...config, nodes: { ...config.nodes, [node]: { ...existing, ...changes } } };
   return editSucceeded(changes.votes === undefined ? next : withQuorumOptions(next, config.quorum));

@@ -15,6 +15,7 @@ import { isIdle, isSteady, type JobOutcome, SystemdUnits, type UnitState } from 
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
+import { getOwn } from "../../core/model/records.js";
 import { processStartTime } from "../system/process-start-time.js";
 import type { AgentResult } from "./agent-process.js";
 import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "./unit-drop-in.js";
@@ -49,7 +50,7 @@ export class SystemdExecutor {
   async run({ agent, operation, timeoutMs }: OperationSpec): Promise<UnitResult> {
     const unit = unitName(agent.type);
     if (unit === undefined) return notRun("EINVAL", `${JSON.stringify(agent.type)} is not a valid unit name`);
-    const action = Object.hasOwn(this.actions, operation) ? this.actions[operation] : undefined;
+    const action = getOwn(this.actions, operation);
     if (action === undefined) return exited(OcfRc.unimplemented, `systemd units do not support ${operation}`);
     if (!isSystemdRunning()) return missingUnitResult(operation, "systemd is not running on this machine");
     const deadline = performance.now() + timeoutMs;

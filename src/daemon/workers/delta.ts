@@ -4,6 +4,7 @@
  * Serialising a whole state would block the sender. Successive states are mostly the same objects, so
  * sending only the difference is much cheaper, and the receiver's copies share their unchanged parts as well.
  */
+import { getOwn } from "../../core/model/records.js";
 
 /** Undefined means unchanged. */
 export type Delta =
@@ -67,7 +68,7 @@ function diffFields(before: Fields, after: Fields): Delta {
   const oldKeys = Object.keys(before);
   let fields: Map<string, Delta> | undefined;
   for (const key of keys) {
-    const delta = diff(ownValue(before, key), after[key]);
+    const delta = diff(getOwn(before, key), after[key]);
     if (delta) fields = (fields ?? new Map()).set(key, delta);
   }
   const sameKeys = keys.length === oldKeys.length && keys.every((key, index) => key === oldKeys[index]);
@@ -80,11 +81,7 @@ function apply(before: unknown, delta: Delta): unknown {
   if ("bases" in delta)
     return delta.bases.map((base, index) => apply((before as unknown[])[base], delta.items.get(index)));
   const keys = delta.keys ?? Object.keys(before as Fields);
-  return Object.fromEntries(keys.map((key) => [key, apply(ownValue(before as Fields, key), delta.fields.get(key))]));
-}
-
-function ownValue(fields: Fields, key: string): unknown {
-  return Object.hasOwn(fields, key) ? fields[key] : undefined;
+  return Object.fromEntries(keys.map((key) => [key, apply(getOwn(before as Fields, key), delta.fields.get(key))]));
 }
 
 function isPlainObject(value: unknown): value is Fields {

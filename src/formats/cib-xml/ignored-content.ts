@@ -1,5 +1,6 @@
 /** Warns about attributes and elements that the readers skip, such as a misspelt attribute or a second section. */
 import { nearestName } from "../../core/model/nearest-name.js";
+import { getOwn } from "../../core/model/records.js";
 import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
 
@@ -68,7 +69,7 @@ export function warnOfIgnoredContent(element: XmlElement, problems: CibProblems)
   }
   if (tag === "acl_permission" && attributes.attribute !== undefined && attributes["object-type"] === undefined)
     problems.warning(element, "the attribute of an <acl_permission> is ignored without object-type", "attribute");
-  for (const single of Object.hasOwn(SINGLE_CHILDREN, tag) ? (SINGLE_CHILDREN[tag] ?? []) : []) {
+  for (const single of getOwn(SINGLE_CHILDREN, tag) ?? []) {
     const [, second] = children.filter((child) => child.tag === single);
     if (second) problems.warning(second, `a second <${single}> in <${tag}> is ignored`);
   }

@@ -1,5 +1,6 @@
 /** The handling of each key of corosync.conf(5), votequorum(5) and corosync-qdevice(8). */
 import { nearestName } from "../../core/model/nearest-name.js";
+import { getOwn } from "../../core/model/records.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Position } from "../common/problem.js";
@@ -133,7 +134,7 @@ export function untranslatedKeys(section: Section, path = ""): readonly KeyNote[
   const sectionNotes = section.sections.flatMap((child) => {
     const childPath = path === "" ? child.name : `${path}.${child.name}`;
     if (Object.hasOwn(RULES, childPath)) return untranslatedKeys(child, childPath);
-    const note = Object.hasOwn(DROPPED_SECTIONS, childPath) ? DROPPED_SECTIONS[childPath]?.note : undefined;
+    const note = getOwn(DROPPED_SECTIONS, childPath)?.note;
     const names = Object.keys({ ...RULES, ...DROPPED_SECTIONS }).map((each) => each.replace(/^.*\./, ""));
     return note ? { ...note, at: child.at, subject: child.name } : unknown(child.at, child.name, names);
   });

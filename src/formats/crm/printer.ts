@@ -21,7 +21,7 @@ import { obscureSecrets } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
-import { pick } from "../../core/model/records.js";
+import { getOwn, pick } from "../../core/model/records.js";
 import { roleLines, targetLines } from "./access.js";
 import { printAgent } from "./agent-names.js";
 import { alertLines } from "./alerts.js";
@@ -104,7 +104,7 @@ function nodeLines(
   { nodes }: Configuration,
 ): readonly string[] {
   const id = Object.hasOwn(nodeIds, name) ? `${nodeIds[name]}: ` : "";
-  const node = Object.hasOwn(nodes, name) ? nodes[name] : undefined;
+  const node = getOwn(nodes, name);
   return [
     `node ${id}${name}${node?.type === "remote" ? ":remote" : ""}`,
     ...optionSections("attributes", node?.attributes),

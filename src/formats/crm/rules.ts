@@ -19,6 +19,7 @@ import type {
 } from "../../core/cib/configuration.js";
 import { parseDuration } from "../../core/model/duration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
+import { getOwn } from "../../core/model/records.js";
 import { parseRole, type Role } from "../../core/model/role.js";
 import type { Score } from "../../core/model/score.js";
 import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
@@ -200,7 +201,7 @@ class RuleReader {
     this.take("date");
     const word = this.take("lt, gt, in or spec");
     const name = word.text.toLowerCase();
-    const operation = Object.hasOwn(DATE_OPERATIONS, name) ? DATE_OPERATIONS[name] : undefined;
+    const operation = getOwn(DATE_OPERATIONS, name);
     if (!operation) {
       const words = ["lt", "gt", "in", "spec"];
       this.fail(word.at, `${quoted(word.text)} must be one of ${words.join(", ")}`, nearestName(word.text, words));

@@ -5,6 +5,7 @@
 import type { Values } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
+import { getOwn } from "../../core/model/records.js";
 import { defined } from "../common/defined.js";
 import type { GroupMember, ImportBuilder } from "./builder.js";
 import type { VirtualRouter } from "./failover-units.js";
@@ -116,7 +117,7 @@ function routeParams(statement: Statement, builder: ImportBuilder): Values | und
   const params: Record<string, string> = {};
   for (let index = 0; index < words.length; index++) {
     const word = words[index] ?? "";
-    const param = Object.hasOwn(ROUTE_PARAMS, word) ? ROUTE_PARAMS[word] : undefined;
+    const param = getOwn(ROUTE_PARAMS, word);
     if (param !== undefined) params[param] = words[++index] ?? "";
     else if (word === "no_track")
       builder.addDifference(statement, "does not restore the route if it is deleted", "does");

@@ -4,6 +4,7 @@
  * imports a keyword reports the values and combinations that it cannot reproduce.
  */
 import { nearestName } from "../../core/model/nearest-name.js";
+import { getOwn } from "../../core/model/records.js";
 import { defined } from "../common/defined.js";
 import type { ImportNote } from "../common/import-notes.js";
 import type { Statement } from "./statements.js";
@@ -228,7 +229,7 @@ export function checkKeywords(statements: readonly Statement[], block: BlockKind
   const table = KEYWORDS_BY_BLOCK[block];
   return statements.flatMap((statement): readonly ImportNote[] => {
     const { keyword, at } = statement;
-    const entry = Object.hasOwn(table, keyword) ? table[keyword] : undefined;
+    const entry = getOwn(table, keyword);
     if (!entry) {
       const hint = nearestName(keyword, Object.keys(table));
       const message = "unknown keyword in this block; keepalived 2.2.7 ignores it too";

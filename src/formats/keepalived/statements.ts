@@ -11,6 +11,7 @@
  * Parsing continues after an error. keywords.ts and settings.ts interpret the statements.
  */
 import type { NodeName } from "../../core/model/names.js";
+import { getOwn } from "../../core/model/records.js";
 import type { FilePosition } from "../common/import-notes.js";
 import { quoted } from "../common/problem.js";
 
@@ -214,7 +215,7 @@ class StatementReader {
       ...{ _HASH: "#", _BANG: "!", _INSTANCE: this.context.node },
       _PWD: file.includes("/") ? file.replace(/\/[^/]*$/, "") : ".",
     };
-    return this.parameters.get(parameter) ?? (Object.hasOwn(builtIns, parameter) ? builtIns[parameter] : undefined);
+    return this.parameters.get(parameter) ?? getOwn(builtIns, parameter);
   }
 }
 

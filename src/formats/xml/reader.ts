@@ -7,6 +7,7 @@
  * A library is not used because fast-xml-parser takes several times as long on a large CIB, and reading the CIB is a
  * large share of the run time of crm_simulate.
  */
+import { getOwn } from "../../core/model/records.js";
 import { COMMENT_TAG, type XmlElement } from "./element.js";
 
 /** Upper limits on a document: its length in characters, its number of elements and its nesting depth. */
@@ -280,7 +281,7 @@ const PREDEFINED_ENTITIES: Readonly<Record<string, string>> = {
 /** `reference` is the text after `&`. Returns undefined for unknown entities and for characters that XML forbids. */
 function resolveReference(reference: string): string | undefined {
   const numeric = /^#(?:x([0-9a-fA-F]+)|(\d+));$/.exec(reference);
-  if (!numeric) return Object.hasOwn(PREDEFINED_ENTITIES, reference) ? PREDEFINED_ENTITIES[reference] : undefined;
+  if (!numeric) return getOwn(PREDEFINED_ENTITIES, reference);
   const code = numeric[1] === undefined ? Number(numeric[2]) : Number.parseInt(numeric[1], 16);
   const allowed = code >= 0x20 || code === 0x09 || code === 0x0a || code === 0x0d;
   const surrogate = code >= 0xd800 && code <= 0xdfff;

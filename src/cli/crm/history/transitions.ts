@@ -3,7 +3,9 @@
  */
 
 import { type EntryId, entryKey, type JournalEntry } from "../../../core/journal/entry.js";
-import { formatChange, formatElapsed, transitionName } from "../../../status/text/journal-entries.js";
+import { formatElapsed } from "../../../core/model/duration.js";
+import { getOwn } from "../../../core/model/records.js";
+import { formatChange, transitionName } from "../../../status/text/journal-entries.js";
 import { type Line, line } from "../../../status/text/lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -89,7 +91,7 @@ const IGNORED_ARGUMENTS = /^(nograph|actions|v+)$/;
 export async function transitionCommand(call: Invocation): Promise<number> {
   const args = call.args.filter((word) => !IGNORED_ARGUMENTS.test(word) && word !== "scores");
   const [subcommand] = args;
-  const run = subcommand !== undefined && Object.hasOwn(SUBCOMMANDS, subcommand) ? SUBCOMMANDS[subcommand] : undefined;
+  const run = getOwn(SUBCOMMANDS, subcommand ?? "");
   const [reference = "-1", ...extraArgs] = run ? args.slice(1) : args;
   if (extraArgs[0] !== undefined && subcommand !== "save")
     throw usageError(`unexpected argument '${extraArgs[0]}' after ${reference}`);

@@ -4,6 +4,7 @@ import type { Values } from "../../../core/cib/configuration.js";
 import { allResources } from "../../../core/cib/configuration.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import { getOwn } from "../../../core/model/records.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -215,7 +216,7 @@ async function attributeCommand({ args, session, line }: Invocation, scope: Attr
 /** Formats an attribute as `scope=nodes name=NAME value=VALUE`. Throws CommandError if it is not set. */
 export function formatAttribute(state: ClusterState, node: NodeName, name: string, scope: AttributeScope): string {
   const values = attributesInScope(state, node, scope);
-  const value = Object.hasOwn(values, name) ? values[name] : undefined;
+  const value = getOwn(values, name);
   if (value === undefined) throw noSuchObject(`Attribute '${name}' not found for '${node}'`);
   return `scope=${scope === "status" ? scope : "nodes"}  name=${name} value=${value}`;
 }

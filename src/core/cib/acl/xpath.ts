@@ -3,6 +3,8 @@
  * `//primitive[@id='vip']/meta_attributes/nvpair[@name='target-role']`. Anything else is rejected, so that a permission
  * is never misinterpreted.
  */
+
+import { getOwn } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 
 interface XPathStep {
@@ -59,7 +61,7 @@ export function selects(xpath: XPath, chain: readonly CibElement[]): boolean {
 function matchesStep({ tag, conditions }: XPathStep, element: CibElement): boolean {
   if (tag !== "*" && tag !== element.tag) return false;
   return conditions.every(({ name, value }) => {
-    const actual = Object.hasOwn(element.attributes, name) ? element.attributes[name] : undefined;
+    const actual = getOwn(element.attributes, name);
     return value === undefined ? actual !== undefined : actual === value;
   });
 }

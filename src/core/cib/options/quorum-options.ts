@@ -10,6 +10,7 @@ import { formatDuration, type Millis, parseDuration } from "../../model/duration
 import { isHostAddress, parseIpAddress } from "../../model/ip-address.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { nearestName } from "../../model/nearest-name.js";
+import { getOwn } from "../../model/records.js";
 import type { Values } from "../configuration.js";
 import {
   DEFAULT_QUORUM,
@@ -231,7 +232,7 @@ class QuorumOptionReader {
   }
 
   private text(option: QuorumOption): string | undefined {
-    return Object.hasOwn(this.values, option) ? this.values[option] : undefined;
+    return getOwn(this.values, option);
   }
 
   private refuse(option: string, reason: string, hint?: string): void {

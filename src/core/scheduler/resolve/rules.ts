@@ -1,6 +1,7 @@
 /** Rule evaluation (Pacemaker Explained, "Rule Conditions and Contexts"). */
 import type { AgentName, AttributeCondition, Condition, Rule, Values } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
+import { getOwn } from "../../model/records.js";
 import { INFINITY, type Score } from "../../model/score.js";
 import { comparisonHolds } from "./comparison.js";
 import { dateHolds } from "./dates.js";
@@ -65,7 +66,7 @@ function conditionHolds(condition: Condition, context: RuleContext): boolean {
 function referenceValue({ value, valueSource }: AttributeCondition, { resource, node }: RuleContext) {
   if (value === undefined || valueSource === undefined || valueSource === "literal") return value;
   const values: Values | undefined = valueSource === "meta" ? resource?.meta : node && resource?.parametersOn(node);
-  return values && Object.hasOwn(values, value) ? values[value] : undefined;
+  return getOwn(values, value);
 }
 
 /** Pacemaker Explained, "Specifying location scores using pattern submatches". */
