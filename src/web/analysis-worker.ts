@@ -1,6 +1,7 @@
 /** The thread that runs the scheduler for overviews, explanations and failure simulations (analysis.ts). */
 import { parentPort } from "node:worker_threads";
 import { buildSchedulerInput } from "../client/scheduler-input.js";
+import { shellLine } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { explainPlacement } from "../core/scheduler/explain/explain.js";
 import { outages } from "../core/scheduler/explain/outages.js";
@@ -12,7 +13,6 @@ import { buildStatusModel } from "../status/model.js";
 import { applyNodeEvents } from "../status/node-events.js";
 import { simulateNodeLosses } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview.js";
-import { shellLine } from "../status/shell-line.js";
 import { formatChange } from "../status/text/journal-entries.js";
 
 export interface AnalysisJob {

@@ -11,7 +11,7 @@ import { programArgv } from "../../lab/common/project.js";
 import { chromiumMissing, DASHBOARD_URL, launchBrowser, serveDashboard } from "../../lab/demo/browser.js";
 import { DemoEnvironment } from "../../lab/demo/environment.js";
 import { haproxyMissing } from "../../lab/demo/proxy.js";
-import { shellLine } from "../../src/status/shell-line.js";
+import { shellLine } from "../../src/core/model/shell.js";
 import { inLab } from "./support/in-lab.js";
 
 const HTML = "<img src=x onerror=alert(1)>";

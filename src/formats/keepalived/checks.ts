@@ -8,11 +8,12 @@
 import type { Primitive, Values } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../core/model/names.js";
+import { shellQuote } from "../../core/model/shell.js";
 import { defined } from "../common/defined.js";
 import type { ImportBuilder } from "./builder.js";
 import { noteCommandDifferences } from "./commands.js";
 import { monitorOperation } from "./rules.js";
-import { type ReadScript, shellCommand, shellQuote } from "./script-analysis.js";
+import { type ReadScript, shellCommand } from "./script-analysis.js";
 import { type Check, lastStatement } from "./settings.js";
 import type { Statement } from "./statements.js";
 

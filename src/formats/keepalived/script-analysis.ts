@@ -2,6 +2,7 @@
  * Inspects commands and scripts. The text of a script only leads to notes and additions: the script itself is always
  * kept, because nothing short of running it tells what it does.
  */
+import { shellQuote } from "../../core/model/shell.js";
 
 /**
  * Returns the text of the program that `command` runs: empty for a binary, and undefined if it is not found.
@@ -53,10 +54,6 @@ export function hasShellSyntax(command: string): boolean {
 /** Wraps commands with bash syntax in `bash -c`, because many were written on systems where sh is bash. */
 export function shellCommand(command: string): string {
   return hasShellSyntax(command) && /\[\[|\/dev\/tcp\/|&>/.test(command) ? `bash -c ${shellQuote(command)}` : command;
-}
-
-export function shellQuote(text: string): string {
-  return /^[\w./:@%+-]+$/.test(text) ? text : `'${text.replace(/'/g, `'\\''`)}'`;
 }
 
 function withoutComments(script: string): string {

@@ -1,9 +1,11 @@
 /** Decides which checks count for a failover unit on one node, and with which weight, as keepalived 2.2.7 does. */
+
+import { shellQuote } from "../../core/model/shell.js";
 import type { ImportBuilder } from "./builder.js";
 import { commandText } from "./commands.js";
 import type { Definition } from "./failover-units.js";
 import { watchedProgram } from "./programs.js";
-import { findTestedProgram, type ReadScript, shellQuote, usesKeepalived } from "./script-analysis.js";
+import { findTestedProgram, type ReadScript, usesKeepalived } from "./script-analysis.js";
 import { linkCheck, OWNER_PRIORITY, type TrackedCheck } from "./settings.js";
 
 /** `definitions` are the unit's instances on one node. A check may be returned more than once. */

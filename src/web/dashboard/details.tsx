@@ -1,8 +1,8 @@
 /** The dialog for the selected object. A modal dialog confines the keyboard focus, and restores it when it closes. */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { shellLine } from "../../core/model/shell.js";
 import type { FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../../status/overview/schema.js";
-import { shellLine } from "../../status/shell-line.js";
 import type { Explanation, FailureSimulation } from "../schemas.js";
 import { type Answer, useDocument } from "./api.js";
 import { describeConsequences } from "./consequences.js";

@@ -5,6 +5,7 @@ import { allResources } from "../../../core/cib/configuration.js";
 import { findFile } from "../../../core/cib/managed-files.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import type { NodeName } from "../../../core/model/names.js";
+import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -18,7 +19,6 @@ import {
   resolveTargetNodes,
   runOnNode,
   runProcess,
-  shellQuote,
   splitLines,
 } from "./ssh.js";
 

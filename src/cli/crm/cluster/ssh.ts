@@ -132,11 +132,6 @@ export async function forEachNode(
   return succeeded ? ExitCode.ok : ExitCode.error;
 }
 
-/** Quotes an argument for a POSIX shell. */
-export function shellQuote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
-}
-
 export function splitLines(text: string): readonly string[] {
   return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
-import { shellLine } from "../../../src/status/shell-line.js";
+import { shellLine } from "../../../../src/core/model/shell.js";
 
 test("a shell splits the line into the original words", () => {
   const words = ["vip", "", "/etc/my certs/it's.pem", "$(id)", "`id`", "a;b", "*", "~", "#", '"', "\\", "a\nb"];
