@@ -4,7 +4,7 @@
  */
 export interface IpAddress {
   readonly family: 4 | 6;
-  /** Dotted decimal, or eight groups of lower-case hexadecimal digits without leading zeros. */
+  /** Dotted decimal, or the short hexadecimal form of RFC 5952, which `ip` and `ss` print. */
   readonly canonical: string;
 }
 
@@ -12,13 +12,19 @@ export interface IpAddress {
 export function parseIpAddress(text: string): IpAddress | undefined {
   if (isIpv4(text)) return { family: 4, canonical: text };
   const groups = ipv6Groups(text);
-  return groups && { family: 6, canonical: groups.map((group) => group.toString(16)).join(":") };
+  return groups && { family: 6, canonical: formatIpv6(groups) };
+}
+
+/** `::` replaces the first of the longest runs of two or more zero groups. */
+function formatIpv6(groups: readonly number[]): string {
+  const text = groups.map((group) => group.toString(16)).join(":");
+  const [longest] = (text.match(/\b0(:0)+\b/g) ?? []).sort((a, b) => b.length - a.length);
+  return longest === undefined ? text : text.replace(new RegExp(`(^|:)${longest}(:|$)`), "::");
 }
 
 /** False for unspecified, multicast and broadcast addresses, which cannot be assigned to a host. */
 export function isHostAddress(address: IpAddress): boolean {
-  if (address.family === 6)
-    return address.canonical !== "0:0:0:0:0:0:0:0" && !/^ff[0-9a-f]{2}:/.test(address.canonical);
+  if (address.family === 6) return address.canonical !== "::" && !/^ff[0-9a-f]{2}:/.test(address.canonical);
   const first = Number(address.canonical.split(".")[0]);
   return first > 0 && first < 224;
 }

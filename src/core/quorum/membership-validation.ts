@@ -7,7 +7,7 @@
 
 import type { MembershipConfig, MembershipNode, QuorumOptions, WitnessOptions } from "../cib/membership-config.js";
 import type { QuorumOption } from "../cib/options/quorum-options.js";
-import { isHostAddress, parseIpAddress } from "../model/ip-address.js";
+import { canonicalAddress, isHostAddress, parseIpAddress } from "../model/ip-address.js";
 import { isNodeName, type NodeName, sortedKeys } from "../model/names.js";
 import { expectedVotes } from "./quorum.js";
 
@@ -180,7 +180,7 @@ function checkDuplicates({ nodes }: MembershipConfig): readonly MembershipProble
         message: `${node} and ${duplicate} have the same id: ${id}`,
       });
     for (const address of nodeAddresses) {
-      const canonical = parseIpAddress(address)?.canonical ?? address;
+      const canonical = canonicalAddress(address);
       const holder = addresses.get(canonical);
       if (holder === undefined) addresses.set(canonical, node);
       else

@@ -14,11 +14,12 @@ import { NO_MEMORY, type Observation, POLL_INTERVAL_MS, poll } from "../../core/
 import { accept, type Move, offer, release } from "../../core/handover/move.js";
 import { fallbackMessage } from "../../core/handover/reports.js";
 import { type Address, type Connection, type HandoverState, isIdle } from "../../core/handover/state.js";
+import { canonicalAddress } from "../../core/model/ip-address.js";
 import { DrainAttributes } from "./attributes.js";
 import { HandoverHost, now } from "./host.js";
 import { findNextHop, isResolved, isRouted, listAddresses } from "./routes.js";
 import { readCounters } from "./rules.js";
-import { canonicalAddress, listBusyListeners, listListeners, listSockets, listTranslated } from "./sockets.js";
+import { listBusyListeners, listListeners, listSockets, listTranslated } from "./sockets.js";
 
 /** The drain process exits after this many polls in a row that fail. The agent's next action starts another. */
 const MAX_FAILED_POLLS = 600;

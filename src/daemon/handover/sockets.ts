@@ -1,7 +1,8 @@
 /** Lists the TCP connections and listeners of virtual addresses, from `ss` and from connection tracking. */
 import { existsSync, readFileSync } from "node:fs";
-import { isIPv6, SocketAddress } from "node:net";
+import { isIPv6 } from "node:net";
 import type { Address, Connection, Listener } from "../../core/handover/state.js";
+import { canonicalAddress } from "../../core/model/ip-address.js";
 import { run, tryRun } from "./commands.js";
 
 const CONNTRACK_TABLE = "/proc/net/nf_conntrack";
@@ -11,10 +12,6 @@ export interface Sockets {
   readonly connections: readonly Connection[];
   /** The local addresses of unanswered connection attempts to other hosts. */
   readonly connecting: readonly Address[];
-}
-
-export function canonicalAddress(address: string): Address {
-  return isIPv6(address) ? new SocketAddress({ address, family: "ipv6" }).address : address;
 }
 
 export function listSockets(addresses: readonly Address[]): Sockets {

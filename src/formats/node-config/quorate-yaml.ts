@@ -20,7 +20,7 @@ import {
   readQuorumOptions,
   UNSUPPORTED_OPTIONS,
 } from "../../core/cib/options/quorum-options.js";
-import { isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
+import { canonicalAddress, isHostAddress, parseIpAddress } from "../../core/model/ip-address.js";
 import { isNodeName } from "../../core/model/names.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
@@ -171,7 +171,7 @@ function checkAddressKeys(document: SettingsDocument, nodePath: KeyPath): void {
 function checkUnique(document: SettingsDocument, nodes: readonly NodeEntry[]): void {
   const firstUse = new Map<string, KeyPath>();
   const checkValue = (key: string, value: string, path: KeyPath) => {
-    const identity = `${key} ${parseIpAddress(value)?.canonical ?? value}`;
+    const identity = `${key} ${canonicalAddress(value)}`;
     const first = firstUse.get(identity);
     if (first) document.report(path, `${key} ${value} is already used on line ${document.position(first).line}`);
     else firstUse.set(identity, path);

@@ -16,12 +16,13 @@ import {
 } from "../../../core/cib/configuration.js";
 import { optionsOf, possibleValues } from "../../../core/cib/options/attribute-sets.js";
 import { changeOptions } from "../../../core/cib/options/changes.js";
+import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { INFINITY } from "../../../core/model/score.js";
 import { defined } from "../../../formats/common/defined.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Mode } from "./mode.js";
-import { type AddressFamily, canonicalAddress, type LoadBalancerOptions } from "./options.js";
+import type { AddressFamily, LoadBalancerOptions } from "./options.js";
 
 const DESCRIPTION = "created by crm setup load-balancer";
 

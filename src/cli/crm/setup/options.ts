@@ -1,5 +1,6 @@
 /** Parses the options of `crm setup load-balancer`. */
-import { BlockList, isIP, SocketAddress } from "node:net";
+import { BlockList, isIP } from "node:net";
+import { canonicalAddress } from "../../../core/model/ip-address.js";
 import { usageError } from "../../common/command-error.js";
 import { requireTiming } from "../../operations/timing.js";
 import type { Invocation } from "../command.js";
@@ -40,11 +41,6 @@ export function parseOptions(options: Invocation["options"]): LoadBalancerOption
   if (timing !== undefined) requireTiming(timing);
   const families = ([4, 6] as const).flatMap((version) => toFamily(version, vips));
   return { name, families, nic, proxy, config, timing };
-}
-
-/** Returns other text unchanged. */
-export function canonicalAddress(address: string): string {
-  return isIP(address) === 6 ? new SocketAddress({ address, family: "ipv6" }).address : address;
 }
 
 function parseVip(text: string) {
