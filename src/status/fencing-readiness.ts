@@ -9,6 +9,7 @@
 
 import { describeWaitForDevice } from "../core/cib/validation/fencing.js";
 import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
+import { formatRoundedDuration } from "../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../core/scheduler/resolve/settings.js";
@@ -59,8 +60,11 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
   const oldest = tests.sort((a, b) => (a.time ?? 0) - (b.time ?? 0))[0];
   if (oldest?.time === undefined) return undefined;
   const ageMs = now - oldest.time;
-  if (ageMs < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatAge(ageMs)} ago` };
-  return { style: "warning", text: `tested ${formatAge(ageMs)} ago on ${oldest.node}${testHint([oldest.node])}` };
+  if (ageMs < MAX_TEST_AGE_MS) return { style: "good", text: `tested ${formatRoundedDuration(ageMs)} ago` };
+  return {
+    style: "warning",
+    text: `tested ${formatRoundedDuration(ageMs)} ago on ${oldest.node}${testHint([oldest.node])}`,
+  };
 }
 
 function isSafeWithoutFencing({ primitives }: Settings): boolean {
@@ -80,7 +84,10 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
   if (!lastTest) return { style: "warning", text: "fencing never tested" };
   const ageMs = now - lastTest.time;
-  return { style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning", text: `fencing tested ${formatAge(ageMs)} ago` };
+  return {
+    style: ageMs < MAX_TEST_AGE_MS ? "good" : "warning",
+    text: `fencing tested ${formatRoundedDuration(ageMs)} ago`,
+  };
 }
 
 function testHint([node]: readonly NodeName[]): string {
@@ -90,11 +97,4 @@ function testHint([node]: readonly NodeName[]): string {
 function hasDevice(node: NodeName, { revision }: ClusterState): boolean {
   const { levels, dynamic } = fencingPlan(revision.configuration, node);
   return levels.length + dynamic.length > 0;
-}
-
-/** Clamps the age to zero, because it compares the DC's clock with the local one. */
-function formatAge(ms: number): string {
-  const minutes = Math.max(0, Math.floor(ms / 60_000));
-  if (minutes < 120) return `${minutes} min`;
-  return minutes < 2880 ? `${Math.floor(minutes / 60)} h` : `${Math.floor(ms / DAY_MS)} d`;
 }

@@ -1,7 +1,9 @@
 /** An incident as an entry of the event pane, and as a timeline. */
+
+import { formatElapsed } from "../core/model/duration.js";
 import type { Incident } from "../status/incidents.js";
 import { formatDate, formatTime } from "../status/text/date.js";
-import { fit, formatElapsed, type Line, labelSpan, span, truncate, wrap } from "./text.js";
+import { fit, type Line, labelSpan, span, truncate, wrap } from "./text.js";
 
 const TONES = { info: "quiet", warning: "warning", critical: "bad" } as const;
 const OUTCOME_STYLES = {

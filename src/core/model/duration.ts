@@ -45,9 +45,18 @@ export function formatDuration(ms: Millis): PublicText {
   return ms % 1000 === 0 ? publicText`${ms / 1000}s` : publicText`${ms}ms`;
 }
 
-/** Formats a rounded duration for messages: `90 s`, `12 min`, `3 h`. */
-export function formatRoundedDuration(ms: Millis): string {
-  const seconds = Math.ceil(ms / 1000);
-  if (seconds < 120) return `${seconds} s`;
-  return seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
+/** Formats a rounded duration for messages: `90 s`, `12 min`, `3 h`, `181 d`. A negative one counts as zero. */
+export function formatRoundedDuration(ms: Millis): PublicText {
+  const seconds = Math.max(0, Math.ceil(ms / 1000));
+  if (seconds < 120) return publicText`${seconds} s`;
+  if (seconds < 7200) return publicText`${Math.round(seconds / 60)} min`;
+  return ms < 2 * DAY ? publicText`${Math.round(seconds / 3600)} h` : publicText`${Math.floor(ms / DAY)} d`;
+}
+
+/** Formats a measured time: `40 ms`, `1.2 s`, `1 min 5 s`, and from an hour on like `formatRoundedDuration`. */
+export function formatElapsed(ms: Millis): string {
+  if (Math.round(ms) < 1000) return `${Math.max(0, Math.round(ms))} ms`;
+  if (ms < 59_950) return `${(ms / 1000).toFixed(1)} s`;
+  const seconds = Math.round(ms / 1000);
+  return seconds < 3600 ? `${Math.floor(seconds / 60)} min ${seconds % 60} s` : formatRoundedDuration(ms);
 }

@@ -5,6 +5,7 @@ import { describeSchedulerError, type FencingRecord } from "../../core/cib/statu
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
 import type { CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
+import { formatElapsed } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { describeExitCode } from "../../core/model/ocf.js";
 import { formatViewId } from "../../core/model/view-id.js";
@@ -101,13 +102,6 @@ export function formatChange(line: SummaryLine): string {
   if (change === "stop" && from !== undefined) return `stop ${subject} on ${from}`;
   if (from !== undefined && from === to) return `${change} ${subject} on ${from}`;
   return `${change} ${subject}${from === undefined ? "" : ` from ${from}`}${to === undefined ? "" : ` to ${to}`}`;
-}
-
-/** Formats a duration: `40 ms`, `1.2 s`, `1 min 5 s`. */
-export function formatElapsed(ms: number): string {
-  if (ms < 1000) return `${Math.max(0, Math.round(ms))} ms`;
-  if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
-  return `${Math.floor(ms / 60_000)} min ${Math.round((ms % 60_000) / 1000)} s`;
 }
 
 function withoutDetails(text: string, style?: Style): EntryDescription {

@@ -1,6 +1,6 @@
+import { formatElapsed } from "../../core/model/duration.js";
 import type { Label } from "../../status/overview/schema.js";
 import type { FailureSimulation } from "../schemas.js";
-import { formatDuration } from "./format.js";
 
 /** Summarises a simulated node failure in a few sentences, however many resources it affects. */
 export function describeConsequences({ outages, unrecovered }: FailureSimulation): Label[] {
@@ -14,7 +14,7 @@ export function describeConsequences({ outages, unrecovered }: FailureSimulation
   if (losses.length > 0) return losses.map((text) => ({ tone: "bad", text }));
   if (outages.length === 0) return [{ tone: "good", text: "No service would be interrupted." }];
   const longest = Math.max(...outages.map(({ duration }) => (typeof duration === "number" ? duration : Infinity)));
-  const start = Number.isFinite(longest) ? `about ${formatDuration(longest)} to start` : "the time to start";
+  const start = Number.isFinite(longest) ? `about ${formatElapsed(longest)} to start` : "the time to start";
   const text = `${listNames(outages)} would recover after detection, fencing or lease expiry, and ${start}.`;
   return [{ tone: "good", text }];
 }

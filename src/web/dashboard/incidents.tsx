@@ -1,8 +1,9 @@
 /** The incidents, each with a timeline of its phases. */
 import { useState } from "preact/hooks";
+import { formatElapsed } from "../../core/model/duration.js";
 import type { Incident, IncidentPhase } from "../../status/incidents/incident.js";
 import type { Tone } from "../../status/overview/schema.js";
-import { capitalize, formatDuration, formatShortTime } from "./format.js";
+import { capitalize, formatShortTime } from "./format.js";
 import { Icon, Section } from "./widgets.js";
 
 export function Incidents({ incidents, isStale }: { incidents: readonly Incident[]; isStale: boolean }) {
@@ -58,7 +59,7 @@ function Item({
             <ol class="journal">
               {events.map((event, index) => (
                 <li key={index}>
-                  <span class="muted">+{formatDuration(event.time - time)}</span>
+                  <span class="muted">+{formatElapsed(event.time - time)}</span>
                   <span>{event.text}</span>
                 </li>
               ))}
@@ -86,7 +87,7 @@ function describeOutcome({ outcome, durationMs, kind, phases }: Incident): strin
   if (kind === "quorum-loss") return "Recovered";
   if (kind === "rollout" && phases.some(({ state }) => state === "failed")) return "";
   if (durationMs === undefined || phases.every((phase) => phase.kind === "detection")) return "";
-  return `${outcome === "recovered" ? "Recovered" : "Done"} in ${formatDuration(durationMs)}`;
+  return `${outcome === "recovered" ? "Recovered" : "Done"} in ${formatElapsed(durationMs)}`;
 }
 
 function Timeline({ start, phases }: { start: number; phases: readonly IncidentPhase[] }) {
@@ -115,5 +116,5 @@ function Timeline({ start, phases }: { start: number; phases: readonly IncidentP
 
 function describePhase({ start, end, state }: IncidentPhase): string {
   if (end === undefined) return "running…";
-  return state === "done" ? formatDuration(end - start) : `${state} after ${formatDuration(end - start)}`;
+  return state === "done" ? formatElapsed(end - start) : `${state} after ${formatElapsed(end - start)}`;
 }

@@ -3,6 +3,7 @@
 import { isCliConstraint } from "../../cib/cli-constraints.js";
 import type { AttributeCondition, Rule } from "../../cib/configuration.js";
 import { at } from "../../model/collections.js";
+import { formatRoundedDuration } from "../../model/duration.js";
 import { type Name, primitiveId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
@@ -271,7 +272,9 @@ function describeFailCount(
       : publicText`${name} failed ${times} on ${node} (migration-threshold=${source.threshold})`;
   const expiresAt = context.detailed ? failCounts.find((each) => each.node === assignment.node)?.expiresAt : undefined;
   const expiry =
-    expiresAt === undefined ? "" : publicText`; this expires in ${formatTimeSpan(expiresAt - context.model.input.now)}`;
+    expiresAt === undefined
+      ? ""
+      : publicText`; this expires in ${formatRoundedDuration(expiresAt - context.model.input.now)}`;
   return {
     code: causeCode("fail-count", node, source.count >= INFINITY ? "INFINITY" : `${source.count}/${source.threshold}`),
     text: publicText`${text}${retry || expiry}`,
@@ -284,11 +287,7 @@ function retryClause({ run, model }: ExplainContext, instance: number, node: num
   const retry = run.plan.retries.find((each) => each.instance === instance && each.node === node);
   if (!retry) return publicText``;
   const waitMs = retry.dueAt - model.input.now;
-  return publicText`; retry ${retry.attempt} is due ${waitMs > 0 ? publicText`in ${formatTimeSpan(waitMs)}` : "now"}`;
-}
-
-function formatTimeSpan(ms: number): PublicText {
-  return ms < 120_000 ? publicText`${Math.max(1, Math.ceil(ms / 1000))} s` : publicText`${Math.round(ms / 60_000)} min`;
+  return publicText`; retry ${retry.attempt} is due ${waitMs > 0 ? publicText`in ${formatRoundedDuration(waitMs)}` : "now"}`;
 }
 
 const FAILURE_EFFECTS: Readonly<Record<string, PublicText>> = {
