@@ -24,7 +24,10 @@ export interface Item {
 
 export interface Column {
   readonly title: string;
-  /** 0 is essential. Columns with higher numbers are dropped first; from OPTIONAL on, before any is truncated. */
+  /**
+   * 0 is essential, and higher ranks are dropped first. A column of rank OPTIONAL or higher is dropped before other
+   * columns are truncated.
+   */
   readonly rank: number;
   /** Truncation stops at this width. */
   readonly min?: number;

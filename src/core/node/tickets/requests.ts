@@ -76,7 +76,7 @@ export function prepareTicketsFor(context: StepContext, configuration: Configura
   if (!waiting) return undefined;
   const cause = findOutage(context.state) ?? arbitrationOf(context.state, waiting.ticket).failure?.reason;
   const message =
-    `this change delays the stop of the resources of ticket ${waiting.ticket}, and must first be recorded in etcd` +
+    `ticket ${waiting.ticket}: this change lengthens the stop time, which must be stored in etcd first` +
     `${cause === undefined ? "" : ` (${cause})`}: try again`;
   return { code: "try-again", message };
 }

@@ -57,8 +57,8 @@ export function withReadiness(
 }
 
 /**
- * An instance that runs with outdated managed files is left alone, so its ban does not keep others away. Returns those
- * that must not join it, such as the address of a cloned proxy, each with the reason.
+ * Returns the instances that are colocated with an outdated instance on this node, each with the reason. They must not
+ * start here. The outdated instance keeps running, so its own ban would not keep them away.
  */
 function tiedToOutdated(
   instances: readonly CompiledInstance[],
