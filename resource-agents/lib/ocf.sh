@@ -307,13 +307,18 @@ replace_file() {
 # instead of rereading a configuration that may have been edited since the start. load_state sets $state_value, and
 # returns 1 if nothing is stored.
 save_state() {
-  replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2" ||
+  write_state "$1" "$2" ||
     fail "$OCF_ERR_PERM" "cannot write to $ocf_state_dir: make it writable, or set HA_RSCTMP to another directory"
 }
 
 # try_save_state KEY VALUE: for values that the resource can run without.
 try_save_state() {
-  replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2" || log_message "cannot write to $ocf_state_dir"
+  write_state "$1" "$2" || log_message "cannot write to $ocf_state_dir"
+}
+
+# Only root may read the file: a value can be an error message that quotes a configuration file.
+write_state() {
+  (umask 077 && replace_file "$ocf_state_dir/${0##*/}-$ocf_instance.$1" "$2")
 }
 
 load_state() {

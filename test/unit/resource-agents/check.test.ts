@@ -1,6 +1,6 @@
 /** The `check` agent's mapping from command results to attribute values. */
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { AgentUnderTest, type Params } from "./agent-under-test.js";
@@ -77,4 +77,14 @@ test("with secure, a program that another user can modify counts as failed", nee
   chmodSync(command, 0o777);
   assert.equal(await publishedValues("1", { command, secure: "true" }), "10");
   assert.equal((await check.run("monitor", { command, secure: "true" })).rc, 190);
+});
+
+test("other users cannot read the state that an agent saves", async () => {
+  await publishedValues("1");
+  const files = readdirSync(check.directory, { recursive: true, encoding: "utf8" });
+  const saved = files.filter((file) => file.endsWith(".answers"));
+  assert.deepEqual(
+    saved.map((file) => statSync(join(check.directory, file)).mode & 0o777),
+    [0o600],
+  );
 });
