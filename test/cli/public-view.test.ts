@@ -89,7 +89,7 @@ const REQUESTS: readonly Request[] = [
     remove: [],
   },
   { kind: "change-ticket", ticket: "site", set: { note: VALUE }, remove: [] },
-  { kind: "change-secret", change: "set", resource: "db", name: "key", value: VALUE, comment: VALUE },
+  { kind: "change-secret", change: "set", resource: "db", name: "key", value: VALUE, comment: "a HIDDEN remark" },
   {
     kind: "edit",
     edit: { kind: "resource-params", resource: "HIDDEN-typo", set: { "HIDDEN-name": "" }, remove: [] },

@@ -33,9 +33,14 @@ export function reportProjection(state: ClusterState, history: readonly Revision
     attributes,
     Object.values(state.status.tickets ?? {}).map((ticket) => ticket.attributes),
   ]).filter((value) => !publicStrings.has(value));
-  const mask = valueMask([...hiddenValues, ...hiddenValues.flatMap(tokens).filter((each) => !publicStrings.has(each))]);
+  const parts = hiddenValues.flatMap(tokens).filter((each) => !publicStrings.has(each));
   const ids = revisions.flatMap(({ configuration }) => allResources(configuration).map(({ id }) => id));
   const objectNames = new Set([...nodes, ...ids]);
+  // The log and the triggers of transitions quote comments.
+  const comments = revisions
+    .map(({ comment }) => comment)
+    .filter((text) => redactCommandLine(text, objectNames) !== text);
+  const mask = valueMask([...hiddenValues, ...parts, ...comments]);
   return {
     ...PUBLIC_PROJECTION,
     comment: (text) => assumePublic(redactCommandLine(text, objectNames)),
