@@ -36,7 +36,7 @@ import type { Logger } from "./log.js";
 import { clock, type EffectHost, Loop } from "./loop.js";
 import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
-import { claimDirectory } from "./system/claim-directory.js";
+import { ensurePrivateDirectory } from "./system/private-directory.js";
 import { rebootMachine } from "./system/reboot.js";
 import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
@@ -120,7 +120,7 @@ export class Daemon {
     const store = await this.register(
       StoreProxy.open({ stateDir: config.stateDir, owner }, this.logger, this.callbacks.onFatal),
     );
-    await claimDirectory(config.runDir, 0o755);
+    await ensurePrivateDirectory(config.runDir, 0o755);
     const watchdog = config.watchdog && WatchdogDevice.prepare(config.watchdog, config.runDir, this.logger);
     const repair = await readAddressRepair(config.stateDir);
     const loop = new Loop(this.nodeSettings(store, watchdog, repair), store.disk);

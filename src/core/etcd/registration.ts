@@ -52,7 +52,7 @@ export function otherOwner({ owner }: Pick<Registration, "owner">, options: Etcd
     : undefined;
 }
 
-function canClaim({ owner }: Registration, options: EtcdOptions): boolean {
+function canRegister({ owner }: Registration, options: EtcdOptions): boolean {
   return (
     owner === "absent" ||
     (options.replacesOwner !== undefined && otherOwner({ owner }, options) === options.replacesOwner)
@@ -62,7 +62,7 @@ function canClaim({ owner }: Registration, options: EtcdOptions): boolean {
 /** The request to send at `dueAt`. Its result goes to `recordRegistration`. */
 export function registrationRequest(registration: Registration, cluster: string, options: EtcdOptions): EtcdRequest {
   const key = ownerKey(cluster);
-  if (!canClaim(registration, options)) return readRequest(key);
+  if (!canRegister(registration, options)) return readRequest(key);
   const { owner } = registration;
   const get = { kind: "get", key } as const;
   return {
@@ -81,7 +81,7 @@ export function recordRegistration(
 ): Registration {
   if (result.kind === "failed") return { ...before, failure: result, dueAt: now + RETRY_INTERVAL_MS };
   const after: Registration = { owner: result.entries[0] ?? "absent", failure: undefined, dueAt: now };
-  return canClaim(after, options) ? after : { ...after, dueAt: now + CHECK_INTERVAL_MS };
+  return canRegister(after, options) ? after : { ...after, dueAt: now + CHECK_INTERVAL_MS };
 }
 
 /** Moves the next read forward after another request has failed, so that the status shows the cause soon. */

@@ -10,7 +10,7 @@ import type { StepContext } from "./context/step-context.js";
 import { advanceTransition } from "./controller/transition.js";
 import { maintainEtcd } from "./etcd/connection.js";
 import { updateGracePeriods } from "./fencer/restart-grace.js";
-import { updateGate } from "./files/gate.js";
+import { markOutdatedNodes } from "./files/outdated-nodes.js";
 import { advanceRollout } from "./files/rollout.js";
 import { advanceJoin } from "./join/dc.js";
 import { updateLeaseStatus } from "./leases/takeover.js";
@@ -59,7 +59,7 @@ export function reconcile(context: StepContext): void {
       releaseCommittedMembers(context);
       updateGracePeriods(context);
       maintainTiming(context);
-      updateGate(context);
+      markOutdatedNodes(context);
       advanceRollout(context);
     }
     maintainTickets(context);

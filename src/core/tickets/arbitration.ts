@@ -1,11 +1,11 @@
 /**
  * Decides whether this site may use an automatic ticket. The DC runs one state machine per ticket.
  *
- * Each poll reads all records of the ticket, and then writes whatever must change. A site claims the ticket with a
- * compare-and-swap, and waits until the previous holder must have stopped. Every read that shows the claim renews its
+ * Each poll reads all records of the ticket, and then writes whatever must change. A site begins a tenure with a
+ * compare-and-swap, and waits until the previous holder must have stopped. Every read that shows the tenure renews its
  * lease, counted from sending, so the steady state does not write.
  *
- * Never: a claim is resumed after its lease has ended.
+ * Never: a tenure is resumed after its lease has ended.
  * Never: a lease is renewed unless the record promises the time that this site needs to stop.
  * Never: the wait is skipped, except for a release that this site has just seen happen.
  * Safety argument: docs/internals/tickets.md
@@ -37,7 +37,7 @@ import {
   ticketPrefix,
   UNREADABLE_HOLDER,
 } from "./records.js";
-import type { Arbitration, ArbitrationStep, Claim, ClaimPhase, Purpose, Site } from "./state.js";
+import type { Arbitration, ArbitrationStep, Purpose, Site, Tenure, TenurePhase } from "./state.js";
 import { pollIntervalMs } from "./timing.js";
 
 /** During a switchover the service is down until the target notices the release. */
@@ -54,13 +54,13 @@ export function requestTimeoutMs(leaseMs: Millis): Millis {
 }
 
 /** Whether the site may run the dependent resources, or is still stopping them for a switchover. */
-export function isGranted({ claim }: Arbitration): boolean {
-  return claim?.phase.kind === "holding" || claim?.phase.kind === "releasing";
+export function isGranted({ tenure }: Arbitration): boolean {
+  return tenure?.phase.kind === "holding" || tenure?.phase.kind === "releasing";
 }
 
-/** Drops a claim whose lease has ended. Must be called at `claim.until`, even while the site cannot reach etcd. */
-export function expireClaim(state: Arbitration, now: number): Arbitration {
-  return state.claim && now >= state.claim.until ? { ...state, claim: undefined } : state;
+/** Drops a tenure whose lease has ended. Must be called at `tenure.until`, even while the site cannot reach etcd. */
+export function expireTenure(state: Arbitration, now: number): Arbitration {
+  return state.tenure && now >= state.tenure.until ? { ...state, tenure: undefined } : state;
 }
 
 /** Abandons the request in flight, because the site has lost quorum or its DC. */
@@ -83,7 +83,7 @@ export function poll(state: Arbitration, ticket: string, leaseMs: Millis, now: n
 export function handleResult(before: Arbitration, result: EtcdResult, site: Site, now: number): ArbitrationStep {
   const { pending } = before;
   if (!pending) return { state: before };
-  const state = { ...expireRequests(expireClaim(before, now), site, now), pending: undefined, failure: undefined };
+  const state = { ...expireRequests(expireTenure(before, now), site, now), pending: undefined, failure: undefined };
   if (result.kind === "failed") {
     if (result.cause === "lease-not-found") {
       const deferUntil = now + DEFERRAL_POLLS * pollIntervalMs(site.options.leaseMs);
@@ -117,11 +117,11 @@ function handleRecords(
   const records = { ...parseRecords(site.ticket, result.entries), sentAt };
   const needed = neededGuarantee(before, site, now);
   const hasWritten = purpose === "write-holder" && result.succeeded;
-  const confirmed = confirmClaim(before, records, hasWritten, needed, site, now);
-  const claim = confirmed && { ...confirmed, phase: nextPhase(confirmed, records, needed, site, now) };
-  const erasedHolder = claim ? undefined : findErasedHolder(before, records);
-  const state = schedulePoll({ ...remember(before, records, site), claim, erasedHolder }, records, now);
-  const wasStopped = before.claim?.phase.kind === "stopped";
+  const confirmed = confirmTenure(before, records, hasWritten, needed, site, now);
+  const tenure = confirmed && { ...confirmed, phase: nextPhase(confirmed, records, needed, site, now) };
+  const erasedHolder = tenure ? undefined : findErasedHolder(before, records);
+  const state = schedulePoll({ ...remember(before, records, site), tenure, erasedHolder }, records, now);
+  const wasStopped = before.tenure?.phase.kind === "stopped";
   return nextRequest(state, records, needed, wasStopped, site, now);
 }
 
@@ -131,14 +131,14 @@ function neededGuarantee({ reserved }: Arbitration, { dependents }: Site, now: n
 
 function remember(state: Arbitration, records: Records, site: Site): Arbitration {
   const { holder, sites, revision, sentAt } = records;
-  const isSameClaim = holder && holder.nonce === state.records?.holder?.nonce && revision >= state.records.revision;
+  const isSameTenure = holder && holder.nonce === state.records?.holder?.nonce && revision >= state.records.revision;
   const waits = [holder?.waitMs ?? 0, ...sites.map(({ record }) => record.waitMs)];
   const isHeld = holder && holder.releasedTo === undefined;
-  const stillSeen = isSameClaim ? state.lastSeenHeld : undefined;
+  const stillSeen = isSameTenure ? state.lastSeenHeld : undefined;
   return {
     ...state,
     records,
-    longestWaitMs: Math.max(isSameClaim ? 0 : state.longestWaitMs, ...waits),
+    longestWaitMs: Math.max(isSameTenure ? 0 : state.longestWaitMs, ...waits),
     lastSeenHeld: isHeld ? { nonce: holder.nonce, until: sentAt + site.options.leaseMs } : stillSeen,
   };
 }
@@ -152,61 +152,61 @@ function findErasedHolder({ records: previous, erasedHolder }: Arbitration, { ho
 }
 
 function schedulePoll(state: Arbitration, records: Records, now: number): Arbitration {
-  const phase = state.claim?.phase;
+  const phase = state.tenure?.phase;
   const waitUntil = phase?.kind === "waiting" && phase.waitUntil > records.sentAt ? phase.waitUntil : state.nextPollAt;
   const soon = switchoverTarget(state, now) === undefined ? state.nextPollAt : now + SWITCHOVER_POLL_MS;
   return { ...state, nextPollAt: Math.min(state.nextPollAt, waitUntil, soon) };
 }
 
-/** The site to which some site has asked to move the current claim. */
-export function switchoverTarget({ claim, records, requested }: Arbitration, now: number): string | undefined {
-  if (claim && "to" in claim.phase) return claim.phase.to;
+/** The site to which some site has asked to move the current tenure. */
+export function switchoverTarget({ tenure, records, requested }: Arbitration, now: number): string | undefined {
+  if (tenure && "to" in tenure.phase) return tenure.phase.to;
   const own = requested && now < requested.until ? requested : undefined;
   const requests = [own, ...(records?.sites.map(({ record }) => record.switchover) ?? [])];
   return requests.find((request) => request && request.nonce === records?.holder?.nonce)?.to;
 }
 
-// --- This site's claim ---
+// --- This site's tenure ---
 
-/** Renews the claim if the record still shows it, and drops it otherwise. */
-function confirmClaim(
-  { claim, records: previous }: Arbitration,
+/** Renews the tenure if the record still shows it, and drops it otherwise. */
+function confirmTenure(
+  { tenure, records: previous }: Arbitration,
   { holder, revision, sentAt }: Records,
   hasWritten: boolean,
   needed: Guarantee,
   site: Site,
   now: number,
-): Claim | undefined {
-  if (!claim || holder?.nonce !== claim.nonce || holder.releasedTo !== undefined) return undefined;
-  const unsettled = claim.unsettled && !hasWritten && claim.phase.kind !== "claiming";
+): Tenure | undefined {
+  if (!tenure || holder?.nonce !== tenure.nonce || holder.releasedTo !== undefined) return undefined;
+  const unsettled = tenure.unsettled && !hasWritten && tenure.phase.kind !== "acquiring";
   const isUnchanged = revision === previous?.revision;
   const isRenewed = !unsettled && covers(holder, needed);
-  const excess = isUnchanged && deepEqual(claim.excess?.needed, needed) ? claim.excess : { since: now, needed };
+  const excess = isUnchanged && deepEqual(tenure.excess?.needed, needed) ? tenure.excess : { since: now, needed };
   return {
-    nonce: claim.nonce,
-    phase: confirmedPhase(claim.phase, isUnchanged, now),
-    until: isRenewed ? Math.max(claim.until, sentAt + site.options.leaseMs) : claim.until,
+    nonce: tenure.nonce,
+    phase: confirmedPhase(tenure.phase, isUnchanged, now),
+    until: isRenewed ? Math.max(tenure.until, sentAt + site.options.leaseMs) : tenure.until,
     unsettled,
     excess: covers(needed, holder) ? undefined : excess,
   };
 }
 
-function confirmedPhase(phase: ClaimPhase, isUnchanged: boolean, now: number): ClaimPhase {
-  if (phase.kind === "claiming")
+function confirmedPhase(phase: TenurePhase, isUnchanged: boolean, now: number): TenurePhase {
+  if (phase.kind === "acquiring")
     return { kind: "waiting", waitUntil: phase.delayMs > 0 ? now + phase.delayMs : Number.NEGATIVE_INFINITY };
   // The members' acknowledgement proves that no later DC exists only for the version of the record read before it.
   return phase.kind === "stopped" && !isUnchanged ? { kind: "releasing", to: phase.to, revoked: true } : phase;
 }
 
 function nextPhase(
-  { phase, nonce, unsettled }: Claim,
+  { phase, nonce, unsettled }: Tenure,
   records: Records,
   needed: Guarantee,
   site: Site,
   now: number,
-): ClaimPhase {
+): TenurePhase {
   if (unsettled || !records.holder || !covers(records.holder, needed)) return phase;
-  if (phase.kind === "claiming") return phase;
+  if (phase.kind === "acquiring") return phase;
   if (phase.kind === "waiting")
     return records.sentAt >= phase.waitUntil && !findActiveSite(records, site.name) ? { kind: "holding" } : phase;
   if (phase.kind === "holding") {
@@ -230,7 +230,7 @@ export function findActiveSite({ sites }: TicketRecords, self: string): LiveSite
 }
 
 /** The guarantee to record next. It grows at once, but shrinks only when nothing can rely on the old one. */
-function nextGuarantee({ phase, excess }: Claim, holder: HolderRecord, needed: Guarantee, site: Site, now: number) {
+function nextGuarantee({ phase, excess }: Tenure, holder: HolderRecord, needed: Guarantee, site: Site, now: number) {
   const excessMs = excess ? now - excess.since : 0;
   // While it waits, the site's record must also cover the previous holder.
   if (phase.kind !== "waiting" && excessMs >= holder.waitMs) return needed;
@@ -248,17 +248,17 @@ function nextRequest(
   site: Site,
   now: number,
 ): ArbitrationStep {
-  const { claim, liveness, erasedHolder, longestWaitMs } = state;
+  const { tenure, liveness, erasedHolder, longestWaitMs } = state;
   const { holder } = records;
   if (erasedHolder) {
-    // The new nonce ends the erased claim, as the deletion would have.
+    // The new nonce ends the erased tenure, as the deletion would have.
     const restored = { ...erasedHolder, nonce: site.freshNonce, waitMs: longestWaitMs };
     return send(state, "write-holder", replaceHolder(site.ticket, restored, records), now);
   }
-  if (claim && holder) {
-    const guarantee = nextGuarantee(claim, holder, needed, site, now);
-    if (claim.unsettled || !covers(holder, guarantee) || !covers(guarantee, holder))
-      return writeHolder(state, claim, guarantee, records, site, now);
+  if (tenure && holder) {
+    const guarantee = nextGuarantee(tenure, holder, needed, site, now);
+    if (tenure.unsettled || !covers(holder, guarantee) || !covers(guarantee, holder))
+      return writeHolder(state, tenure, guarantee, records, site, now);
   }
   const ttlSeconds = Math.ceil(site.options.leaseMs / 1000);
   if (!liveness) return send(state, "lease-grant", { kind: "lease-grant", ttlSeconds }, now);
@@ -269,10 +269,10 @@ function nextRequest(
     const put = { kind: "put", key, value: JSON.stringify(record), lease: liveness.id } as const;
     return send(state, "write-site", transaction(site.ticket, [], put), now);
   }
-  if (!claim && mayClaim(state, records, site, now)) return beginClaim(state, records, needed, site, now);
-  if (claim?.phase.kind === "stopped" && wasStopped && mayFinishRelease(site)) {
-    const released = { waitMs: longestWaitMs, releasedTo: claim.phase.to };
-    return writeHolder(state, claim, released, records, site, now);
+  if (!tenure && mayAcquire(state, records, site, now)) return beginTenure(state, records, needed, site, now);
+  if (tenure?.phase.kind === "stopped" && wasStopped && mayFinishRelease(site)) {
+    const released = { waitMs: longestWaitMs, releasedTo: tenure.phase.to };
+    return writeHolder(state, tenure, released, records, site, now);
   }
   if (now < liveness.keepaliveAt) return { state };
   return send(state, "lease-keepalive", { kind: "lease-keepalive", lease: liveness.id }, now);
@@ -283,7 +283,7 @@ function mayFinishRelease({ mayRelease, isReplicated, dependents }: Site): boole
 }
 
 function ownRecord(state: Arbitration, records: Records, needed: Guarantee, site: Site, now: number): SiteRecord {
-  const obstacle = state.claim ? undefined : findObstacle(site);
+  const obstacle = state.tenure ? undefined : findObstacle(site);
   const switchover = ownSwitchover(state, records, site, now);
   return {
     waitMs: needed.waitMs,
@@ -302,8 +302,8 @@ export function findObstacle({ dependents, standby }: Site): string | undefined 
 
 /** The target repeats the request of another site. That proves to the holder that it is alive and watching. */
 function ownSwitchover(state: Arbitration, records: Records, site: Site, now: number): Switchover | undefined {
-  const { claim, requested } = state;
-  if (claim && "to" in claim.phase) return { nonce: claim.nonce, to: claim.phase.to };
+  const { tenure, requested } = state;
+  if (tenure && "to" in tenure.phase) return { nonce: tenure.nonce, to: tenure.phase.to };
   const nonce = records.holder?.nonce;
   if (nonce === undefined) return undefined;
   if (requested?.nonce === nonce && now < requested.until) return { nonce, to: requested.to };
@@ -312,7 +312,7 @@ function ownSwitchover(state: Arbitration, records: Records, site: Site, now: nu
   return isAsked ? toHere : undefined;
 }
 
-function mayClaim({ forcedUntil, deferUntil }: Arbitration, records: Records, site: Site, now: number): boolean {
+function mayAcquire({ forcedUntil, deferUntil }: Arbitration, records: Records, site: Site, now: number): boolean {
   const { holder, sites } = records;
   const successor = holder?.releasedTo ?? holder?.site;
   const isOwn = successor === site.name && holder?.clusterId === site.clusterId;
@@ -327,35 +327,41 @@ function mayClaim({ forcedUntil, deferUntil }: Arbitration, records: Records, si
   return !sites.some((other) => other.record.preferred && isAvailable(other));
 }
 
-function beginClaim(state: Arbitration, records: Records, needed: Guarantee, site: Site, now: number): ArbitrationStep {
+function beginTenure(
+  state: Arbitration,
+  records: Records,
+  needed: Guarantee,
+  site: Site,
+  now: number,
+): ArbitrationStep {
   const { holder } = records;
   const { lastSeenHeld: seen } = state;
   const guarantee = combineGuarantees(needed, { waitMs: state.longestWaitMs });
   const isPassedOn = holder?.releasedTo === site.name && seen?.nonce === holder.nonce && now < seen.until;
-  const claim: Claim = {
+  const tenure: Tenure = {
     nonce: site.freshNonce,
-    phase: { kind: "claiming", delayMs: isPassedOn ? 0 : guarantee.waitMs },
+    phase: { kind: "acquiring", delayMs: isPassedOn ? 0 : guarantee.waitMs },
     until: isPassedOn ? seen.until : now + site.options.leaseMs,
     unsettled: true,
   };
-  // A claim that is applied late must not evict a holder that has come back.
+  // A write that is applied late must not evict a holder that has come back.
   const predecessor = holder?.releasedTo ?? holder?.site ?? site.name;
   const revision = findSite(records, predecessor)?.revision ?? 0;
   const guard: EtcdCompare = { key: siteKey(site.ticket, predecessor), target: "mod", revision };
-  return writeHolder({ ...state, lastSeenHeld: undefined }, claim, guarantee, records, site, now, [guard]);
+  return writeHolder({ ...state, lastSeenHeld: undefined }, tenure, guarantee, records, site, now, [guard]);
 }
 
 function writeHolder(
   state: Arbitration,
-  claim: Claim,
+  tenure: Tenure,
   content: Guarantee & Pick<HolderRecord, "releasedTo">,
   records: Records,
   { name, clusterId, ticket }: Site,
   now: number,
   guards: readonly EtcdCompare[] = [],
 ): ArbitrationStep {
-  const request = replaceHolder(ticket, { site: name, clusterId, nonce: claim.nonce, ...content }, records, guards);
-  return send({ ...state, claim: { ...claim, unsettled: true } }, "write-holder", request, now);
+  const request = replaceHolder(ticket, { site: name, clusterId, nonce: tenure.nonce, ...content }, records, guards);
+  return send({ ...state, tenure: { ...tenure, unsettled: true } }, "write-holder", request, now);
 }
 
 function replaceHolder(

@@ -2,7 +2,7 @@
  * The records of an automatic ticket in etcd, stored as JSON.
  *
  * `tickets/TICKET/holder` is permanent and changes only by compare-and-swap. `tickets/TICKET/sites/SITE` is attached to
- * an etcd lease, and shows that the site is alive. It decides who claims the ticket, but never shortens a wait.
+ * an etcd lease, and shows that the site is alive. It decides who acquires the ticket, but never shortens a wait.
  */
 import type { EtcdEntry } from "../etcd/messages.js";
 import type { Millis } from "../model/duration.js";
@@ -19,13 +19,13 @@ export interface HolderRecord extends Guarantee {
   readonly site: string;
   /** The site's `EtcdOptions.clusterId`. */
   readonly clusterId: string;
-  /** Identifies one claim, and is never used for another. */
+  /** Identifies one tenure, and is never used for another. */
   readonly nonce: string;
   /** The holder has stopped its resources and passes the ticket to this site. */
   readonly releasedTo?: string;
 }
 
-/** A request to move the ticket. It applies only to the claim with this nonce. */
+/** A request to move the ticket. It applies only to the tenure with this nonce. */
 export interface Switchover {
   readonly nonce: string;
   readonly to: string;

@@ -4,10 +4,10 @@ import type { Now } from "../model/step.js";
 import { findActiveSite, findObstacle, isGranted, switchoverTarget } from "./arbitration.js";
 import { findSite, isAvailable } from "./records.js";
 import { describeLostHolder } from "./requests.js";
-import type { Arbitration, ClaimPhase, Site } from "./state.js";
+import type { Arbitration, Site, TenurePhase } from "./state.js";
 
-const DISPLAYED_PHASES: Readonly<Record<ClaimPhase["kind"], string>> = {
-  claiming: "waiting",
+const DISPLAYED_PHASES: Readonly<Record<TenurePhase["kind"], string>> = {
+  acquiring: "waiting",
   waiting: "waiting",
   holding: "holding",
   releasing: "releasing",
@@ -21,7 +21,7 @@ export function describeArbitration(
   outage: string | undefined,
   now: Now,
 ): TicketArbitration {
-  const phase = state.claim?.phase;
+  const phase = state.tenure?.phase;
   const isCurrent = state.records !== undefined && now.mono < state.records.sentAt + site.options.leaseMs;
   const current = isCurrent ? state : { ...state, records: undefined };
   const holder = findHolder(current, site);
@@ -48,17 +48,17 @@ function findHolder(state: Arbitration, site: Site): string | undefined {
   return holder?.record.granted && holder.name !== site.name ? holder.name : undefined;
 }
 
-function findSuccessor({ claim, records, forcedUntil }: Arbitration, site: Site): string | undefined {
-  if (claim || (records && records.sentAt < forcedUntil)) return site.name;
+function findSuccessor({ tenure, records, forcedUntil }: Arbitration, site: Site): string | undefined {
+  if (tenure || (records && records.sentAt < forcedUntil)) return site.name;
   const successor = records && findSite(records, records.holder?.releasedTo ?? records.holder?.site);
   return isAvailable(successor) ? successor.name : undefined;
 }
 
-function findProblem({ claim, records }: Arbitration, site: Site, now: number): string | undefined {
+function findProblem({ tenure, records }: Arbitration, site: Site, now: number): string | undefined {
   const active = records && findActiveSite(records, site.name);
-  if (active && claim?.phase.kind === "waiting" && now >= claim.phase.waitUntil)
+  if (active && tenure?.phase.kind === "waiting" && now >= tenure.phase.waitUntil)
     return `${active.name} still runs resources that depend on the ticket; stop them there, or power off its nodes`;
-  const obstacle = claim ? undefined : findObstacle(site);
+  const obstacle = tenure ? undefined : findObstacle(site);
   if (obstacle !== undefined) return `this site cannot take the ticket: ${obstacle}`;
   const holder = records?.holder;
   if (!records || holder?.blocked === undefined) return undefined;

@@ -18,9 +18,9 @@ export function reserveGuarantee(state: Arbitration, guarantee: Guarantee, now: 
 }
 
 /** Whether any successor will honour `guarantee`. */
-export function hasRecorded({ claim, records }: Arbitration, guarantee: Guarantee): boolean {
+export function hasRecorded({ tenure, records }: Arbitration, guarantee: Guarantee): boolean {
   const holder = records?.holder;
-  return claim !== undefined && !claim.unsettled && holder?.nonce === claim.nonce && covers(holder, guarantee);
+  return tenure !== undefined && !tenure.unsettled && holder?.nonce === tenure.nonce && covers(holder, guarantee);
 }
 
 /** Starts a switchover to the site `to`. With `force`, this site may take over from a lost holder without a guarantee. */
@@ -44,7 +44,7 @@ export function requestSwitchover(
     const message = `site ${to} is offline, has no quorum or does not have ticket ${ticket} (online sites: ${live})`;
     return { code: "no-such-object", message };
   }
-  const obstacle = to === site.name && !state.claim ? findObstacle(site) : target.record.obstacle;
+  const obstacle = to === site.name && !state.tenure ? findObstacle(site) : target.record.obstacle;
   if (obstacle !== undefined)
     return { code: "unsafe", message: `site ${to} cannot take ticket ${ticket}: ${obstacle}` };
   const { holder } = records;

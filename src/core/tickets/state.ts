@@ -5,15 +5,15 @@ import type { Millis } from "../model/duration.js";
 import type { Guarantee, HolderRecord, Switchover, TicketRecords } from "./records.js";
 
 export interface Arbitration {
-  /** This site's claim to the ticket. Once dropped, a claim is never resumed. */
-  readonly claim: Claim | undefined;
+  /** This site's tenure of the ticket. Once dropped, a tenure is never resumed. */
+  readonly tenure: Tenure | undefined;
   /** The result of the last transaction, and when that was sent. */
   readonly records: (TicketRecords & { readonly sentAt: number }) | undefined;
   /** The longest waiting time of any site. It does not fall when records are deleted or rolled back. */
   readonly longestWaitMs: Millis;
   /** The record of a holder that cannot stop, which was deleted or rolled back and has yet to be written again. */
   readonly erasedHolder: HolderRecord | undefined;
-  /** The last claim seen before its release. The release is trusted only until `until`, because it could be replayed. */
+  /** The last tenure seen before its release. The release could be replayed, so it is trusted only until `until`. */
   readonly lastSeenHeld: { readonly nonce: string; readonly until: number } | undefined;
   /** The etcd lease of this site's key. */
   readonly liveness: { readonly id: string; readonly keepaliveAt: number } | undefined;
@@ -34,9 +34,9 @@ export interface Arbitration {
 
 export type Purpose = "read" | "write-holder" | "write-site" | "lease-grant" | "lease-keepalive";
 
-export type ClaimPhase =
-  /** The claim was sent, and may or may not be in etcd. */
-  | { readonly kind: "claiming"; readonly delayMs: Millis }
+export type TenurePhase =
+  /** The record was sent, and may or may not be in etcd. */
+  | { readonly kind: "acquiring"; readonly delayMs: Millis }
   /** The previous holder may be active until `waitUntil`. */
   | { readonly kind: "waiting"; readonly waitUntil: number }
   | { readonly kind: "holding" }
@@ -45,9 +45,9 @@ export type ClaimPhase =
   /** The resources have stopped, and the members are being told that the ticket is revoked. */
   | { readonly kind: "stopped"; readonly to: string };
 
-export interface Claim {
+export interface Tenure {
   readonly nonce: string;
-  readonly phase: ClaimPhase;
+  readonly phase: TenurePhase;
   /** The end of the lease. */
   readonly until: number;
   /** A write that has not been answered, or one of an earlier DC, could still change the record. */
@@ -89,7 +89,7 @@ export interface ArbitrationStep {
 }
 
 export const INITIAL_ARBITRATION: Arbitration = {
-  claim: undefined,
+  tenure: undefined,
   records: undefined,
   longestWaitMs: 0,
   erasedHolder: undefined,

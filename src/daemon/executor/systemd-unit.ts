@@ -107,7 +107,7 @@ export class SystemdExecutor {
   private async start(unit: string, deadline: number): Promise<UnitResult> {
     const state = await this.units.state(unit, deadline);
     if (state.load === "not-found") return missingUnitResult("start", `unit ${unit} not found`);
-    await this.claimUnit(unit, state, deadline);
+    await this.addDropIns(unit, state, deadline);
     const outcome = await this.units.start(unit, deadline);
     if (!outcome.finished) return stillPending(unit, outcome.state);
     if (RUNNING.includes(outcome.state.active)) return this.runningResult(outcome.state, deadline);
@@ -144,7 +144,7 @@ export class SystemdExecutor {
   }
 
   /** Adds the drop-ins. The unit can run without them, so a full or read-only /run must not prevent the start. */
-  private async claimUnit(unit: string, state: UnitState, deadline: number): Promise<void> {
+  private async addDropIns(unit: string, state: UnitState, deadline: number): Promise<void> {
     try {
       if (unit.endsWith(".service")) addDropIn(unit, NO_RESTART);
       await this.addShutdownOrder(unit, state, deadline);

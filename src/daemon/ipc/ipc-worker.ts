@@ -4,7 +4,7 @@ import type { Revision } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import { newestEntries } from "../../core/journal/state.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
-import { claimDirectory } from "../system/claim-directory.js";
+import { ensurePrivateDirectory } from "../system/private-directory.js";
 import { type Delta, DeltaDecoder } from "../workers/delta.js";
 import { dropRoot, unprivilegedAccount } from "../workers/privileges.js";
 import { connectToMain } from "../workers/worker-process.js";
@@ -37,7 +37,7 @@ export function runIpcWorker(): void {
   const service: IpcService = {
     open: async (runDirectory) => {
       await refresh();
-      await claimDirectory(runDirectory, 0o755);
+      await ensurePrivateDirectory(runDirectory, 0o755);
       const account = await unprivilegedAccount(runDirectory, logger);
       server = await IpcServer.open(runDirectory, host, account?.uid);
       dropRoot(account);

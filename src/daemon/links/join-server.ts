@@ -138,5 +138,5 @@ export class JoinServer implements ListenerHost {
 function checkJoiningNode({ node, addresses }: JoiningNode, remoteAddress: string): string | undefined {
   if (!isNodeName(node)) return `${JSON.stringify(node)} is not a valid node name: change the host name`;
   if (addresses.includes(remoteAddress)) return undefined;
-  return `${node} claims the address ${addresses.join(", ")} but connects from ${remoteAddress}: nodes must reach each other directly`;
+  return `${node} states the address ${addresses.join(", ")} but connects from ${remoteAddress}: nodes must reach each other directly`;
 }

@@ -28,7 +28,7 @@ import { assertNever } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
 import type { StorageHealth } from "../../core/protocol/peer-messages.js";
 import type { WorkerLogger } from "../log.js";
-import { claimDirectory } from "../system/claim-directory.js";
+import { ensurePrivateDirectory } from "../system/private-directory.js";
 import { HistoryFile, type LoadedHistory } from "./history-file.js";
 import { JournalFile } from "./journal-file.js";
 import { countSchema, revisionVersionSchema } from "./schemas.js";
@@ -94,7 +94,7 @@ export class Store {
     daemonPid = process.pid,
   ): Promise<Store> {
     await checkNodeStateFormat(directory);
-    await claimDirectory(directory, 0o750);
+    await ensurePrivateDirectory(directory, 0o750);
     const lock = await lockStateDirectory(directory, daemonPid);
     try {
       return await Store.read(directory, owner, lock, logger, wallMs);

@@ -12,7 +12,7 @@ import type { MinRevisions } from "../../core/witness/arbiter.js";
 import { replaceFile } from "../store/durable-file.js";
 import { revisionVersionSchema } from "../store/schemas.js";
 import { STATE_FORMAT } from "../store/state-format.js";
-import { claimDirectory } from "../system/claim-directory.js";
+import { ensurePrivateDirectory } from "../system/private-directory.js";
 
 const FILE_NAME = "revisions.json";
 
@@ -29,7 +29,7 @@ export class RevisionsFile {
 
   /** Creates the directory if needed. Rejects with CorruptRevisionsFile or a file system error. */
   static async open(directory: string): Promise<RevisionsFile> {
-    await claimDirectory(directory, 0o700);
+    await ensurePrivateDirectory(directory, 0o700);
     const path = join(directory, FILE_NAME);
     const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return undefined;

@@ -29,7 +29,7 @@ export function withUniqueIds(root: XmlElement): XmlElement {
     children.forEach(collect);
   };
   const lastSuffixes = new Map<string, number>();
-  const claim = (id: string): string => {
+  const takeUnique = (id: string): string => {
     let unique = id;
     let suffix = lastSuffixes.get(id) ?? 0;
     while (taken.has(unique) || (unique !== id && allIds.has(unique))) unique = `${id}-${++suffix}`;
@@ -40,7 +40,7 @@ export function withUniqueIds(root: XmlElement): XmlElement {
   const rename = (element: XmlElement): XmlElement => {
     const { tag, attributes } = element;
     const { id } = attributes;
-    const renamed = id !== undefined && RENAMABLE_TAGS.has(tag) ? { ...attributes, id: claim(id) } : attributes;
+    const renamed = id !== undefined && RENAMABLE_TAGS.has(tag) ? { ...attributes, id: takeUnique(id) } : attributes;
     return { ...element, attributes: renamed, children: element.children.map(rename) };
   };
   collect(root);

@@ -58,7 +58,7 @@ export interface GroundTruth {
   revisionsOnDisk(node: NodeName): readonly Revision[];
 }
 
-interface QuorumClaim {
+interface QuorumBelief {
   readonly view: View;
   readonly quorate: boolean;
   /** With two_node, both partitions may be quorate. */
@@ -72,7 +72,7 @@ export class Invariants {
   configuration: Configuration = EMPTY_CONFIGURATION;
   readonly #membersByView = new Map<string, string>();
   readonly #lastView = new Map<NodeName, ViewId>();
-  readonly #claims = new Map<NodeName, QuorumClaim>();
+  readonly #beliefs = new Map<NodeName, QuorumBelief>();
   readonly #promisedEpochs = new Map<NodeName, number>();
   /** The view that each node was in when it stalled. */
   readonly #stalledIn = new Map<NodeName, ViewId>();
@@ -106,7 +106,7 @@ export class Invariants {
   }
 
   becameActive(node: NodeName, resource: ResourceId): void {
-    if (this.#mayRunTwice.has(resource) && this.#claims.get(node)?.twoNode) return;
+    if (this.#mayRunTwice.has(resource) && this.#beliefs.get(node)?.twoNode) return;
     if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
     const isRival = (other: NodeName) =>
       other !== node &&
@@ -121,7 +121,7 @@ export class Invariants {
   }
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
-    if (this.#mayRunTwice.has(resource) && this.#claims.get(node)?.twoNode) return;
+    if (this.#mayRunTwice.has(resource) && this.#beliefs.get(node)?.twoNode) return;
     if (!this.#fencing || !this.#singlyPromoted.has(resource)) return;
     const elsewhere = this.truth.nodes.filter((other) => other !== node && this.truth.promoted(other).has(resource));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
@@ -132,7 +132,7 @@ export class Invariants {
 
   /** Must be called before the machine loses power, while its resources are still active. */
   losesPower(node: NodeName): void {
-    this.#claims.delete(node);
+    this.#beliefs.delete(node);
     if (this.#falselyFenced.has(node)) return;
     const answering = [...this.truth.active(node)].filter((resource) => this.truth.answers(node, resource));
     markUnfenced(this.#unfenced, node, answering);
@@ -157,28 +157,28 @@ export class Invariants {
   }
 
   daemonExited(node: NodeName): void {
-    this.#claims.delete(node);
+    this.#beliefs.delete(node);
     this.#stalledIn.delete(node);
   }
 
   stateChanged(node: NodeName, state: Pick<ClusterState, "view" | "quorate" | "membership" | "witness">): void {
     const { view, quorate } = state;
     if (!view) {
-      const last = this.#claims.get(node);
-      if (last) this.#claims.set(node, { ...last, quorate: false });
+      const last = this.#beliefs.get(node);
+      if (last) this.#beliefs.set(node, { ...last, quorate: false });
       return;
     }
-    if (this.#claims.get(node)?.view !== view) this.#checkInstalledView(node, view);
+    if (this.#beliefs.get(node)?.view !== view) this.#checkInstalledView(node, view);
     const { twoNode } = state.membership.quorum;
     const reliesOnWitness = view.id.node !== node && (state.witness?.grantedVotes ?? 0) > 0;
-    this.#claims.set(node, { view, quorate, twoNode, reliesOnWitness });
+    this.#beliefs.set(node, { view, quorate, twoNode, reliesOnWitness });
     if (quorate && !twoNode && !reliesOnWitness) this.#checkSingleQuorum(node, view);
   }
 
   /** The node has stalled for longer than the token timeout, whether or not it noticed. */
   stalled(node: NodeName): void {
-    const claim = this.#claims.get(node);
-    if (claim) this.#stalledIn.set(node, claim.view.id);
+    const belief = this.#beliefs.get(node);
+    if (belief) this.#stalledIn.set(node, belief.view.id);
   }
 
   /** The node starts a non-recurring operation. */
@@ -265,7 +265,7 @@ export class Invariants {
    */
   acknowledges(node: NodeName, mark: string, isRetry = false): void {
     if (isRetry && this.#writtenIn.has(mark)) {
-      const holders = memberNames(this.#claims.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
+      const holders = memberNames(this.#beliefs.get(node)?.view).filter((member) => this.#isOnDisk(member, mark));
       if (holders.length > 0) this.#writtenIn.set(mark, holders);
     }
     const members = this.#writtenIn.get(mark);
@@ -332,7 +332,7 @@ export class Invariants {
     if (previous && marksIn(previous.configuration).has(comment))
       throw new Violation("S2: applied a write twice", { node, mark: comment });
     this.checkWrites(node, configuration);
-    const view = this.#claims.get(node)?.view;
+    const view = this.#beliefs.get(node)?.view;
     for (const mark of marksIn(configuration)) {
       if (!this.#writtenIn.has(mark)) this.#writtenIn.set(mark, memberNames(view));
     }
@@ -357,10 +357,10 @@ export class Invariants {
 
   #checkSingleQuorum(node: NodeName, view: View): void {
     const ownMembers = new Set(memberNames(view));
-    for (const [other, claim] of this.#claims) {
-      if (!claim.quorate || claim.twoNode || claim.reliesOnWitness || this.truth.isFrozen(other)) continue;
-      if (memberNames(claim.view).some((member) => ownMembers.has(member))) continue;
-      const views = { [node]: formatViewId(view.id), [other]: formatViewId(claim.view.id) };
+    for (const [other, belief] of this.#beliefs) {
+      if (!belief.quorate || belief.twoNode || belief.reliesOnWitness || this.truth.isFrozen(other)) continue;
+      if (memberNames(belief.view).some((member) => ownMembers.has(member))) continue;
+      const views = { [node]: formatViewId(view.id), [other]: formatViewId(belief.view.id) };
       throw new Violation("S3: two partitions are quorate", views);
     }
   }

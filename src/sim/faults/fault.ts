@@ -12,7 +12,7 @@ import type { Request } from "../../core/protocol/client-api.js";
 import type { DamagedFile } from "../world/disk.js";
 import type { EtcdLinkCondition, EtcdState } from "../world/etcd.js";
 import type { DeviceBehaviour } from "../world/fence-devices.js";
-import type { HangingComponent } from "../world/gate.js";
+import type { HangingComponent } from "../world/hanging-component.js";
 import type { Link, TcpCondition } from "../world/network.js";
 import type { AgentFault, Precondition } from "../world/resources.js";
 

@@ -40,7 +40,7 @@ export class FaultInjector<State> {
         if (world.machine(fault.node).daemon) world.killDaemon(fault.node);
         return;
       case "hang":
-        world.machine(fault.node).daemon?.gates[fault.component].hang();
+        world.machine(fault.node).daemon?.components[fault.component].hang();
         return;
       case "bad-gate":
         world.setGate(fault.node, fault.broken ? "broken" : "works", fault.delayMs);
@@ -170,7 +170,7 @@ export class FaultInjector<State> {
         this.#restart(fault.node);
         return;
       case "hang":
-        world.machine(fault.node).daemon?.gates[fault.component].release();
+        world.machine(fault.node).daemon?.components[fault.component].release();
         return;
       case "bad-gate":
         world.setGate(fault.node, "works");
@@ -284,7 +284,7 @@ export class FaultInjector<State> {
       if (!machine.daemon) continue;
       world.slowDown(machine.name, 0);
       world.thaw(machine.name);
-      for (const gate of Object.values(machine.daemon?.gates ?? {})) gate.release();
+      for (const component of Object.values(machine.daemon?.components ?? {})) component.release();
     }
   }
 

@@ -11,7 +11,7 @@ import type { Now } from "../../core/model/step.js";
 import type { NodeState } from "../../core/node/node.js";
 import type { Response } from "../../core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../core/protocol/host-io.js";
-import type { Claim } from "../../core/tickets/state.js";
+import type { Tenure } from "../../core/tickets/state.js";
 import { type NodeCore, productionCore } from "../node-core.js";
 import type { FuzzOptions } from "./cluster.js";
 
@@ -84,7 +84,7 @@ export const MUTANTS: readonly Mutant[] = [
     before: throttleRescheduling,
     after: alwaysReschedules,
   }),
-  siteMutant("skip-ticket-wait", "uses a ticket as soon as it has claimed it", {
+  siteMutant("skip-ticket-wait", "uses a ticket as soon as its tenure begins", {
     before: (state) => withDelay(state, 0),
   }),
   siteMutant("keep-ticket", "keeps a ticket that it cannot renew", { before: keepsTicket }),
@@ -334,23 +334,23 @@ function throttleRescheduling(state: NodeState, now: Now): NodeState {
 
 // --- S10
 
-function withClaims(state: NodeState, change: (claim: Claim) => Claim): NodeState {
+function withTenures(state: NodeState, change: (tenure: Tenure) => Tenure): NodeState {
   const arbitrations = mapValues(state.tickets.arbitrations, (each) => ({
     ...each,
-    claim: each.claim && change(each.claim),
+    tenure: each.tenure && change(each.tenure),
   }));
   return { ...state, tickets: { ...state.tickets, arbitrations } };
 }
 
 function keepsTicket(state: NodeState, { mono }: Now): NodeState {
-  return withClaims(state, (claim) => ({ ...claim, until: Math.max(claim.until, mono + 1000) }));
+  return withTenures(state, (tenure) => ({ ...tenure, until: Math.max(tenure.until, mono + 1000) }));
 }
 
 function withDelay(state: NodeState, delayMs: Millis): NodeState {
-  return withClaims(state, (claim) =>
-    claim.phase.kind === "claiming" && claim.phase.delayMs > delayMs
-      ? { ...claim, phase: { ...claim.phase, delayMs } }
-      : claim,
+  return withTenures(state, (tenure) =>
+    tenure.phase.kind === "acquiring" && tenure.phase.delayMs > delayMs
+      ? { ...tenure, phase: { ...tenure.phase, delayMs } }
+      : tenure,
   );
 }
 

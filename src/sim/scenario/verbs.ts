@@ -96,7 +96,7 @@ import { storedText } from "../../core/model/trace.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import { dcStates } from "../checks/convergence.js";
 import { directedPairs } from "../faults/injector.js";
-import { type Gate, HANGING_COMPONENTS } from "../world/gate.js";
+import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
@@ -190,8 +190,8 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     setLinks(scenario, args, args.positional[1], { jitterMs: requireDuration(requireArgument(args.positional, 0)) }),
   tcp: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], { tcp: oneOf(TCP_CONDITIONS, requireArgument(args.positional, 0)) }),
-  hang: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).hang()),
-  release: (scenario, { positional }) => withoutOutput(() => findGate(scenario, positional).release()),
+  hang: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).hang()),
+  release: (scenario, { positional }) => withoutOutput(() => findComponent(scenario, positional).release()),
   reported: (scenario, { positional }) => formatReport(scenario, requireArgument(positional, 0)),
   address: (scenario, { positional }) =>
     withoutOutput(() =>
@@ -603,10 +603,10 @@ function formatFencingHistory<State>(scenario: Scenario<State>, node: NodeName):
   return records.reverse();
 }
 
-function findGate<State>(scenario: Scenario<State>, words: readonly string[]): Gate {
+function findComponent<State>(scenario: Scenario<State>, words: readonly string[]): Hangable {
   const { daemon, name } = scenario.world.machine(requireArgument(words, 0));
   if (!daemon) throw new RangeError(`${name} has no running daemon`);
-  return daemon.gates[oneOf(HANGING_COMPONENTS, requireArgument(words, 1))];
+  return daemon.components[oneOf(HANGING_COMPONENTS, requireArgument(words, 1))];
 }
 
 function formatReport<State>(scenario: Scenario<State>, node: NodeName): readonly string[] {

@@ -58,14 +58,16 @@ export class Effects<State> {
         return;
       }
       case "persist":
-        daemon.gates.disk.runWhenOpen(() => this.#persist(machine, daemon, effect.correlationId, effect.record));
+        daemon.components.disk.runWhenReleased(() =>
+          this.#persist(machine, daemon, effect.correlationId, effect.record),
+        );
         return;
       case "run-operation":
         this.#runOperation(machine, daemon, effect.correlationId, effect.operation);
         return;
       case "check-readiness":
         machine.resources.checkReadiness(effect.operation, (result) =>
-          daemon.gates.executor.runWhenOpen(() =>
+          daemon.components.executor.runWhenReleased(() =>
             this.loop.deliver(daemon, { kind: "readiness-checked", correlationId: effect.correlationId, result }),
           ),
         );
@@ -76,7 +78,7 @@ export class Effects<State> {
           effect.task,
           () => machine.daemon === daemon,
           (result) =>
-            daemon.gates.executor.runWhenOpen(() =>
+            daemon.components.executor.runWhenReleased(() =>
               this.loop.deliver(daemon, { kind: "file-task-finished", correlationId: effect.correlationId, result }),
             ),
         );
@@ -86,7 +88,7 @@ export class Effects<State> {
         const result = this.world.segment.probe(daemon.node, probe);
         const delay = probe.kind === "gateway" && result.responded ? 1 : probe.waitMs;
         const deliver = () => this.loop.deliver(daemon, { kind: "network-probed", correlationId, result });
-        this.world.queue.after(delay, () => daemon.gates.executor.runWhenOpen(deliver));
+        this.world.queue.after(delay, () => daemon.components.executor.runWhenReleased(deliver));
         return;
       }
       case "network-healed":
@@ -214,7 +216,9 @@ export class Effects<State> {
     if (!peer) return;
     const { node: from, incarnation } = daemon;
     this.world.network.message(daemon, peer, () =>
-      peer.gates.messages.runWhenOpen(() => this.loop.deliver(peer, { kind: "message", from, incarnation, message })),
+      peer.components.messages.runWhenReleased(() =>
+        this.loop.deliver(peer, { kind: "message", from, incarnation, message }),
+      ),
     );
   }
 
@@ -238,7 +242,7 @@ export class Effects<State> {
       if (operation.interval === 0) this.world.markActivity();
       if (["start", "migrate_from"].includes(operation.operation))
         this.world.segment.announce(daemon.node, operation.resource);
-      daemon.gates.executor.runWhenOpen(() =>
+      daemon.components.executor.runWhenReleased(() =>
         this.loop.deliver(daemon, { kind: "operation-finished", correlationId, result }),
       );
     });
@@ -271,7 +275,7 @@ export class Effects<State> {
     this.devices.run(run, alive, (result) => {
       this.world.pendingTasks--;
       if (result)
-        daemon.gates.executor.runWhenOpen(() =>
+        daemon.components.executor.runWhenReleased(() =>
           this.loop.deliver(daemon, { kind: "fence-agent-finished", correlationId, result }),
         );
     });

@@ -13,7 +13,7 @@ import type { Now } from "../../core/model/step.js";
 import type { NodeInput } from "../../core/protocol/host-io.js";
 import { type EventQueue, roundToTick } from "../event-queue.js";
 import type { Disk } from "./disk.js";
-import { Gate, type HangingComponent } from "./gate.js";
+import { Hangable, type HangingComponent } from "./hanging-component.js";
 import type { Endpoint } from "./network.js";
 import type { Resources } from "./resources.js";
 import type { Watchdog } from "./watchdog.js";
@@ -42,10 +42,10 @@ export class Daemon<State> implements Endpoint {
   readonly requests = new Map<number, (result: AttemptResult) => void>();
   /** Pending requests of resource agents by id. */
   readonly agentRequests = new Map<number, () => void>();
-  readonly gates: Readonly<Record<HangingComponent, Gate>> = {
-    disk: new Gate(),
-    executor: new Gate(),
-    messages: new Gate(),
+  readonly components: Readonly<Record<HangingComponent, Hangable>> = {
+    disk: new Hangable(),
+    executor: new Hangable(),
+    messages: new Hangable(),
   };
   /** The links to each peer, as last chosen by the core. */
   readonly routes = new Map<NodeName, readonly number[]>();

@@ -7,7 +7,7 @@ import { PACKAGE_ROOT } from "../../../src/agents/agent-files.js";
 import { listenAt, READERS } from "../../../src/daemon/ipc/ipc-sockets.js";
 import { ClientAuthenticator } from "../../../src/daemon/ipc/peer-credentials.js";
 import { groupId, userName } from "../../../src/daemon/system/accounts.js";
-import { claimDirectory } from "../../../src/daemon/system/claim-directory.js";
+import { ensurePrivateDirectory } from "../../../src/daemon/system/private-directory.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 
 const fileMode = (path: string) => statSync(path).mode & 0o7777;
@@ -41,10 +41,10 @@ test("a launcher lock that others could open is replaced by a private one", (con
 test("the daemon's directories are not writable by others", async (context) => {
   const directory = temporaryDirectory(context);
   chmodSync(directory, 0o777);
-  await claimDirectory(directory, 0o755);
+  await ensurePrivateDirectory(directory, 0o755);
   assert.equal(fileMode(directory), 0o755);
   chmodSync(directory, 0o1777);
-  await assert.rejects(claimDirectory(directory, 0o755), /shared with other users/);
+  await assert.rejects(ensurePrivateDirectory(directory, 0o755), /shared with other users/);
 });
 
 test("what users have left in a proof directory is not touched at startup", async (context) => {

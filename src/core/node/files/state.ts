@@ -68,7 +68,7 @@ export interface Reload {
 
 export interface FilesDcSlice {
   /** The input from which the `#outdated` attributes were last computed. */
-  readonly gatedFor: { readonly revision: Revision; readonly nodes: ClusterStatus["nodes"] } | undefined;
+  readonly markedFor: { readonly revision: Revision; readonly nodes: ClusterStatus["nodes"] } | undefined;
   /** What the rollout is waiting for, and since when (monotonic). */
   readonly rolloutWait: RolloutWait | undefined;
   /** The results that the journal is known to have, and the monotonic time at which this DC first examined them. */
@@ -108,7 +108,7 @@ export const INITIAL_FILES_STATE: FilesSlice = {
 };
 
 export const INITIAL_FILES_DC_STATE: FilesDcSlice = {
-  gatedFor: undefined,
+  markedFor: undefined,
   rolloutWait: undefined,
   journaledResults: undefined,
   reloadRequests: [],

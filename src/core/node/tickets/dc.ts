@@ -12,7 +12,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import { sameViewId } from "../../model/view-id.js";
 import {
-  expireClaim,
+  expireTenure,
   handleResult,
   isGranted,
   poll,
@@ -21,7 +21,7 @@ import {
   suspend,
 } from "../../tickets/arbitration.js";
 import { describeArbitration } from "../../tickets/report.js";
-import { type Arbitration, type ArbitrationStep, type Claim, INITIAL_ARBITRATION } from "../../tickets/state.js";
+import { type Arbitration, type ArbitrationStep, INITIAL_ARBITRATION, type Tenure } from "../../tickets/state.js";
 import { isQuorate } from "../context/queries.js";
 import type { NodeState } from "../context/state.js";
 import type { StepContext } from "../context/step-context.js";
@@ -82,15 +82,15 @@ function continueFromEarlierView(context: StepContext): void {
   for (const { ticketLeases = {} } of Object.values(dc.reports)) mergeLeases(context, ticketLeases, dc.installedAt);
   const arbitrations = automaticTickets(state).map(([ticket]) => {
     const own = suspend(arbitrationOf(state, ticket));
-    const isWaiting = own.claim?.phase.kind === "waiting" || own.claim?.phase.kind === "claiming";
-    const claim = inheritedClaim(state, ticket) ?? (isWaiting ? own.claim : undefined);
-    return [ticket, { ...own, claim, nextPollAt: context.now.mono }] as const;
+    const isWaiting = own.tenure?.phase.kind === "waiting" || own.tenure?.phase.kind === "acquiring";
+    const tenure = inheritedTenure(state, ticket) ?? (isWaiting ? own.tenure : undefined);
+    return [ticket, { ...own, tenure, nextPollAt: context.now.mono }] as const;
   });
   setTicketsState(context, { arbitrations: Object.fromEntries(arbitrations), view: dc.view.id });
 }
 
-/** The status says whether the site still has its claim, and the lease says for how long. */
-function inheritedClaim({ status, tickets }: NodeState, ticket: string): Claim | undefined {
+/** The status says whether the site still has its tenure, and the lease says for how long. */
+function inheritedTenure({ status, tickets }: NodeState, ticket: string): Tenure | undefined {
   const { granted, arbitration } = findTicket(status.tickets, ticket) ?? {};
   const lease = findTicket(tickets.leases, ticket);
   if (!lease || !arbitration) return undefined;
@@ -107,7 +107,7 @@ export function findOutage(state: NodeState): string | undefined {
 
 function advance(context: StepContext, ticket: string, options: TicketOptions): void {
   const { state, now } = context;
-  const arbitration = expireClaim(arbitrationOf(state, ticket), now.mono);
+  const arbitration = expireTenure(arbitrationOf(state, ticket), now.mono);
   const mayPoll = findOutage(state) === undefined;
   apply(
     context,
@@ -132,16 +132,16 @@ export function handleTicketResult(context: StepContext, correlationId: number, 
 }
 
 function apply(context: StepContext, ticket: string, options: TicketOptions, step: ArbitrationStep): void {
-  const phaseBefore = arbitrationOf(context.state, ticket).claim?.phase.kind;
+  const phaseBefore = arbitrationOf(context.state, ticket).tenure?.phase.kind;
   storeArbitration(context, ticket, step.state);
   if (step.request) {
     const correlationId = sendEtcdRequest(context, step.request, requestTimeoutMs(options.leaseMs));
     setTicketsState(context, { requests: { ...context.state.tickets.requests, [ticket]: correlationId } });
   }
-  const { claim } = step.state;
-  const phase = claim?.phase.kind;
-  if (claim && phase !== "claiming" && phase !== "waiting")
-    recordLease(context, ticket, { nonce: claim.nonce, until: claim.until });
+  const { tenure } = step.state;
+  const phase = tenure?.phase.kind;
+  if (tenure && phase !== "acquiring" && phase !== "waiting")
+    recordLease(context, ticket, { nonce: tenure.nonce, until: tenure.until });
   // A release needs a round of acknowledgements that begins after the stop, even if the status is unchanged.
   publish(context, ticket, options, phase === "stopped" && phaseBefore !== "stopped");
 }
@@ -150,7 +150,7 @@ function publish(context: StepContext, ticket: string, options: TicketOptions, m
   const { state, now } = context;
   const before: TicketStatus = findTicket(state.status.tickets, ticket) ?? REVOKED_TICKET;
   const current = arbitrationOf(state, ticket);
-  const phase = current.claim?.phase.kind;
+  const phase = current.tenure?.phase.kind;
   const granted = phase === "holding" || (phase === "releasing" && before.granted);
   const arbitration = describeArbitration(current, lastKnownSite(context, ticket, options), findOutage(state), now);
   if (!mustBroadcast && granted === before.granted && isSameDisplay(before.arbitration, arbitration)) return;
@@ -204,7 +204,7 @@ function arbitrationDeadline(state: NodeState): number {
   const mayPoll = findOutage(state) === undefined;
   const deadlines = automaticTickets(state).flatMap(([ticket]) => {
     const arbitration = arbitrationOf(state, ticket);
-    return [...(arbitration.claim ? [arbitration.claim.until] : []), ...(mayPoll ? [pollDeadline(arbitration)] : [])];
+    return [...(arbitration.tenure ? [arbitration.tenure.until] : []), ...(mayPoll ? [pollDeadline(arbitration)] : [])];
   });
   return Math.min(...deadlines);
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 import type { EtcdRequest } from "../../../../src/core/etcd/messages.js";
-import { expireClaim, handleResult, isGranted, poll } from "../../../../src/core/tickets/arbitration.js";
+import { expireTenure, handleResult, isGranted, poll } from "../../../../src/core/tickets/arbitration.js";
 import { type HolderRecord, holderKey } from "../../../../src/core/tickets/records.js";
 import { requestSwitchover } from "../../../../src/core/tickets/requests.js";
 import {
@@ -44,7 +44,7 @@ class TestSite {
 
   get site(): Site {
     const { name, preferredSite, waitMs, blocked } = this;
-    const activity = this.activity ?? (this.state.claim?.phase.kind === "holding" ? "active" : "stopped");
+    const activity = this.activity ?? (this.state.tenure?.phase.kind === "holding" ? "active" : "stopped");
     return {
       name,
       clusterId: name,
@@ -59,7 +59,7 @@ class TestSite {
   }
 
   tick(): void {
-    let { state, request } = poll(expireClaim(this.state, queue.now), "web", LEASE_MS, queue.now);
+    let { state, request } = poll(expireTenure(this.state, queue.now), "web", LEASE_MS, queue.now);
     this.state = state;
     while (request) {
       ({ state, request } = handleResult(this.state, this.execute(request), this.site, queue.now));
@@ -117,7 +117,7 @@ beforeEach(() => {
   runFor(LEASE_MS);
 });
 
-test("a site that finds its old claim in a restored snapshot waits again", () => {
+test("a site that finds its old tenure in a restored snapshot waits again", () => {
   const snapshot = store.snapshot();
   east.connected = false;
   runUntil(() => west.granted);
@@ -139,13 +139,13 @@ test("a site waits again if a snapshot undoes its unanswered release", () => {
   store.restore(snapshot, true);
   store.revokeAllLeases();
   east.connected = true;
-  assert.ok(runUntil(() => east.state.claim?.phase.kind === "holding") >= WAIT_MS);
+  assert.ok(runUntil(() => east.state.tenure?.phase.kind === "holding") >= WAIT_MS);
 });
 
 test("a release that a snapshot brings back is not trusted", () => {
   east.activity = "active";
   east.switchTo("west");
-  runUntil(() => east.state.claim?.phase.kind === "releasing");
+  runUntil(() => east.state.tenure?.phase.kind === "releasing");
   west.connected = false;
   east.activity = undefined;
   runUntil(() => record().releasedTo === "west");
@@ -163,7 +163,7 @@ test("a release that is applied late fails once the switchover has been cancelle
   runUntil(() => east.held !== undefined);
   west.connected = false;
   east.activity = "unknown";
-  runUntil(() => east.state.claim?.phase.kind === "holding");
+  runUntil(() => east.state.tenure?.phase.kind === "holding");
   assert.equal(east.applyHeld(), false);
 });
 
@@ -177,7 +177,7 @@ test("a shorter waiting time that is applied late cannot replace the one in use"
   assert.ok(east.granted);
 });
 
-test("a claim that is applied late does not evict a holder that is back", () => {
+test("a write that is applied late does not evict a holder that is back", () => {
   west.hold = /west/;
   east.connected = false;
   runUntil(() => west.held !== undefined);
@@ -227,7 +227,7 @@ for (const erasure of ["deleted", "rolled back"]) {
   });
 }
 
-test("a claimant records the time of the previous holder for a third site", () => {
+test("a waiting site records the time of the previous holder for a third site", () => {
   east.waitMs = 3 * WAIT_MS;
   runFor(LEASE_MS);
   east.connected = false;

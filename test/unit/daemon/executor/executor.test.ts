@@ -75,9 +75,9 @@ test("the lease of a routed address is renewed throughout migrate_to", async (co
 
 test("operations are serialised per resource only", async (context) => {
   const { operate, run } = setUpExecutor(context);
-  const gate = join(run, "gate");
+  const signal = join(run, "signal");
   const params = { command: "sleep 1000" };
-  const check = `until [ -e ${gate} ]; do sleep 0.05; done`;
+  const check = `until [ -e ${signal} ]; do sleep 0.05; done`;
   const order: string[] = [];
   const record = async (name: string, operation: Promise<OperationResult>) => {
     const result = await operation;
@@ -89,7 +89,7 @@ test("operations are serialised per resource only", async (context) => {
   const results = await Promise.all([
     record("web monitor", operate(PROCESS, "monitor", { params: { ...params, check } })),
     record("web stop", operate(PROCESS, "stop", { params })),
-    record("other", operate(DUMMY, "monitor", { resource: "other" })).finally(() => writeFileSync(gate, "")),
+    record("other", operate(DUMMY, "monitor", { resource: "other" })).finally(() => writeFileSync(signal, "")),
   ]);
   assert.deepEqual(order, ["other", "web monitor", "web stop"]);
   assert.deepEqual(results.map(summarize), ["exited 0", "exited 0", "exited 7"]);

@@ -111,7 +111,7 @@ test("malformed requests, bad names and foreign addresses do not reach the DC", 
     return socket.toArray().then(String, () => "");
   };
   const joinAs = (node: string) => send(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...lb2, node }));
-  assert.match(await joinAs("lb2"), /claims the address 127.0.0.2 but connects from 127.0.0.1/);
+  assert.match(await joinAs("lb2"), /states the address 127.0.0.2 but connects from 127.0.0.1/);
   assert.match(await joinAs("a\nb"), /not a valid node name/);
   assert.equal(await send(Buffer.from([1, 2, 3])), "");
   await lines.until(({ msg }) => msg.startsWith("dropped a join request"));

@@ -18,13 +18,13 @@ import { obsoleteProbes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { setFilesDcState } from "./writer.js";
 
-export function updateGate(context: StepContext): void {
+export function markOutdatedNodes(context: StepContext): void {
   const { revision } = context.dc.replication;
-  const { gatedFor } = context.dc.files;
+  const { markedFor } = context.dc.files;
   const { view } = context.dc;
-  if (gatedFor?.revision === revision && (!revision.files || gatedFor.nodes === context.state.status.nodes)) return;
+  if (markedFor?.revision === revision && (!revision.files || markedFor.nodes === context.state.status.nodes)) return;
   for (const node of memberNames(view)) updateNode(context, revision.files ?? NO_FILES, node);
-  setFilesDcState(context, { gatedFor: { revision, nodes: context.state.status.nodes } });
+  setFilesDcState(context, { markedFor: { revision, nodes: context.state.status.nodes } });
 }
 
 function updateNode(context: StepContext, files: ManagedFiles, node: NodeName): void {

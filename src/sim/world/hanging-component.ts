@@ -1,5 +1,5 @@
 /** A component of a daemon that can hang: work that reaches it waits until it is released. */
-export class Gate {
+export class Hangable {
   #held: (() => void)[] | undefined;
 
   hang(): void {
@@ -12,7 +12,7 @@ export class Gate {
     for (const work of held) work();
   }
 
-  runWhenOpen(work: () => void): void {
+  runWhenReleased(work: () => void): void {
     if (this.#held) this.#held.push(work);
     else work();
   }

@@ -7,7 +7,7 @@ const STICKY = 0o1000;
  * Creates a directory that no other user can write to, which prevents planted links and replaced files. An existing one
  * loses its group and world write permission. Rejects if it belongs to another user or is shared, like /tmp.
  */
-export async function claimDirectory(path: string, mode: number): Promise<void> {
+export async function ensurePrivateDirectory(path: string, mode: number): Promise<void> {
   await mkdir(path, { recursive: true, mode });
   const [link, directory] = await Promise.all([lstat(path), stat(path)]);
   const foreign = [link, directory].find(({ uid }) => uid !== 0 && uid !== process.getuid?.());
