@@ -174,8 +174,8 @@ function logChanges(
   if (problem !== undefined && problem !== before?.problem)
     context.trace("warn", "ticket.problem", { ticket }, `${prefix} ${problem}`);
   if (until !== undefined && before?.until === undefined) {
-    const text = `${prefix} claimed; waiting ${formatDuration(waitMs)} for any previous holder to stop`;
-    context.trace("info", "ticket.claimed", { ticket, waitMs }, text);
+    const text = `${prefix} recorded for this site; waiting ${formatDuration(waitMs)} for any previous holder to stop`;
+    context.trace("info", "ticket.waiting", { ticket, waitMs }, text);
   }
   if (phase === "releasing" && before?.phase !== phase)
     context.trace(
