@@ -75,7 +75,7 @@ export class CheckResources {
     params: Values,
   ): CheckClone {
     const attribute = this.builder.uniqueId(name);
-    const seconds = Math.ceil(Number(params.patience ?? 0)) + AGENT_OVERHEAD_SECONDS;
+    const seconds = Math.ceil(Number(params.command_timeout ?? 0)) + AGENT_OVERHEAD_SECONDS;
     const options = seconds > DEFAULT_TIMEOUT_SECONDS ? { timeout: `${seconds}s` } : undefined;
     const child: Primitive = {
       kind: "primitive",
@@ -126,7 +126,7 @@ function checkParams(check: Check): Values {
     rise: rise > 1 ? String(rise) : undefined,
     fall: fall > 1 ? String(fall) : undefined,
     // Without `timeout`, keepalived terminates a script after its interval, which is at least a second.
-    patience: probe.kind === "command" ? (timeout ?? String(Math.max(1, Number(interval)))) : undefined,
+    command_timeout: probe.kind === "command" ? (timeout ?? String(Math.max(1, Number(interval)))) : undefined,
     user: user === "root" ? undefined : user,
     secure: isSecure ? "true" : undefined,
   });

@@ -57,7 +57,7 @@ test("with init_fail, the attribute is 0 until `rise` successes", async () => {
 });
 
 test("a command that times out counts as failed", async () => {
-  assert.equal(await publishedValues("1", { command: "sleep 60", patience: "100ms" }), "0");
+  assert.equal(await publishedValues("1", { command: "sleep 60", command_timeout: "100ms" }), "0");
 });
 
 test("a command does not find itself in the process list", async () => {

@@ -59,8 +59,12 @@ describe("translated without a difference", () => {
       /VI-on-lb1/,
       /link-eth0/,
     ],
-    ["the timeout defaults to the interval", tracked("/srv/ok.sh", "interval 3"), /patience: 3\b/],
-    ["a long timeout extends the operation's", tracked("/srv/ok.sh", "timeout 30"), /patience: 30.*timeout: 40s/],
+    ["the timeout defaults to the interval", tracked("/srv/ok.sh", "interval 3"), /command_timeout: 3\b/],
+    [
+      "a long timeout extends the operation's",
+      tracked("/srv/ok.sh", "timeout 30"),
+      /command_timeout: 30.*timeout: 40s/,
+    ],
     ["the default script user", tracked("/srv/ok.sh"), /user: "keepalived_script root"/],
     ["script_user", `global_defs {\nscript_user www adm\n}\n${tracked("/srv/ok.sh")}`, /user: www:adm/],
     [
