@@ -4,11 +4,13 @@
  * Actions run in the background, so one that blocks without quorum does not prevent healing the cluster with another
  * key. The client's statistics restart with each action.
  */
+
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeName } from "../../src/core/model/names.js";
+import { printable } from "../../src/core/model/printable.js";
 import { DEFAULT_DISPLAY } from "../../src/status/display-options.js";
 import type { StatusModel } from "../../src/status/model.js";
-import { colouredText, printable } from "../../src/status/text/lines.js";
+import { colouredText } from "../../src/status/text/lines.js";
 import { statusText } from "../../src/status/text/status-text.js";
 import { activeNode } from "../cluster/cluster.js";
 import { LabError } from "../common/command.js";

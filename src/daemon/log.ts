@@ -6,6 +6,7 @@
  */
 
 import { type DestinationStream, type Logger, pino } from "pino";
+import { printable } from "../core/model/printable.js";
 import { isJournal, toJournalLines } from "./system/journald.js";
 
 export type { Logger } from "pino";
@@ -29,7 +30,9 @@ export function openLog(level: string, base: Readonly<Record<string, string>>): 
   const destination = pino.destination({ dest: 2, sync: false, maxLength: MAX_WAITING_BYTES });
   // A closed standard error must not stop the node.
   destination.on("error", () => undefined);
-  const output = isJournal(2) ? { write: (line: string) => destination.write(toJournalLines(line)) } : destination;
+  // JSON leaves some control characters as they are.
+  const format = isJournal(2) ? toJournalLines : (record: string) => `${printable(record.trimEnd())}\n`;
+  const output = { write: (record: string) => destination.write(format(record)) };
   return { logger: createLogger(level, base, output), flush: () => flushQuietly(destination) };
 }
 

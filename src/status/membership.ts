@@ -5,9 +5,9 @@ import { ETCD_WITNESS } from "../core/cib/membership-config.js";
 import { usesWatchdogFencing } from "../core/cib/options/registry.js";
 import type { LinkStatus } from "../core/links/links.js";
 import type { NodeName } from "../core/model/names.js";
+import { printable } from "../core/model/printable.js";
 import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
 import { expectedVotes, majority, maxWitnessVotes } from "../core/quorum/quorum.js";
-import { printable } from "./text/lines.js";
 
 export function nodeId(name: string, { nodes }: MembershipConfig): number {
   return nodes[name]?.id ?? 0;

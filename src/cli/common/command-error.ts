@@ -39,15 +39,12 @@ export function noSuchObject(message: string): CommandError {
 
 const MAX_LINE_LENGTH = 2000;
 
-/** The lines of the message, safe to print: very long lines are shortened and control characters are escaped. */
+/** The lines of the message, with very long ones shortened. */
 export function errorLines({ message }: CommandError): readonly string[] {
   return message.split("\n").map((line) => {
     const excess = line.length - MAX_LINE_LENGTH;
-    const shortened =
-      excess <= 0
-        ? line
-        : `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;
-    return shortened.replace(/[^\P{Cc}\t]/gu, (character) => JSON.stringify(character).slice(1, -1));
+    if (excess <= 0) return line;
+    return `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;
   });
 }
 

@@ -4,12 +4,13 @@ import { writeFileSync } from "node:fs";
 import { openForWriting } from "../../agents/safe-path.js";
 import { CommandError } from "./command-error.js";
 import { ExitCode } from "./exit-codes.js";
+import { formatOutput } from "./output.js";
 import type { Terminal } from "./terminal.js";
 
 export function fileTerminal(file: string, terminal: Terminal): Terminal {
   try {
     const descriptor = openForWriting(file, "truncate");
-    return { ...terminal, print: (line) => writeFileSync(descriptor, `${line}\n`) };
+    return { ...terminal, print: (output) => writeFileSync(descriptor, formatOutput(output)) };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new CommandError(ExitCode.cannotCreate, `--output-to ${file}: ${reason}`);

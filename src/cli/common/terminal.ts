@@ -1,11 +1,13 @@
 /** The standard streams of a command. */
+
 import { isatty } from "node:tty";
+import { formatOutput, type Output } from "./output.js";
 
 export interface Terminal {
   readonly isTty: boolean;
-  print(line: string): void;
+  print(output: Output): void;
   /** Prints a complete output, through a pager if it is long. */
-  page?(lines: readonly string[]): void;
+  page?(lines: readonly Output[]): void;
   printError(line: string): void;
   /** Prompts for a line; requires `isTty`. Returns undefined at the end of input. */
   prompt(question: string): Promise<string | undefined>;
@@ -22,8 +24,8 @@ export function processTerminal(): Terminal {
   return {
     // Not process.stdin.isTTY: that opens the stream, which most commands never read.
     isTty: isatty(0) && isatty(2),
-    print: (line) => void process.stdout.write(`${line}\n`),
-    printError: (line) => void process.stderr.write(`${line}\n`),
+    print: (output) => void process.stdout.write(formatOutput(output, process.stdout.isTTY)),
+    printError: (line) => void process.stderr.write(formatOutput(line)),
     prompt: promptOnTerminal,
     promptSecret: promptWithoutEcho,
   };

@@ -10,6 +10,7 @@ import { asCommandError, CommandError, errorLines } from "../common/command-erro
 import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { CRM_MON, packageVersion } from "../common/installation.js";
+import { formatOutput, multiLine } from "../common/output.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { Session } from "../operations/session.js";
 import { CRM_MON_PROGRAM, type MonOptions, readMonOptions } from "./options.js";
@@ -56,7 +57,7 @@ async function run(options: MonOptions, terminal: Terminal): Promise<number> {
       terminal.print(`crm_mon ${await packageVersion()}`);
       return ExitCode.ok;
     case "help":
-      terminal.print(formatHelp(CRM_MON_PROGRAM));
+      terminal.print(multiLine(formatHelp(CRM_MON_PROGRAM)));
       return ExitCode.ok;
     case "live": {
       const [{ runLiveScreen }, { runCrm }] = await Promise.all([
@@ -81,7 +82,7 @@ async function printStates(options: MonOptions, terminal: Terminal): Promise<num
   const print = (state: Awaited<ReturnType<Session["state"]>>) => {
     const { lines, exitCode } = renderStatus(state, Date.now(), { display, form, colour, page, refreshMs });
     if (outputTo === undefined) session.print(lines);
-    else writeStatusFile(outputTo, `${lines.join("\n")}\n`);
+    else writeStatusFile(outputTo, lines.map((line) => formatOutput(line)).join(""));
     return exitCode;
   };
   try {

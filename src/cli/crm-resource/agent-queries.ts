@@ -1,4 +1,5 @@
 /** Lists the agents installed on the local node, and prints their metadata. */
+
 import { installedAgents, installedTypes, OWN_PROVIDER, ocfProviders } from "../../agents/agent-files.js";
 import { readMetadataText } from "../../agents/metadata-run.js";
 import { parseAgent, type Values } from "../../core/cib/configuration.js";
@@ -6,6 +7,7 @@ import { element, textElement } from "../../formats/xml/element.js";
 import { CommandError, noSuchObject, usageError } from "../common/command-error.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { multiLine } from "../common/output.js";
 import { formatNameList } from "./queries.js";
 
 const STANDARDS = ["ocf", "lsb", "service", "systemd", "stonith"] as const;
@@ -66,5 +68,5 @@ export async function showMetadata(spec: string): Promise<CommandOutput> {
   if (!agent) throw usageError(`invalid agent '${spec}': use STANDARD:[PROVIDER:]TYPE, such as ocf:heartbeat:IPaddr2`);
   const text = await readMetadataText(agent);
   if (typeof text !== "string") throw noSuchObject(`${spec}: ${text.reason}`);
-  return { lines: [text.trimEnd()], xml: [textElement("metadata", text)] };
+  return { lines: [multiLine(text)], xml: [textElement("metadata", text)] };
 }

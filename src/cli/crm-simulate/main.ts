@@ -7,6 +7,7 @@ import { writeSync } from "node:fs";
 import { asCommandError, errorLines } from "../common/command-error.js";
 import { formatHelp } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { formatOutput, multiLine, type Output } from "../common/output.js";
 import { CRM_SIMULATE, readSimulateOptions, type SimulateOptions } from "../operations/simulation/options.js";
 
 /** Returns the exit code. */
@@ -15,31 +16,31 @@ export async function crmSimulate(argv: readonly string[]): Promise<number> {
     return await run(readSimulateOptions(argv));
   } catch (error) {
     const failure = asCommandError(error);
-    for (const line of errorLines(failure)) write(2, `crm_simulate: ${line}\n`);
+    for (const line of errorLines(failure)) write(2, [`crm_simulate: ${line}`]);
     return failure.exitCode;
   }
 }
 
 async function run(options: SimulateOptions): Promise<number> {
   if (options.show === "help") {
-    write(1, `${formatHelp(CRM_SIMULATE)}\n`);
+    write(1, [multiLine(formatHelp(CRM_SIMULATE))]);
     return ExitCode.ok;
   }
   if (options.show === "version") {
     const { packageVersion } = await import("../common/installation.js");
-    write(1, `crm_simulate ${await packageVersion()}\n`);
+    write(1, [`crm_simulate ${await packageVersion()}`]);
     return ExitCode.ok;
   }
   const { simulateCluster } = await import("../operations/simulation/simulation.js");
   const { errorLines: diagnostics, lines, exitCode } = await simulateCluster(options);
-  if (diagnostics.length > 0) write(2, `${diagnostics.join("\n")}\n`);
-  if (lines.length > 0) write(1, `${lines.join("\n")}\n`);
+  write(2, diagnostics);
+  write(1, lines);
   return exitCode;
 }
 
 /** Writes synchronously, retrying while a pipe is full. A closed pipe is not an error. */
-function write(fileDescriptor: 1 | 2, text: string): void {
-  let remaining = Buffer.from(text);
+function write(fileDescriptor: 1 | 2, lines: readonly Output[]): void {
+  let remaining = Buffer.from(lines.map((line) => formatOutput(line)).join(""));
   while (remaining.length > 0) {
     try {
       remaining = remaining.subarray(writeSync(fileDescriptor, remaining));

@@ -19,6 +19,8 @@ export interface CommandOption {
 
 export interface Invocation {
   readonly args: readonly string[];
+  /** `args` with their quotes, if they were read by the crm shell. A quoted word is not a keyword of crm syntax. */
+  readonly written?: readonly string[] | undefined;
   /** The unabbreviated command line, such as `crm node standby lb1`, for the configuration history. */
   readonly line: string;
   /** The parsed options, keyed by their long names in camel case. */

@@ -10,10 +10,11 @@ import { checkHealth } from "../../status/health.js";
 import { DEFAULT_PAGE, type PageOptions, statusHtml } from "../../status/html.js";
 import { statusJson } from "../../status/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
-import { colouredText, plainText } from "../../status/text/lines.js";
+import { plainText } from "../../status/text/lines.js";
 import { statusText } from "../../status/text/status-text.js";
 import { legacyStatusXml, statusXml } from "../../status/xml/status-xml.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
+import { multiLine, type Output } from "../common/output.js";
 
 const DEFAULT_REFRESH_MS = 5000;
 
@@ -29,7 +30,7 @@ export interface StatusRequest {
 }
 
 export interface StatusOutput {
-  readonly lines: readonly string[];
+  readonly lines: readonly Output[];
   readonly exitCode: number;
 }
 
@@ -46,19 +47,19 @@ export function renderStatus(state: ClusterState, now: number, request: StatusRe
   return { lines: [text], exitCode };
 }
 
-function statusLines(model: StatusModel, request: StatusRequest): readonly string[] {
+function statusLines(model: StatusModel, request: StatusRequest): readonly Output[] {
   const { display, form, colour, page = DEFAULT_PAGE, refreshMs = DEFAULT_REFRESH_MS } = request;
   switch (form) {
     case "json":
-      return [JSON.stringify(statusJson(model), undefined, 2)];
+      return [multiLine(JSON.stringify(statusJson(model), undefined, 2))];
     case "xml":
-      return [statusXml(model, display)];
+      return [multiLine(statusXml(model, display))];
     case "legacy-xml":
-      return [legacyStatusXml(model, display)];
+      return [multiLine(legacyStatusXml(model, display))];
     case "html":
-      return [statusHtml(statusText(model, display), checkHealth(model), page, refreshMs)];
+      return [multiLine(statusHtml(statusText(model, display), checkHealth(model), page, refreshMs))];
     case "text":
-      return statusText(model, display).map(colour ? colouredText : plainText);
+      return statusText(model, display).map((line) => (colour ? line : plainText(line)));
     default:
       return [];
   }

@@ -31,7 +31,7 @@ interface ConstraintListing {
 }
 
 /** With `recursive`, also lists the colocations of colocated resources. Throws CommandError for an unknown `id`. */
-export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput {
+export function listConstraints(state: ClusterState, id: string, recursive: boolean): CommandOutput<string> {
   const input = buildSchedulerInput(state, Date.now());
   const settings = resolve(input);
   const model = compile(input, settings, observe(input, settings));
@@ -71,7 +71,7 @@ function listColocations(model: Model): Colocation[] {
   return [...colocationsByKey.values()];
 }
 
-function locationSection(model: Model, rsc: string): CommandOutput {
+function locationSection(model: Model, rsc: string): CommandOutput<string> {
   const locationsByKey = new Map<string, Location>();
   for (const instance of model.instancesOf(rsc)) {
     for (const { index, name: node } of model.settings.nodes) {
@@ -94,7 +94,7 @@ function colocationSection(
   resource: string,
   side: ColocationSide,
   visited: Set<string>,
-): CommandOutput {
+): CommandOutput<string> {
   visited.add(resource);
   const colocations = listing.colocations.filter((each) => each[side === "rsc" ? "with-rsc" : "rsc"] === resource);
   const items = colocations.map((colocation) => {
@@ -114,14 +114,14 @@ function colocationSection(
   );
 }
 
-function section(heading: string, items: readonly CommandOutput[]): CommandOutput {
+function section(heading: string, items: readonly CommandOutput<string>[]): CommandOutput<string> {
   return concatOutputs(items.length === 0 ? [] : [{ lines: [heading], xml: [] }, ...items.map(asListItem)]);
 }
 
-function asListItem({ lines, xml }: CommandOutput): CommandOutput {
+function asListItem({ lines, xml }: CommandOutput<string>): CommandOutput<string> {
   return { lines: lines.map((line, index) => (index === 0 ? `  * ${line}` : `  ${line}`)), xml };
 }
 
-function concatOutputs(parts: readonly CommandOutput[]): CommandOutput {
+function concatOutputs(parts: readonly CommandOutput<string>[]): CommandOutput<string> {
   return { lines: parts.flatMap(({ lines }) => lines), xml: parts.flatMap(({ xml }) => xml) };
 }

@@ -12,12 +12,14 @@ import type { ManagedFile } from "../../core/cib/managed-files.js";
 import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Pattern } from "../../core/model/pattern.js";
+import { printable } from "../../core/model/printable.js";
 import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../../core/protocol/client-api.js";
 import { problemText } from "../../formats/common/problem.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-environment.js";
 import { asCommandError, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../common/exit-codes.js";
+import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backends/backend.js";
 import { LiveCib } from "./backends/live.js";
@@ -93,7 +95,7 @@ export class Session {
     this.changed = false;
   }
 
-  print(lines: readonly string[]): void {
+  print(lines: readonly Output[]): void {
     if (this.terminal.page) this.terminal.page(lines);
     else for (const line of lines) this.terminal.print(line);
   }
@@ -238,7 +240,7 @@ export class Session {
     }
     for (const line of notice) this.terminal.printError(line);
     for (;;) {
-      const answer = (await this.terminal.prompt(`${question} (y/n)? `))?.trim().toLowerCase();
+      const answer = (await this.terminal.prompt(`${printable(question)} (y/n)? `))?.trim().toLowerCase();
       if (answer === undefined || ["n", "no"].includes(answer)) return false;
       if (["y", "yes"].includes(answer)) return true;
     }

@@ -4,6 +4,7 @@
  *
  * Agents run these tools many times a minute, so rarely used modules are imported on demand.
  */
+
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { asCommandError, type CommandError, errorLines, usageError } from "../common/command-error.js";
 import {
@@ -20,6 +21,7 @@ import {
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
+import { multiLine, type Output } from "../common/output.js";
 import { processTerminal, type Terminal } from "../common/terminal.js";
 import { type Environment, Session } from "./session.js";
 
@@ -56,8 +58,8 @@ export async function runTool(
   try {
     const program = withCommonOptions(tool);
     const options = parseOptions(program, argv);
-    if (options.has("help")) terminal.print(formatHelp(program));
-    else if (options.has("version")) terminal.print(versionLine(await packageVersion()));
+    if (options.has("help")) terminal.print(multiLine(formatHelp(program)));
+    else if (options.has("version")) terminal.print(multiLine(versionLine(await packageVersion())));
     else return await runAndPrint(tool, options, argv, { ...caller, terminal: await openOutput(options, terminal) });
     return ExitCode.ok;
   } catch (error) {
@@ -100,9 +102,9 @@ async function formatXml(
   content: CommandOutput["xml"],
   code: number,
   error?: string,
-): Promise<string> {
+): Promise<Output> {
   const { resultXml } = await import("../../status/xml/envelope.js");
-  return resultXml(commandLine, content, { code, message: exitCodeText(code), error });
+  return multiLine(resultXml(commandLine, content, { code, message: exitCodeText(code), error }));
 }
 
 async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {

@@ -1,4 +1,5 @@
 /** The commands of `stonith_admin`. */
+
 import { setTimeout } from "node:timers/promises";
 import { checkAgainstAgents, lookUpAgents } from "../../agents/agent-checks.js";
 import { installedAgents } from "../../agents/agent-files.js";
@@ -23,6 +24,7 @@ import { fencingXml } from "../../status/xml/history-xml.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode, exitCodeText } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
+import { multiLine } from "../common/output.js";
 import { fenceNode } from "../operations/fence.js";
 import { requireDevice, requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
@@ -137,7 +139,7 @@ async function canFence(session: Session, state: ClusterState, id: string, node:
 async function printMetadata(session: Session, agent: string): Promise<number> {
   const text = await readMetadataText({ class: "stonith", type: agent });
   if (typeof text !== "string") throw new CommandError(ExitCode.error, `${agent}: ${text.reason}`);
-  session.print([text.trimEnd()]);
+  session.print([multiLine(text)]);
   return ExitCode.ok;
 }
 
@@ -163,7 +165,7 @@ async function validate(
   if (asXml) {
     const result = element("validate", { agent: type, valid }, [commandXml(code, "", messages.join("\n"))]);
     session.print([
-      resultXml(`stonith_admin --validate --agent ${type}`, [result], { code, message: exitCodeText(code) }),
+      multiLine(resultXml(`stonith_admin --validate --agent ${type}`, [result], { code, message: exitCodeText(code) })),
     ]);
   } else if (!quiet) session.print([...messages, `Validation of ${type} ${valid ? "succeeded" : "failed"}`]);
   return code;
@@ -181,7 +183,9 @@ async function printHistory(
   if (asXml) {
     const { children } = fencingXml(buildStatusModel(state, Date.now()), { ...DEFAULT_DISPLAY, onlyNode });
     const list = element("list", { name: "fencing history", count: children.length }, children);
-    session.print([resultXml(`stonith_admin --history ${name}`, [list], { code: ExitCode.ok, message: "OK" })]);
+    session.print([
+      multiLine(resultXml(`stonith_admin --history ${name}`, [list], { code: ExitCode.ok, message: "OK" })),
+    ]);
     return ExitCode.ok;
   }
   if (quiet) {

@@ -9,6 +9,7 @@ import { CommandError, usageError } from "../common/command-error.js";
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { multiLine } from "../common/output.js";
 import type { Session } from "../operations/session.js";
 import { runTool, type Tool } from "../operations/tool.js";
 import { CHANGE_COMMANDS, changeCib } from "./cib-xml/change.js";
@@ -105,7 +106,7 @@ function emptyCib(schema: string): XmlElement {
 }
 
 function output(root: XmlElement): CommandOutput {
-  return { lines: [printXml(root).trimEnd()], xml: [root] };
+  return { lines: [multiLine(printXml(root))], xml: [root] };
 }
 
 async function erase(options: ParsedOptions, session: Session): Promise<number> {

@@ -1,6 +1,8 @@
 /** Pacemaker tools that are aliases of `crm` commands. */
+
 import { formatHelp, HELP_OPTION, type ProgramSpec } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { multiLine } from "../common/output.js";
 import { processTerminal } from "../common/terminal.js";
 
 const CIBSECRET: ProgramSpec = {
@@ -30,7 +32,7 @@ export async function cibsecret(argv: readonly string[]): Promise<number> {
   const [action = "", resource = "", ...rest] = argv.filter((argument) => argument !== "-C");
   if (action === "sync") return ExitCode.ok;
   if (["--help", "--help-all", "-?", "-h"].includes(action)) {
-    processTerminal().print(formatHelp(CIBSECRET));
+    processTerminal().print(multiLine(formatHelp(CIBSECRET)));
     return ExitCode.ok;
   }
   if (action.startsWith("-")) return runCrm(...argv);

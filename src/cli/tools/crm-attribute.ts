@@ -15,6 +15,7 @@ import { noSuchObject, notSupported, usageError } from "../common/command-error.
 import { lastCommand, ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { exactValue } from "../common/output.js";
 import { currentValues } from "../operations/current-values.js";
 import type { Environment, Session } from "../operations/session.js";
 import { type Caller, runTool, type Tool, targetNode } from "../operations/tool.js";
@@ -146,7 +147,7 @@ async function query(options: ParsedOptions, target: AttributeTarget, session: S
   const scope = scopeName(target);
   return {
     lines: attributes.map(({ name, value }) =>
-      options.has("quiet") ? value : `scope=${scope}  name=${name} value=${value}`,
+      options.has("quiet") ? exactValue(value) : `scope=${scope}  name=${name} value=${value}`,
     ),
     xml: attributes.map((attribute) => element("attribute", { ...attribute, scope })),
   };

@@ -1,10 +1,12 @@
 /** `crm_diff`: writes the difference between two CIBs as an XML patch, or applies one. See crm_diff(8). */
+
 import { element, type XmlElement } from "../../formats/xml/element.js";
 import { printXml } from "../../formats/xml/printer.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import type { ParsedOptions } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { multiLine } from "../common/output.js";
 import { runTool, type Tool } from "../operations/tool.js";
 import { parseXmlInput, readXmlInput } from "./cib-xml/input.js";
 import { applyCibPatch, cibDigest, createCibPatch } from "./cib-xml/versions.js";
@@ -48,7 +50,7 @@ async function run(options: ParsedOptions): Promise<CommandOutput> {
 }
 
 function output(root: XmlElement, exitCode: number): CommandOutput {
-  return { lines: [printXml(root).trimEnd()], xml: [root], exitCode };
+  return { lines: [multiLine(printXml(root))], xml: [root], exitCode };
 }
 
 async function readInput(options: ParsedOptions, name: "original" | "new" | "patch"): Promise<XmlElement> {

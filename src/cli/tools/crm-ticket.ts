@@ -1,4 +1,5 @@
 /** `crm_ticket`: queries and changes tickets. See crm_ticket(8). */
+
 import { findTicket, type TicketChange, ticketAttributes } from "../../core/cib/tickets.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { printConstraint } from "../../formats/cib-xml/print-constraints.js";
@@ -12,6 +13,7 @@ import { CommandError, noSuchObject, usageError } from "../common/command-error.
 import { type ParsedOptions, selectCommand } from "../common/command-line.js";
 import type { CommandOutput } from "../common/command-output.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { exactValue, multiLine } from "../common/output.js";
 import type { Session } from "../operations/session.js";
 import { changeTicket, describeTicketRisk, requireTicket } from "../operations/tickets.js";
 import { runTool, type Tool } from "../operations/tool.js";
@@ -116,7 +118,7 @@ function getAttribute({ status }: ClusterState, options: ParsedOptions): Command
   const value = attributes.get(name) ?? options.get("default");
   if (value === undefined) return { lines: [], xml: [], exitCode: ExitCode.noSuchObject };
   const xml = element("tickets", {}, [element("ticket", { id }, [element("attribute", { name, value })])]);
-  return { lines: [value], xml: [xml] };
+  return { lines: [exactValue(value)], xml: [xml] };
 }
 
 function queryXml({ status: { tickets = {} } }: ClusterState, name: string | undefined): CommandOutput {
@@ -136,7 +138,7 @@ function queryConstraints({ revision }: ClusterState, name: string | undefined):
 }
 
 function xmlOutput(title: string, xml: readonly XmlElement[]): CommandOutput {
-  return { lines: [title, "", ...xml.map((each) => printXml(each).trimEnd())], xml };
+  return { lines: [title, "", ...xml.map((each) => multiLine(printXml(each)))], xml };
 }
 
 function ticketLine(ticket: TicketView, withDetails: boolean): string {

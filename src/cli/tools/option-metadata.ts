@@ -3,6 +3,7 @@
  *
  * pcs runs these programs to learn which cluster properties and fence device parameters exist. They are not daemons.
  */
+
 import type { OptionSpec, ValueKind } from "../../core/cib/options/option.js";
 import { CLUSTER_PROPERTIES, FENCE_DEVICE_PARAMS, IGNORED_PROPERTIES } from "../../core/cib/options/registry.js";
 import { element, textElement, type XmlElement } from "../../formats/xml/element.js";
@@ -10,6 +11,7 @@ import { printXml } from "../../formats/xml/printer.js";
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
+import { multiLine } from "../common/output.js";
 import { runTool, type Tool } from "../operations/tool.js";
 
 const PROPERTIES: readonly OptionSpec[] = CLUSTER_PROPERTIES;
@@ -53,7 +55,7 @@ function metadataTool(name: string, summary: string, specs: readonly OptionSpec[
         ...descriptions(summary),
         element("parameters", {}, specs.map(parameter)),
       ]);
-      session.print(['<?xml version="1.0"?>', printXml(root).trimEnd()]);
+      session.print(['<?xml version="1.0"?>', multiLine(printXml(root))]);
       return ExitCode.ok;
     },
   };

@@ -8,8 +8,10 @@
  * The response is a sequence of frames, each with a 32-bit text length, a type and the text. The types are `1`
  * (standard output), `2` (standard error) and, last, `x` (the exit code).
  */
+
 import type { Socket } from "node:net";
 import { ExitCode } from "../common/exit-codes.js";
+import { formatOutput } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import type { Caller } from "../operations/tool.js";
 import { attrdUpdater } from "./attrd-updater.js";
@@ -63,8 +65,8 @@ async function handleRequest(request: string, connection: Socket): Promise<void>
   const variables = strings.slice(Number(argumentCount)).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   const terminal: Terminal = {
     isTty: false,
-    print: (line) => sendFrame("1", `${line}\n`),
-    printError: (line) => sendFrame("2", `${line}\n`),
+    print: (output) => sendFrame("1", formatOutput(output)),
+    printError: (line) => sendFrame("2", formatOutput(line)),
     prompt: async () => undefined,
   };
   const run = TOOLS.get(name);

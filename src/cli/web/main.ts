@@ -13,6 +13,7 @@ import {
 } from "../common/command-line.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { packageVersion } from "../common/installation.js";
+import { multiLine } from "../common/output.js";
 import { processTerminal } from "../common/terminal.js";
 
 const DEFAULT_LISTEN = "127.0.0.1:9665";
@@ -50,7 +51,7 @@ export async function quorateWeb(argv: readonly string[]): Promise<number> {
     const options = parseOptions(QUORATE_WEB, argv);
     const version = await packageVersion();
     if (options.has("help") || options.has("version")) {
-      terminal.print(options.has("help") ? formatHelp(QUORATE_WEB) : `quorate-web ${version}`);
+      terminal.print(options.has("help") ? multiLine(formatHelp(QUORATE_WEB)) : `quorate-web ${version}`);
       return ExitCode.ok;
     }
     const settings = readSettings(options);

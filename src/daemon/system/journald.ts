@@ -1,5 +1,7 @@
 /** Log lines for the systemd journal: text with a syslog priority prefix (sd-daemon(3)). */
+
 import { fstatSync } from "node:fs";
+import { printable } from "../../core/model/printable.js";
 
 const PRIORITIES: Readonly<Record<string, number>> = { fatal: 2, error: 3, warn: 4, info: 6, debug: 7, trace: 7 };
 /** The journal has the time and the host, and `machine` repeats the start of `event`. */
@@ -12,7 +14,7 @@ export function isJournal(fd: number): boolean {
   return process.env.JOURNAL_STREAM === `${dev}:${ino}`;
 }
 
-/** Converts a JSON log record. Every line gets the prefix, so that an agent's output cannot choose its own priority. */
+/** Converts a JSON log record. A message is one line, so that an agent's output cannot forge another entry. */
 export function toJournalLines(record: string): string {
   const { level, msg = "", err, ...fields } = JSON.parse(record);
   const details = Object.entries(fields)
@@ -21,9 +23,6 @@ export function toJournalLines(record: string): string {
       ([name, value]) => `${name}=${typeof value === "string" && /^\S+$/.test(value) ? value : JSON.stringify(value)}`,
     );
   const summary = details.length > 0 ? `${msg} [${details.join(" ")}]` : msg;
-  const text = err ? `${summary}\n${err.stack ?? JSON.stringify(err)}` : summary;
-  return text
-    .split(/[\n\0]/)
-    .map((line: string) => `<${PRIORITIES[level] ?? PRIORITIES.info}>${line}\n`)
-    .join("");
+  const stack: readonly string[] = err ? String(err.stack ?? JSON.stringify(err)).split("\n") : [];
+  return [summary, ...stack].map((line) => `<${PRIORITIES[level] ?? PRIORITIES.info}>${printable(line)}\n`).join("");
 }

@@ -1,4 +1,5 @@
 /** Parses the resources section of a CIB: primitives, templates, groups and clones. */
+
 import type {
   AgentClass,
   AgentName,
@@ -10,11 +11,13 @@ import type {
   Template,
 } from "../../core/cib/configuration.js";
 import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
+import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import { childrenOf, type XmlElement } from "../xml/element.js";
 import type { AttributeSetReader } from "./attribute-sets.js";
 import type { AttributeReader } from "./attribute-values.js";
+import { makeXmlId } from "./ids.js";
 import type { CibProblems } from "./problems.js";
 
 const AGENT_CLASSES: readonly AgentClass[] = ["ocf", "stonith", "systemd", "lsb", "service"];
@@ -115,20 +118,28 @@ export class ResourceReader {
     );
   }
 
-  /** If `OCF_CHECK_LEVEL` is the only instance attribute, it is stored with the operation's options. */
+  /** `OCF_CHECK_LEVEL` alone, or a set as the printer writes it, is stored with the operation's options. */
   private readOperation(element: XmlElement): OperationConfig {
     const { id, name: _name, interval: _interval, ...attributes } = element.attributes;
     const params = this.setReader.readSets(element, "instance_attributes");
     const meta = this.setReader.readSets(element, "meta_attributes");
     const [firstSet] = params;
-    const hasOnlyCheckLevel =
-      firstSet && params.length === 1 && !firstSet.rule && Object.keys(firstSet.values).join() === "OCF_CHECK_LEVEL";
+    const names = Object.keys(firstSet?.values ?? {});
+    const isPrinted =
+      firstSet?.id === makeXmlId(id ?? "", "instance_attributes") &&
+      names.length > 0 &&
+      !names.some((name) => OPERATION_ATTRIBUTES.has(name));
+    const isOptions =
+      firstSet &&
+      params.length === 1 &&
+      !firstSet.rule &&
+      (names.join() === "OCF_CHECK_LEVEL" || (isPrinted && firstSet.score === 0));
     return {
       name: this.attributeReader.required(element, "name"),
       interval: this.attributeReader.interval(element) ?? 0,
-      options: hasOnlyCheckLevel ? { ...attributes, ...firstSet.values } : attributes,
+      options: isOptions ? { ...attributes, ...firstSet.values } : attributes,
       ...defined({
-        paramSets: params.length > 0 && !hasOnlyCheckLevel ? params : undefined,
+        paramSets: params.length > 0 && !isOptions ? params : undefined,
         metaSets: meta.length > 0 ? meta : undefined,
         id,
       }),

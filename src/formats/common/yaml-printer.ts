@@ -3,6 +3,8 @@
  * quoted.
  */
 
+import { printable } from "../../core/model/printable.js";
+
 /** A YAML value. Mappings are Maps because an object would reorder numeric keys. */
 export type YamlTree = string | readonly YamlTree[] | ReadonlyMap<string, YamlTree>;
 
@@ -61,5 +63,5 @@ function isFlat(tree: YamlTree): boolean {
 function printScalar(text: string, part: "key" | "value" = "value"): string {
   const isPlainScalar =
     /^-?[A-Za-z0-9_./+][A-Za-z0-9_./+:@%=-]*$/.test(text) && !text.endsWith(":") && !/^null$/i.test(text);
-  return isPlainScalar && (part === "value" || !text.includes(":")) ? text : JSON.stringify(text);
+  return isPlainScalar && (part === "value" || !text.includes(":")) ? text : printable(JSON.stringify(text));
 }

@@ -7,8 +7,9 @@
 import { PERMISSION_KINDS } from "../../core/cib/acl/permission.js";
 import type { AclRole, AclTarget } from "../../core/cib/configuration.js";
 import type { Position } from "../common/problem.js";
-import { quoteValue, type Word } from "./lexer.js";
+import type { Word } from "./lexer.js";
 import { expectWord, type Reporter, readSections, type Section, skipDescription } from "./pairs.js";
+import { compound, type Line, prefixed, word } from "./tokens.js";
 
 export interface ParsedRole {
   readonly role: AclRole;
@@ -67,16 +68,16 @@ export function readTarget(keyword: Word, [id, ...roles]: readonly Word[], repor
   return { id: id.text, roles: roles.map(({ text }) => text) };
 }
 
-export function roleLines({ id, permissions }: AclRole): readonly string[] {
-  return [`role ${id}`, ...permissions.map(formatPermission)];
+export function roleLines({ id, permissions }: AclRole): readonly Line[] {
+  return [["role", word(id)], ...permissions.map(permissionLine)];
 }
 
-export function targetLines({ id, roles }: AclTarget): readonly string[] {
-  return [["acl_target", id, ...roles].join(" ")];
+export function targetLines({ id, roles }: AclTarget): readonly Line[] {
+  return [["acl_target", word(id), ...roles.map(word)]];
 }
 
-/** Quotes an XPath that contains special characters. */
-function formatPermission(text: string): string {
-  const [, prefix = "", xpath] = /^(.*? xpath:)(.*)$/s.exec(text) ?? [];
-  return xpath === undefined ? text : `${prefix}${quoteValue(xpath)}`;
+/** An XPath may contain spaces. Elsewhere they separate words. */
+function permissionLine(text: string): Line {
+  const [, words = text, xpath] = /^(.*?) xpath:(.*)$/s.exec(text) ?? [];
+  return [...words.split(" ").map(compound), ...(xpath === undefined ? [] : [prefixed("xpath:", xpath)])];
 }

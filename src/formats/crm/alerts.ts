@@ -13,7 +13,7 @@ import { nearestName } from "../../core/model/nearest-name.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
 import type { RelativePosition } from "./builder.js";
-import { quoteValue, type Word } from "./lexer.js";
+import type { Word } from "./lexer.js";
 import { pairPositions } from "./options.js";
 import {
   expectWord,
@@ -26,6 +26,7 @@ import {
   readValues,
 } from "./pairs.js";
 import { printPairs } from "./print-options.js";
+import { type Line, type Token, word as wordToken } from "./tokens.js";
 
 export interface ParsedAlert {
   readonly alert: Alert;
@@ -134,34 +135,32 @@ function readAlertOptions(words: readonly Word[], path: Path, report: Reporter) 
 
 // ---- printing ----
 
-export function alertLines(alert: Alert): readonly string[] {
-  const [description, ...options] = printAlertOptions(alert);
+export function alertLines(alert: Alert): readonly Line[] {
+  const [description = [], ...options] = printAlertOptions(alert);
   return [
-    ["alert", alert.id, quoteValue(alert.path), ...(description ?? [])].join(" "),
-    ...options.map((words) => words.join(" ")).filter((line) => line !== ""),
+    ["alert", wordToken(alert.id), wordToken(alert.path), ...description],
+    ...options.filter((line) => line.length > 0),
     ...selectionLines(alert),
     ...alert.recipients.map(recipientLine),
   ];
 }
 
-function selectionLines({ select, selectAttributes }: Alert): string[] {
+function selectionLines({ select, selectAttributes }: Alert): Line[] {
   if (!select) return [];
-  const attributeNames = selectAttributes ? ["{", ...selectAttributes.map(quoteValue), "}"] : [];
-  const words = select.flatMap((subject) => (subject === "attributes" ? [subject, ...attributeNames] : [subject]));
-  return [["select", ...words].join(" ")];
+  const names: Line = selectAttributes ? ["{", ...selectAttributes.map(wordToken), "}"] : [];
+  return [["select", ...select.flatMap((subject) => (subject === "attributes" ? [subject, ...names] : [subject]))]];
 }
 
-function recipientLine(recipient: AlertRecipient): string {
-  const { value } = recipient;
-  const name = ["to", "attributes", "meta"].includes(value.toLowerCase()) ? `"${value}"` : quoteValue(value);
+function recipientLine(recipient: AlertRecipient): Line {
+  const name = wordToken(recipient.value);
   const options = printAlertOptions(recipient).flat();
-  return ["to", ...(options.length > 0 ? ["{", name, ...options, "}"] : [name])].join(" ");
+  return options.length > 0 ? ["to", "{", name, ...options, "}"] : ["to", name];
 }
 
-function printAlertOptions({ description, attributes, meta }: Alert | AlertRecipient): readonly (readonly string[])[] {
-  const section = (keyword: string, words: readonly string[]) => (words.length > 0 ? [keyword, ...words] : []);
+function printAlertOptions({ description, attributes, meta }: Alert | AlertRecipient): readonly Line[] {
+  const section = (keyword: Token, pairs: Line) => (pairs.length > 0 ? [keyword, ...pairs] : []);
   return [
-    description === undefined ? [] : printPairs({ description }),
+    printPairs({ description }),
     section("attributes", printPairs(attributes)),
     section("meta", printPairs(meta)),
   ];

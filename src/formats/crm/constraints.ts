@@ -22,7 +22,7 @@ import { type Position, quoted, type ReportProblem } from "../common/problem.js"
 import type { SourceMap } from "../common/source-map.js";
 import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { expectWord, isPair, isWord, keywordOf, type Pair, parseScoreWord, readPair } from "./pairs.js";
+import { expectWord, isPair, isWord, keywordOf, labelOf, type Pair, parseScoreWord, readPair } from "./pairs.js";
 import { detachBrackets, readSets, SET_MARKER } from "./resource-sets.js";
 import { readRule } from "./rules.js";
 
@@ -211,7 +211,8 @@ export class ConstraintReader {
     const [id, ticketWord, ...rest] = words;
     if (!expectWord(id, keyword, "an id", this.report) || !expectWord(ticketWord, keyword, "a ticket", this.report))
       return;
-    if (ticketWord.quoted || !ticketWord.text.endsWith(":")) {
+    const ticket = labelOf(ticketWord);
+    if (ticket === undefined) {
       this.report(ticketWord.at, `${quoted(ticketWord.text)} must be a ticket name followed by a colon`);
       return;
     }
@@ -227,7 +228,6 @@ export class ConstraintReader {
     const subject = isSingleResource
       ? defined({ resource, role })
       : { sets: this.readResourceSets(members, "role", path) };
-    const ticket = ticketWord.text.slice(0, -1);
     this.builder.addConstraint({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id.at);
   }
 

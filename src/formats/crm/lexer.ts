@@ -19,6 +19,8 @@ export interface Word {
   readonly equals: number;
   /** True if any part of the word was quoted. A quoted word is never a keyword. */
   readonly quoted: boolean;
+  /** The word as it was written, with its quotes. Absent if the parser has derived the word from another. */
+  readonly source?: string;
 }
 
 export type Statement = readonly [Word, ...Word[]];
@@ -112,6 +114,7 @@ function scanWord(
   let text = "";
   let equals = -1;
   let quoted = false;
+  let hasEscapedEquals = false;
   let offset = start;
   while (offset < line.length && !/\s/.test(line[offset] ?? "")) {
     const character = line[offset] ?? "";
@@ -124,13 +127,14 @@ function scanWord(
       continue;
     }
     if (character === "=" && equals < 0 && text !== "") equals = text.length;
+    hasEscapedEquals ||= line.startsWith("\\=", offset);
     if (character === "\\" && offset + 1 < line.length) offset++;
     text += line[offset];
     offset++;
   }
   // The quotes may enclose the whole pair, as in "name=some value".
-  if (equals < 0 && /^[\w$][\w.-]*=/.test(text)) equals = text.indexOf("=");
-  return { word: { text, at, equals, quoted }, next: offset };
+  if (equals < 0 && !hasEscapedEquals && /^[\w$][\w.-]*=/.test(text)) equals = text.indexOf("=");
+  return { word: { text, at, equals, quoted, source: line.slice(start, offset) }, next: offset };
 }
 
 function scanQuoted(line: string, start: number, quote: string): { text: string; next: number; closed: boolean } {
@@ -141,9 +145,4 @@ function scanQuoted(line: string, start: number, quote: string): { text: string;
     text += line[offset];
   }
   return { text, next: line.length, closed: false };
-}
-
-/** Quotes the text if it contains anything but letters, digits, `.`, `-` and `_`. */
-export function quoteValue(text: string): string {
-  return /^[A-Za-z0-9._-]+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;
 }

@@ -96,6 +96,11 @@ export function skipDescription(words: readonly Word[], report: Reporter): reado
   return others;
 }
 
+/** The text before the colon of `NAME:` or `"NAME":`. Undefined for any other word, including `"NAME:"`. */
+export function labelOf(word: Word | undefined): string | undefined {
+  return word && (word.source ?? word.text).endsWith(":") ? word.text.slice(0, -1) : undefined;
+}
+
 /** Parses `SCORE:`. crmsh also has the names `mandatory` and `advisory` for infinity and zero. */
 export function parseScoreWord({ text }: Word): Score | undefined {
   if (!text.endsWith(":")) return undefined;

@@ -47,7 +47,16 @@ import { CrmBuilder, type RelativePosition } from "./builder.js";
 import { ConstraintReader } from "./constraints.js";
 import { type Statement, splitStatements, type Word } from "./lexer.js";
 import { OptionStatements, readOptions, readSet, toAttributeSet } from "./options.js";
-import { expectWord, findSections, isKeyword, isWord, type Reporter, readSections, skipDescription } from "./pairs.js";
+import {
+  expectWord,
+  findSections,
+  isPair,
+  isWord,
+  labelOf,
+  type Reporter,
+  readSections,
+  skipDescription,
+} from "./pairs.js";
 import { isNodeId } from "./reference-targets.js";
 import { expandReferences } from "./references.js";
 import { CrmResourceReader } from "./resources.js";
@@ -368,8 +377,8 @@ class CrmReader {
   private readOptions(kind: keyof typeof OPTION_STATEMENTS, words: readonly Word[]): void {
     const [section] = OPTION_STATEMENTS[kind];
     const [first] = words;
-    const name = first && isKeyword(first) && first.text.endsWith(":") ? first.text.slice(0, -1) : undefined;
-    const hasSetId = name !== undefined && parseScore(name) === undefined;
+    const name = first && !isPair(first) ? labelOf(first) : undefined;
+    const hasSetId = name !== undefined && (first?.quoted || parseScore(name) === undefined);
     const parsedSet = readSet(hasSetId ? words.slice(1) : words, this.report);
     const set = toAttributeSet({ ...parsedSet, ...(hasSetId ? { id: name } : {}) }, this.report);
     const index = this.optionStatements[kind].add(set, parsedSet.score !== undefined || parsedSet.rule !== undefined);

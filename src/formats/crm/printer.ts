@@ -2,6 +2,7 @@
  * Prints a Configuration like `crm configure show`: object types in a fixed order, sorted by id within each type, and
  * continuation lines indented by a tab. Passwords are printed as `******` by default.
  */
+
 import {
   allResources,
   type Clone,
@@ -21,19 +22,24 @@ import { obscureSecrets } from "../../core/cib/passwords.js";
 import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
-import { getOwn, pick } from "../../core/model/records.js";
+import { pick } from "../../core/model/records.js";
+import { withUniqueIds } from "../cib-xml/ids.js";
+import { configurationElement } from "../cib-xml/printer.js";
+import type { XmlElement } from "../xml/element.js";
 import { roleLines, targetLines } from "./access.js";
 import { printAgent } from "./agent-names.js";
 import { alertLines } from "./alerts.js";
-import { quoteValue } from "./lexer.js";
 import { constraintLine } from "./print-constraints.js";
-import { optionSections, printAttributeSetWithoutId, printPairs, setSections } from "./print-options.js";
+import { nameLabel, optionSections, printAttributeSetWithoutId, printPairs, setSections } from "./print-options.js";
+import { compound, formatLine, type Line, label, pair, prefixed, type Token, word, xmlToken } from "./tokens.js";
 
 export interface CrmPrintOptions {
   /** Print only the objects with these ids, such as a node name, a resource id or `cib-bootstrap-options`. */
   readonly ids?: readonly string[];
   /** Print passwords in clear text. */
   readonly secrets?: boolean;
+  /** Print the objects with these ids as `xml` statements. Groups, clones and cluster options have no such form. */
+  readonly asXml?: readonly string[];
 }
 
 /** Prints every node in `nodeIds`, even one without attributes. Returns "" if no object is selected. */
@@ -44,7 +50,30 @@ export function printCrmText(
 ): string {
   const visible = options.secrets ? configuration : obscureSecrets(configuration);
   const selected = crmStatements(visible, nodeIds).filter(({ id }) => options.ids?.includes(id) ?? true);
-  return selected.map(({ lines }) => `${lines.join(" \\\n\t")}\n`).join("");
+  const xmlById = xmlStatements(visible, options.asXml ?? []);
+  return selected
+    .map(({ id, lines }) => `${xmlById.get(`${lines[0]?.split(" ")[0]} ${id}`) ?? lines.join(" \\\n\t")}\n`)
+    .join("");
+}
+
+/** The statement keyword of each element that can be printed as XML. */
+const XML_KEYWORDS: ReadonlyMap<string, string> = new Map([
+  ...["primitive", "alert", "rsc_ticket"].map((tag) => [tag, tag] as const),
+  ...["location", "colocation", "order"].map((keyword) => [`rsc_${keyword}`, keyword] as const),
+  ["template", "rsc_template"],
+  ["acl_role", "role"],
+  ["fencing-topology", "fencing_topology"],
+]);
+
+/** Keyed by keyword and id, because a node or a user may have the name of another object. */
+function xmlStatements(configuration: Configuration, ids: readonly string[]): ReadonlyMap<string, string> {
+  const find = (element: XmlElement): (readonly [string, string])[] => {
+    const keyword = XML_KEYWORDS.get(element.tag);
+    if (keyword === undefined) return element.children.flatMap(find);
+    const { id = keyword } = element.attributes;
+    return ids.includes(id) ? [[`${keyword} ${id}`, formatLine(["xml", xmlToken(element)])]] : [];
+  };
+  return new Map(ids.length === 0 ? [] : find(withUniqueIds(configurationElement(configuration, {}))));
 }
 
 export interface PrintedStatement {
@@ -52,11 +81,20 @@ export interface PrintedStatement {
   readonly lines: readonly string[];
 }
 
+interface Statement {
+  readonly id: string;
+  readonly lines: readonly Line[];
+}
+
 /** One statement per object, split into its continuation lines. Passwords are not hidden. */
 export function crmStatements(
   configuration: Configuration,
   nodeIds: Readonly<Record<NodeName, number>>,
 ): PrintedStatement[] {
+  return statements(configuration, nodeIds).map(({ id, lines }) => ({ id, lines: lines.map(formatLine) }));
+}
+
+function statements(configuration: Configuration, nodeIds: Readonly<Record<NodeName, number>>): Statement[] {
   const { properties, rscDefaults, opDefaults } = configuration;
   const nodes = sortedNames(new Set([...Object.keys(nodeIds), ...Object.keys(configuration.nodes)]));
   const resources = sortedById(allResources(configuration));
@@ -76,10 +114,12 @@ export function crmStatements(
     ...resourceStatements("primitive"),
     ...resourceStatements("group"),
     ...resourceStatements("clone"),
-    ...sortedById(configuration.tags ?? []).map(({ id, members }) => ({
-      id,
-      lines: [["tag", id, ...members].join(" ")],
-    })),
+    ...sortedById(configuration.tags ?? []).map(
+      ({ id, members }): Statement => ({
+        id,
+        lines: [["tag", word(id), ...members.map(word)]],
+      }),
+    ),
     ...constraintStatements("colocation", "colocation-set"),
     ...constraintStatements("location", "location-rule"),
     ...constraintStatements("order", "order-set"),
@@ -102,11 +142,11 @@ function nodeLines(
   name: NodeName,
   nodeIds: Readonly<Record<NodeName, number>>,
   { nodes }: Configuration,
-): readonly string[] {
-  const id = Object.hasOwn(nodeIds, name) ? `${nodeIds[name]}: ` : "";
-  const node = getOwn(nodes, name);
+): readonly Line[] {
+  const id = Object.hasOwn(nodeIds, name) ? [label(String(nodeIds[name]))] : [];
+  const node = Object.hasOwn(nodes, name) ? nodes[name] : undefined;
   return [
-    `node ${id}${name}${node?.type === "remote" ? ":remote" : ""}`,
+    ["node", ...id, node?.type === "remote" ? compound(`${name}:remote`) : word(name)],
     ...optionSections("attributes", node?.attributes),
     ...optionSections("utilization", node?.utilization),
   ];
@@ -114,18 +154,18 @@ function nodeLines(
 
 // ---- resources ----
 
-function resourceLines(resource: Resource): readonly string[] {
+function resourceLines(resource: Resource): readonly Line[] {
   switch (resource.kind) {
     case "primitive":
       return primitiveLines("primitive", resource);
     case "group":
       return [
-        `group ${resource.id} ${memberList(resource)}${descriptionSuffix(resource)}`,
+        ["group", word(resource.id), ...resource.members.map(({ id }) => word(id)), ...printDescription(resource)],
         ...groupOrCloneOptionLines(resource),
       ];
     case "clone":
       return [
-        `clone ${resource.id} ${quoteId(resource.child.id)}${descriptionSuffix(resource)}`,
+        ["clone", word(resource.id), word(resource.child.id), ...printDescription(resource)],
         ...groupOrCloneOptionLines(resource),
       ];
     default:
@@ -133,17 +173,17 @@ function resourceLines(resource: Resource): readonly string[] {
   }
 }
 
-function descriptionSuffix({ description: text }: { readonly description?: string }): string {
-  return text === undefined ? "" : ` description=${quoteValue(text)}`;
+function printDescription({ description }: { readonly description?: string }): Line {
+  return printPairs({ description });
 }
 
-function groupOrCloneOptionLines({ params, meta }: Group | Clone): string[] {
+function groupOrCloneOptionLines({ params, meta }: Group | Clone): Line[] {
   return [...optionSections("params", params), ...optionSections("meta", meta)];
 }
 
-function primitiveLines(keyword: string, primitive: Primitive | Template): readonly string[] {
+function primitiveLines(keyword: Token, primitive: Primitive | Template): readonly Line[] {
   return [
-    `${keyword} ${primitive.id} ${formatAgentOrTemplate(primitive)}${descriptionSuffix(primitive)}`,
+    [keyword, word(primitive.id), formatAgentOrTemplate(primitive), ...printDescription(primitive)],
     ...optionSections("params", primitive.params),
     ...primitive.operations.map(operationLine),
     ...optionSections("meta", primitive.meta),
@@ -151,33 +191,24 @@ function primitiveLines(keyword: string, primitive: Primitive | Template): reado
   ];
 }
 
-function formatAgentOrTemplate(primitive: Primitive | Template): string {
-  if (primitive.kind === "primitive" && primitive.template !== undefined) return `@${primitive.template}`;
-  return printAgent(primitive.agent);
+function formatAgentOrTemplate(primitive: Primitive | Template): Token {
+  if (primitive.kind === "primitive" && primitive.template !== undefined) return prefixed("@", primitive.template);
+  return compound(printAgent(primitive.agent));
 }
 
-export function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): string {
+export function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): Line {
   // crmsh requires the agent's parameters to come last.
   const properties = printPairs(pick(options, ...Object.keys(options).filter((key) => OPERATION_ATTRIBUTES.has(key))));
-  const parameters = printPairs(options).filter((word) => !properties.includes(word));
+  const parameters = printPairs(options).filter((token) => !properties.includes(token));
   const withInterval =
-    interval > 0 ? [`interval=${formatDuration(interval)}`, ...properties] : [...properties, "interval=0"];
+    interval > 0 ? [pair("interval", formatDuration(interval)), ...properties] : [...properties, pair("interval", "0")];
   const sets = [...setSections("op_params", paramSets), ...setSections("op_meta", metaSets)];
-  return ["op", name, ...withInterval, ...parameters, ...sets].join(" ");
-}
-
-function memberList(group: Group): string {
-  return group.members.map(({ id }) => quoteId(id)).join(" ");
-}
-
-/** Quotes an id that would be parsed as a keyword. */
-function quoteId(id: string): string {
-  return /^(meta|params)$/i.test(id) ? `"${id}"` : id;
+  return ["op", word(name), ...withInterval, ...parameters, ...sets.flat()];
 }
 
 // ---- fencing topology and cluster options ----
 
-function topologyStatements({ fencingTopology }: Configuration): PrintedStatement[] {
+function topologyStatements({ fencingTopology }: Configuration): Statement[] {
   if (fencingTopology.length === 0) return [];
   const targets = [...new Set(fencingTopology.map(formatLevelTarget))];
   const lines = targets.map((target) => {
@@ -185,18 +216,18 @@ function topologyStatements({ fencingTopology }: Configuration): PrintedStatemen
       .filter((level) => formatLevelTarget(level) === target)
       .sort((a, b) => a.index - b.index);
     // A pattern or attribute target needs a trailing colon only if its text ends in one.
-    const text = /^(attr|pattern):.*[^:]$/s.test(target) ? target : `${target}:`;
-    const name = /^[^\s"'\\]+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;
-    return `${name} ${levels.map(({ devices }) => devices.join(",")).join(" ")}`;
+    const name = /^(attr|pattern):.*[^:]$/s.test(target) ? compound(target) : label(target);
+    return [name, ...levels.map(({ devices }) => compound(devices.join(",")))];
   });
-  return [{ id: "fencing_topology", lines: ["fencing_topology", ...lines] }];
+  return [{ id: "fencing_topology", lines: [["fencing_topology"], ...lines] }];
 }
 
 /** One statement per attribute set. Plain values are printed under `defaultId`. */
-function optionStatements(kind: string, defaultId: string, options: Options): PrintedStatement[] {
+function optionStatements(kind: Token, defaultId: string, options: Options): Statement[] {
   return options.map((set) => {
-    if (isPlain(options)) return { id: defaultId, lines: [`${kind} ${defaultId}:`, ...printPairs(set.values)] };
-    const firstLine = set.id ? `${kind} ${set.id}:` : kind;
-    return { id: set.id || defaultId, lines: [firstLine, printAttributeSetWithoutId(set).join(" ")] };
+    if (isPlain(options))
+      return { id: defaultId, lines: [[kind, label(defaultId)], ...printPairs(set.values).map((token) => [token])] };
+    const firstLine = set.id ? [kind, nameLabel(set.id)] : [kind];
+    return { id: set.id || defaultId, lines: [firstLine, printAttributeSetWithoutId(set)] };
   });
 }

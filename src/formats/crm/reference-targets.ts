@@ -20,6 +20,7 @@ import { isPair, isPairNamed, isWord, keywordOf, readDescription, readSections, 
 import { printPairs, printRule } from "./print-options.js";
 import { crmStatements, operationLine } from "./printer.js";
 import { readRule } from "./rules.js";
+import { formatLine, type Line } from "./tokens.js";
 
 export type TargetKind = "set" | "rule" | "operations" | "value";
 
@@ -72,8 +73,9 @@ export function isNodeId(word: Word | undefined): word is Word {
 }
 
 /** Parses the name of `$ID:NAME=VALUE` or `$NAME=VALUE`. */
-export function parseNamedValue({ text }: Word): { readonly id: string; readonly name: string } | undefined {
-  const [, id, name = id] = /^\$(?!(?:id|id-ref|role)=)([\w.-]+)(?::([^=]+))?=/.exec(text) ?? [];
+export function parseNamedValue(word: Word): { readonly id: string; readonly name: string } | undefined {
+  const [, id, name = id] =
+    /^\$(?!(?:id|id-ref|role)=)([\w.-]+)(?::([^=]+))?=/.exec(isPair(word) ? word.text : "") ?? [];
   return id === undefined || name === undefined ? undefined : { id, name };
 }
 
@@ -171,7 +173,7 @@ function namedList({ operations }: Primitive | Template): readonly Target[] {
   const [first] = operations;
   const suffix = first && idInList("_", first).slice(1);
   if (!suffix || !first.id?.endsWith(suffix)) return [];
-  return [[`operations ${first.id.slice(0, -suffix.length)}`, toWords(operations.map(operationLine))]];
+  return [[`operations ${first.id.slice(0, -suffix.length)}`, toWords(operations.flatMap(operationLine))]];
 }
 
 /** Named values are stored in sets of their own, but a reference to their object includes them. */
@@ -185,8 +187,8 @@ function reunited(keyword: string, owner: string, sets: Options = []): readonly 
 }
 
 /** The leading word keeps a rule that starts with `#uname` from being read as a comment. */
-function toWords(parts: readonly string[]): readonly Word[] {
-  return splitStatements(`words ${parts.join(" ")}`, () => undefined)
+function toWords(line: Line): readonly Word[] {
+  return splitStatements(`words ${formatLine(line)}`, () => undefined)
     .flat()
     .slice(1);
 }

@@ -26,7 +26,7 @@ import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { Word } from "./lexer.js";
-import { isPair, isPairNamed, isWord, keywordOf, parseScoreWord } from "./pairs.js";
+import { isPair, isPairNamed, isWord, keywordOf, labelOf, parseScoreWord } from "./pairs.js";
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const UNARY_OPERATIONS = ["defined", "not_defined"] as const;
@@ -136,17 +136,19 @@ class RuleReader {
   }
 
   private readScore(): { score?: Score; scoreAttribute?: string } {
-    const word = this.peek();
-    if (!word || word.quoted || !word.text.endsWith(":")) return {};
-    const score = parseScoreWord(this.take("a score"));
-    return score === undefined ? { scoreAttribute: word.text.slice(0, -1) } : { score };
+    const name = labelOf(this.peek());
+    if (name === undefined) return {};
+    const word = this.take("a score");
+    const score = word.quoted ? undefined : parseScoreWord(word);
+    return score === undefined ? { scoreAttribute: name } : { score };
   }
 
   private readCondition(): Condition {
     const word = this.peek();
     if (isWord(word, "(")) return this.readNestedRule();
     // `resource` and `operation` are also valid names of node attributes.
-    if (parseComparison(this.words[this.nextIndex + 1]) && !isWord(word, "date")) return this.readAttribute();
+    const next = this.words[this.nextIndex + 1];
+    if (parseComparison(next) && !next?.quoted && !isWord(word, "date")) return this.readAttribute();
     if (isWord(word, "date")) return this.readDate();
     if (isWord(word, "resource")) return this.readResource();
     if (isWord(word, "operation")) return this.readOperation();

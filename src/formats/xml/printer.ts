@@ -1,4 +1,5 @@
 /** The XML printer: two spaces per level, attribute values in double quotes. */
+import { replaceUnprintable } from "../../core/model/printable.js";
 import { COMMENT_TAG, type XmlElement } from "./element.js";
 
 export function printXml(root: XmlElement): string {
@@ -16,7 +17,7 @@ export function printXmlFlat(element: XmlElement): string {
 
 function appendElementLines(lines: string[], element: XmlElement, indent: string): void {
   if (element.tag === COMMENT_TAG) {
-    lines.push(`${indent}<!--${element.text}-->`);
+    lines.push(`${indent}<!--${element.text?.replace(/-(?=-|$)/g, "- ")}-->`);
     return;
   }
   const startTag = `${indent}<${formatStartTag(element)}`;
@@ -32,7 +33,15 @@ function appendElementLines(lines: string[], element: XmlElement, indent: string
 }
 
 function formatStartTag({ tag, attributes }: XmlElement): string {
-  return [tag, ...Object.entries(attributes).map(([name, value]) => `${name}="${escapeAttribute(value)}"`)].join(" ");
+  return [
+    tag,
+    ...Object.entries(attributes).map(([name, value]) => `${escapeName(name)}="${escapeAttribute(value)}"`),
+  ].join(" ");
+}
+
+/** Some attribute names are stored text, such as the fields of a date. XML has no escapes for names. */
+function escapeName(name: string): string {
+  return name.replace(/[^\w:.\u00c0-\u1fff-]/g, "_").replace(/^(?![A-Za-z_:\u00c0-\u1fff])/, "_");
 }
 
 const CHARACTER_REFERENCES: Readonly<Record<string, string>> = {
@@ -50,11 +59,8 @@ export function escapeText(text: string): string {
   return text.replace(/[^\t\n]+/g, escapeAttribute);
 }
 
-/** Control characters that XML cannot represent become U+FFFD. */
+/** Characters that XML cannot represent even as a reference (XML 1.0, section 2.2) become U+FFFD. */
 function escapeAttribute(value: string): string {
-  if (!/[&<>"\p{Cc}]/u.test(value)) return value;
-  return value.replace(
-    /[&<>"\p{Cc}]/gu,
-    (character) => CHARACTER_REFERENCES[character] ?? (character < " " ? "\ufffd" : character),
-  );
+  const escaped = value.replace(/[&<>"\t\n\r]/g, (character) => CHARACTER_REFERENCES[character] ?? character);
+  return replaceUnprintable(escaped, (code) => (code < 0x20 || code >= 0xd800 ? "\ufffd" : `&#${code};`));
 }

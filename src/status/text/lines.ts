@@ -2,9 +2,11 @@
  * Styled text for status displays. A line is a list of spans with semantic styles, which are mapped to colours only on
  * output, so every display also has a plain form.
  *
- * Much of the text comes from agents and peers. Control characters are replaced on output, so that such text cannot
+ * Much of the text comes from agents and peers. Control characters are escaped on output, so that such text cannot
  * move the cursor or forge a line.
  */
+import { printable } from "../../core/model/printable.js";
+
 export type Style = "heading" | "good" | "warning" | "bad" | "quiet";
 
 export interface Span {
@@ -56,20 +58,6 @@ const SGR: Readonly<Record<Style, string>> = {
   bad: "\u001b[31m",
   quiet: "\u001b[36m",
 };
-
-/** Replaces every control character except tab with U+FFFD. */
-export function printable(text: string): string {
-  if (!hasControlCharacter(text)) return text;
-  return text.replace(/\p{Cc}/gu, (character) => (character === "\t" ? character : "\ufffd"));
-}
-
-function hasControlCharacter(text: string): boolean {
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
-    if (code < 0x20 || (code >= 0x7f && code < 0xa0)) return true;
-  }
-  return false;
-}
 
 /** Joins the non-empty sections with blank lines. */
 export function joinSections(sections: readonly (readonly Line[])[]): readonly Line[] {

@@ -6,7 +6,7 @@ import { assertNever } from "../../core/model/invariant.js";
 import type { ClusterState, WitnessStatus } from "../../core/protocol/client-api.js";
 import { witnessAddress, witnessWarning } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import { item, type Line, printable, styled, underlined } from "./lines.js";
+import { item, type Line, styled, underlined } from "./lines.js";
 
 /** Shows the witness if it is unreachable, if the partition has no quorum, or if details are requested. */
 export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
@@ -22,7 +22,7 @@ export function witnessLines({ state }: StatusModel, detail: boolean): Line[] {
 function describeVotes({ grantedVotes, maxVotes, reason, leaseLeftMs, contact }: WitnessStatus): string {
   const votes = `grants ${grantedVotes} of ${maxVotes} votes`;
   const lease = leaseLeftMs > 0 ? `, lease expires in ${(leaseLeftMs / 1000).toFixed(1)} s` : "";
-  const suffix = grantedVotes === 0 && contact === "answers" && reason !== "" ? `: ${printable(reason)}` : "";
+  const suffix = grantedVotes === 0 && contact === "answers" && reason !== "" ? `: ${reason}` : "";
   return `${votes}${lease}${suffix}`;
 }
 
@@ -47,7 +47,7 @@ export function qdeviceLines(state: ClusterState): string[] {
     fieldLine("State", connectionState(witness)),
     fieldLine("Votes", `${witness.grantedVotes} of ${witness.maxVotes}`),
     ...(witness.leaseLeftMs > 0 ? [fieldLine("Lease", `${(witness.leaseLeftMs / 1000).toFixed(1)} s left`)] : []),
-    ...(witness.reason === "" ? [] : [fieldLine("Reason", printable(witness.reason))]),
+    ...(witness.reason === "" ? [] : [fieldLine("Reason", witness.reason)]),
   ];
 }
 

@@ -3,10 +3,12 @@
  *
  * A command only changes the resource's `server_states` parameter (core/cib/server-states.ts). The agent does the rest.
  */
+
 import { MAX_WEIGHT, parseWeight, type ServerOverride } from "../../../core/cib/server-states.js";
 import { type BackendServer, describeServerState, serverName } from "../../../status/backends.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { multiLine } from "../../common/output.js";
 import { formatTable } from "../columns.js";
 import { type Commands, type Invocation, wantsJson } from "../command.js";
 import { changeServers } from "./change.js";
@@ -69,7 +71,7 @@ async function setWeight(call: Invocation): Promise<number> {
 async function list({ args: [backend], options, session }: Invocation): Promise<number> {
   const isJson = wantsJson(options);
   const { servers, unreported, isIsolated } = readProxies(await session.state(), options, backend);
-  if (isJson) session.print([JSON.stringify(servers, undefined, 2)]);
+  if (isJson) session.print([multiLine(JSON.stringify(servers, undefined, 2))]);
   else if (servers.length > 0)
     session.print(formatTable([["RESOURCE", "SERVER", "STATE", "HEALTH", "WEIGHT", "SESSIONS"], ...servers.map(row)]));
   if (isIsolated) session.warn(NO_QUORUM_HINT);

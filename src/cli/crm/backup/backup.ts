@@ -12,6 +12,7 @@ import { clusterName } from "../../../status/cluster-name.js";
 import { formatDate } from "../../../status/text/date.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { exactValue } from "../../common/output.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
 import { readNodeConfig } from "../cluster/node-files.js";
@@ -46,7 +47,7 @@ async function create(call: Invocation): Promise<number> {
   const backup = await collectBackup(session);
   const isEncrypted = options.encrypt === true || options.passphraseFile !== undefined;
   const text = formatBackup(backup, isEncrypted ? await readPassphrase(call, "new") : undefined);
-  if (file === "-") session.terminal.print(text.trimEnd());
+  if (file === "-") session.terminal.print(exactValue(text.trimEnd()));
   else await writeBackupFile(file, text);
   const target = file === "-" ? "standard output" : file;
   const protection = isEncrypted ? "encrypted" : "not encrypted, so keep it private";

@@ -90,7 +90,7 @@ async function restore(call: Invocation): Promise<number> {
   const refuseSurvivors = (target: MembershipConfig) =>
     options.stopped === true ? undefined : refuseRunningNodes(backup.revision.membership, savedConfig.port, target);
   await refuseSurvivors(before?.membership ?? config.membership);
-  session.terminal.printError(describeBackup(backup).join("\n"));
+  for (const line of describeBackup(backup)) session.terminal.printError(line);
 
   const dryRun = options.dryRun === true;
   if (!before) {
@@ -155,7 +155,9 @@ function printOverwrite(session: Session, state: ClusterState, backup: Backup, {
   const changes = describeOverwrite(state.revision, { ...backup.revision, configuration });
   const version = formatVersion(state.revision.version);
   if (changes.length === 0) session.info(`revision ${version} has the same configuration, secrets and managed files`);
-  else session.terminal.printError([`Changes to revision ${version}:`, ...changes].join("\n  "));
+  else
+    for (const line of [`Changes to revision ${version}:`, ...changes.map((change) => `  ${change}`)])
+      session.terminal.printError(line);
 }
 
 function refuseConfigured(session: Session, state: ClusterState): void {

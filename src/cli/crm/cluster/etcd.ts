@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { DEFAULT_ETCD_PREFIX, type EtcdOptions } from "../../../core/cib/membership-config.js";
 import { etcdProblems } from "../../../status/etcd.js";
-import { printable } from "../../../status/text/lines.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { reportDeclined } from "../../operations/session.js";
@@ -57,7 +56,7 @@ async function show(call: Invocation): Promise<number> {
     Identity: `${state.cluster} (${etcd.clusterId})`,
     State: problems.length > 0 ? "problem" : state.etcd?.checked ? "connected" : "connecting",
   }).flatMap(([label, value]) => (value === undefined ? [] : [[`${label}:`, value]]));
-  call.session.print([...formatTable(rows), ...problems.map(printable)]);
+  call.session.print([...formatTable(rows), ...problems]);
   return problems.length > 0 ? ExitCode.error : ExitCode.ok;
 }
 

@@ -1,4 +1,5 @@
 /** `crm cluster run | copy | diff`: runs a command, copies a file or compares a file on several nodes over SSH. */
+
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { allResources } from "../../../core/cib/configuration.js";
@@ -9,6 +10,7 @@ import { shellQuote } from "../../../core/model/shell.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { exactValue } from "../../common/output.js";
 import type { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
 import { validateWithAgent } from "../ra.js";
@@ -52,7 +54,7 @@ async function runOnNodes({ args, session }: Invocation): Promise<number> {
   for (const { node, result } of executions) {
     const { code, stdout, stderr } = await result;
     session.info(`[${node}]${code === 0 ? "" : `: exit code ${code}`}`);
-    session.print(splitLines(stdout.toString()));
+    session.print(splitLines(stdout.toString()).map(exactValue));
     for (const errorLine of splitLines(stderr)) session.terminal.printError(errorLine);
     if (code !== 0) exitCode = ExitCode.error;
   }

@@ -7,7 +7,7 @@
  */
 import { spawn } from "node:child_process";
 import type { NodeName } from "../../../core/model/names.js";
-import { CommandError, noSuchObject } from "../../common/command-error.js";
+import { CommandError, errorLines, noSuchObject } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { machineName } from "./local-identity.js";
@@ -125,7 +125,7 @@ export async function forEachNode(
     succeeded =
       (await action(remoteNode).catch((error: unknown) => {
         if (!(error instanceof CommandError)) throw error;
-        session.terminal.printError(`ERROR: ${error.message}`);
+        for (const line of errorLines(error)) session.terminal.printError(`ERROR: ${line}`);
         return false;
       })) && succeeded;
   }

@@ -4,8 +4,10 @@
  * Configuration changes are committed after each line, except at the shell's `configure` level, where they wait for
  * `commit`.
  */
+
 import { asCommandError, errorLines } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { multiLine } from "../../common/output.js";
 import type { Terminal } from "../../common/terminal.js";
 import type { Session } from "../../operations/session.js";
 import { commandName } from "../command.js";
@@ -30,6 +32,8 @@ export interface LineContext {
   readonly level?: string;
   /** The options that apply to every line. */
   readonly options: CommonFlags;
+  /** In the shell, each word of the line as it was written, with its quotes. */
+  readonly written?: readonly string[];
 }
 
 export type LineOutcome =
@@ -65,7 +69,7 @@ async function runTarget(target: LineTarget, context: LineContext, session: Sess
     case "leave":
       return target;
     case "help":
-      session.print(await (await import("./help.js")).formatHelp(target.words));
+      session.print((await (await import("./help.js")).formatHelp(target.words)).map(multiLine));
       return { kind: "done", exitCode: ExitCode.ok };
     case "list":
       session.print((await import("./help.js")).formatCommandNames(context.level));
@@ -82,9 +86,9 @@ async function runCommand(
 ): Promise<number> {
   const fullName = commandName(level, name);
   const command = await loadCommand(level, name);
-  const parsed = parseCommandLine(fullName, command, rest);
+  const parsed = parseCommandLine(fullName, command, rest, context.written?.slice(-rest.length));
   if (parsed.help) {
-    session.print([commandHelp(fullName, command).trimEnd()]);
+    session.print([multiLine(commandHelp(fullName, command))]);
     return ExitCode.ok;
   }
   if (HOST_LEVELS.includes(level ?? name)) session.refuseFile();
@@ -92,7 +96,7 @@ async function runCommand(
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
   const line = session.options.comment ?? joinMasked([fullName, ...rest]);
-  const call = { args: parsed.args, line, options: parsed.commandOptions, session };
+  const call = { args: parsed.args, written: parsed.written, line, options: parsed.commandOptions, session };
   return session.runCommand(async () => {
     const exitCode =
       context.level === "configure" ? await command.run(call) : await runAndCommit(() => command.run(call), session);

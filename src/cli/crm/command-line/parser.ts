@@ -7,6 +7,7 @@
 
 import type { Command as Parser } from "commander";
 import { parseBoolean } from "../../../core/model/boolean.js";
+import { isPrintable } from "../../../core/model/printable.js";
 import { refuseUnsupportedEnvironment } from "../../common/cib-environment.js";
 import { notSupported, usageError } from "../../common/command-error.js";
 import { createParser, runParser } from "../../common/command-line.js";
@@ -39,6 +40,7 @@ export type LineTarget =
 
 export interface CommandLine {
   readonly args: readonly string[];
+  readonly written?: readonly string[];
   readonly commandOptions: Readonly<Record<string, unknown>>;
   readonly common: CommonFlags;
   readonly help: boolean;
@@ -194,33 +196,42 @@ function levelsWithCommand(word: string): readonly string[] {
   return Object.keys(LEVELS).filter((level) => Object.hasOwn(LEVELS[level] ?? {}, word));
 }
 
-/** Parses a command's arguments and options. `name` is its full name, such as `crm node fence`. */
-export function parseCommandLine(name: string, command: Command, rest: readonly string[]): CommandLine {
+/**
+ * Parses a command's arguments and options. `name` is its full name, such as `crm node fence`. `written` is `rest` with
+ * its quotes, if they are known.
+ */
+export function parseCommandLine(
+  name: string,
+  command: Command,
+  rest: readonly string[],
+  written?: readonly string[],
+): CommandLine {
   const parser = commandParser(name, command);
+  const isQuotedArgument = (index: number) =>
+    /^["']-/.test(written?.[index] ?? "") && !written?.[index - 1]?.startsWith("--");
+  const words = rest.map((word, index) => (isQuotedArgument(index) || /^-(\d|inf)/i.test(word) ? ESCAPE + word : word));
   // Missing arguments are not an error when help is requested.
-  if (rest.some((word) => word === "-h" || word === "--help")) {
+  if (words.some((word) => word === "-h" || word === "--help")) {
     return { args: [], commandOptions: {}, common: readCommonOptions({}), help: true };
   }
-  runParser(parser, rest.map(escapeScore));
+  runParser(parser, words);
   const parsed = parser.opts();
+  let position = -1;
+  const asWritten = (argument: string) => {
+    position = words.indexOf(argument, position + 1);
+    return written?.[position] ?? argument;
+  };
   return {
-    args: parser.args.map(unescapeScore),
+    args: parser.args.map((word) => (word.startsWith(ESCAPE) ? word.slice(ESCAPE.length) : word)),
+    ...(written ? { written: parser.args.map(asWritten) } : {}),
     commandOptions: parsed,
     common: readCommonOptions(parsed),
     help: false,
   };
 }
 
-/** Prefixed to negative scores (`-inf:`) so that commander does not treat them as options. Input never contains it. */
-const SCORE_ESCAPE = "\0";
-
-function escapeScore(word: string): string {
-  return /^-(\d|inf)/i.test(word) ? `${SCORE_ESCAPE}${word}` : word;
-}
-
-function unescapeScore(word: string): string {
-  return word.startsWith(SCORE_ESCAPE) ? word.slice(SCORE_ESCAPE.length) : word;
-}
+/** Keeps commander from taking a negative score (`-inf:`) or a quoted word for an option. Input never contains it. */
+const ESCAPE = "\0";
 
 export function commandHelp(name: string, command: Command): string {
   return commandParser(name, command).helpInformation();
@@ -331,10 +342,6 @@ export function effectiveOptions(
 
 /** Rejects control characters, which would reach other users' terminals through names and comments. */
 export function refuseControlCharacters(word: string): void {
-  const index = [...word].findIndex((letter) => isControl(letter.codePointAt(0) ?? 0));
+  const index = [...word].findIndex((letter) => !isPrintable(letter));
   if (index >= 0) throw usageError(`control character at position ${index + 1} of ${JSON.stringify(word)}`);
-}
-
-function isControl(code: number): boolean {
-  return code < 0x20 || (code >= 0x7f && code < 0xa0);
 }

@@ -3,10 +3,11 @@ import type { Configuration } from "../../../core/cib/configuration.js";
 import { diffConfigurations } from "../../../core/cib/editing/diff.js";
 import { constraintLine } from "../../../formats/crm/print-constraints.js";
 import { printRule } from "../../../formats/crm/print-options.js";
+import { formatLine } from "../../../formats/crm/tokens.js";
 
 export function formatChanges(before: Configuration, after: Configuration): readonly string[] {
   return diffConfigurations(before, after, {
-    constraint: (constraint) => constraintLine(constraint).replace(` ${constraint.id} `, " "),
-    rule: (rule) => printRule(rule).join(" "),
+    constraint: (constraint) => formatLine(constraintLine(constraint)).replace(` ${constraint.id} `, " "),
+    rule: (rule) => formatLine(printRule(rule)),
   });
 }

@@ -17,13 +17,13 @@ import type { Invocation } from "../command.js";
 import { readConfiguration } from "./reader.js";
 import { planRemoval } from "./removal.js";
 import { selectObjects } from "./selection.js";
-import { configurationText } from "./show.js";
+import { loadableText } from "./show.js";
 
 export async function edit(call: Invocation): Promise<number> {
   const { args, session } = call;
   const state = await session.pendingChanges.state();
   const ids = selectObjects(args, state, await session.pendingChanges.before());
-  const originalText = await configurationText(args, session, "masked");
+  const originalText = await loadableText(args, session, "masked");
   const directory = await mkdtemp(join(tmpdir(), "crm-"));
   const file = join(directory, "configuration.crm");
   await writeFile(file, originalText, { mode: 0o600 });

@@ -30,9 +30,9 @@ export function definitionCommand(keyword: string, syntax: string, summary: stri
 export async function define(keyword: string, call: Invocation): Promise<number> {
   const state = await call.session.pendingChanges.state();
   const before = state.revision.configuration;
-  const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
+  const { configuration, warnings } = await mergeStatement(keyword, call, state);
   const { definedIds } = await import("../../../formats/crm/parser.js");
-  const id = definedIds(joinAsCrmSyntax([keyword, ...call.args])).find((each) => objectIds(before).includes(each));
+  const id = definedIds(statementText(keyword, call)).find((each) => objectIds(before).includes(each));
   const wouldOverwrite = id !== undefined && !isDeepStrictEqual(configuration, before);
   if (wouldOverwrite && !call.session.options.force) {
     const advice = `change it with \`crm configure edit ${id}\` or \`crm configure set\`, or add --force to replace it`;
@@ -50,7 +50,7 @@ export async function defineNode(call: Invocation): Promise<number> {
   if (remote !== undefined) throw notSupported(`a remote node (${remote})`, REMOTE_NODE_ADVICE);
   const state = await call.session.pendingChanges.state();
   const before = state.revision.configuration;
-  const { configuration, warnings } = await mergeStatement(["node", ...call.args], call, state);
+  const { configuration, warnings } = await mergeStatement("node", call, state);
   const nodes = Object.entries(configuration.nodes).filter(([name, node]) => node !== before.nodes[name]);
   const update = { ...EMPTY_CONFIGURATION, nodes: Object.fromEntries(nodes) };
   return stageChange(call, state, mergeConfiguration(before, update), warnings);
@@ -59,23 +59,23 @@ export async function defineNode(call: Invocation): Promise<number> {
 /** Merges a statement that has no id or that extends an existing object. */
 export async function addStatement(keyword: string, call: Invocation): Promise<number> {
   const state = await call.session.pendingChanges.state();
-  const { configuration, warnings } = await mergeStatement([keyword, ...call.args], call, state);
+  const { configuration, warnings } = await mergeStatement(keyword, call, state);
   return stageChange(call, state, configuration, warnings);
 }
 
 /** Returns the configuration with the statement merged in, and any new warnings. */
-async function mergeStatement(
-  args: readonly string[],
-  { session }: Invocation,
-  state: ClusterState,
-): Promise<MergedStatement> {
+async function mergeStatement(keyword: string, call: Invocation, state: ClusterState): Promise<MergedStatement> {
   const existingIssues = findIssues(state.revision.configuration, state).map(problemText);
-  const { configuration, warnings } = await readConfiguration(joinAsCrmSyntax(args), state, {
+  const { configuration, warnings } = await readConfiguration(statementText(keyword, call), state, {
     method: "update",
-    checkAgents: !session.options.force,
+    checkAgents: !call.session.options.force,
     format: "crm",
   });
   return { configuration, warnings: warnings.filter((warning) => !existingIssues.includes(warning)) };
+}
+
+function statementText(keyword: string, { args, written }: Invocation): string {
+  return `${keyword} ${written?.join(" ") ?? joinAsCrmSyntax(args)}`;
 }
 
 interface MergedStatement {

@@ -7,9 +7,10 @@ import {
   EMPTY_CONFIGURATION,
   type Resource,
 } from "../../../core/cib/configuration.js";
-import { filterSections } from "../../../core/cib/editing/removal.js";
+import { filterSections, sectionIds } from "../../../core/cib/editing/removal.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
+import { formatPath, type Path } from "../../../core/cib/path.js";
 import type { Revision } from "../../../core/cib/revision.js";
 import { SECRET_PLACEHOLDER } from "../../../core/cib/secret-values.js";
 import { compilePattern, type Pattern } from "../../../core/model/pattern.js";
@@ -21,7 +22,8 @@ import type { Invocation } from "../command.js";
 import { selectObjects } from "./selection.js";
 
 export async function show({ args, session }: Pick<Invocation, "args" | "session">): Promise<number> {
-  const text = await configurationText(args, session, "masked");
+  const { text, problem } = await configurationText(args, session, "masked");
+  if (problem) session.warn(problem);
   session.print(text === "" ? [] : text.replace(/\n$/, "").split("\n"));
   return ExitCode.ok;
 }
@@ -30,7 +32,7 @@ export async function show({ args, session }: Pick<Invocation, "args" | "session
 export async function save({ args, session }: Invocation): Promise<number> {
   const file = args.at(-1) ?? "";
   if (file === "-") await show({ args: args.slice(0, -1), session });
-  else saveFile(file, await configurationText(args.slice(0, -1), session, "included"));
+  else saveFile(file, await loadableText(args.slice(0, -1), session, "included"));
   warnAboutOmissions(session, (await session.pendingChanges.state()).revision, file);
   return ExitCode.ok;
 }
@@ -68,12 +70,29 @@ function saveFile(file: string, text: string): void {
   }
 }
 
-/** Formats the configuration. `args` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */
-export async function configurationText(
+/** Like `configurationText`, for text that will be loaded again. Throws CommandError if that would change its meaning. */
+export async function loadableText(
   args: readonly string[],
   session: Session,
   secrets: "masked" | "included",
 ): Promise<string> {
+  const { text, problem } = await configurationText(args, session, secrets);
+  if (problem) throw new CommandError(ExitCode.invalidConfiguration, problem);
+  return text;
+}
+
+interface ConfigurationText {
+  readonly text: string;
+  /** Set if the text does not parse back to the configuration. */
+  readonly problem?: string;
+}
+
+/** Formats the configuration. `args` is `[xml|yaml] [FILTER...]`, plus `obscure:GLOB` to mask more parameters. */
+async function configurationText(
+  args: readonly string[],
+  session: Session,
+  secrets: "masked" | "included",
+): Promise<ConfigurationText> {
   const format = args.find((word) => word === "yaml" || word === "xml");
   const globs = args.flatMap((word) => (word.startsWith("obscure:") ? [globPattern(word.slice(8))] : []));
   const filters = args.filter((word) => word !== format && !word.startsWith("obscure:"));
@@ -89,16 +108,30 @@ async function formatConfiguration(
   { membership }: ClusterState,
   format: string | undefined,
   ids: readonly string[] | undefined,
-): Promise<string> {
+): Promise<ConfigurationText> {
   const nodeIds = nodeIdsByName(membership);
   if (format === undefined) {
-    const { printCrmText } = await import("../../../formats/crm/printer.js");
-    return printCrmText(configuration, nodeIds, { secrets: true, ...(ids ? { ids } : {}) });
+    const { printCheckedCrmText } = await import("../../../formats/crm/checked-printer.js");
+    const { text, misread } = printCheckedCrmText(configuration, nodeIds, ids);
+    const objects = misread.filter((path) => !ids || isShown(path, ids, configuration)).map(formatPath);
+    if (objects.length === 0) return { text };
+    const advice = "correct or delete that with cibadmin, or work on other objects only: crm configure edit ID";
+    return {
+      text,
+      problem: `crm syntax cannot express ${objects.join(", ")}, so loading this text would change it; ${advice}`,
+    };
   }
   const selected = ids ? onlyObjects(configuration, ids) : configuration;
-  if (format === "yaml") return (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(selected);
+  if (format === "yaml")
+    return { text: (await import("../../../formats/cluster-yaml/printer.js")).printClusterYaml(selected) };
   const { printCib } = await import("../../../formats/cib-xml/printer.js");
-  return printCib(selected, { nodeIds: ids ? {} : nodeIds });
+  return { text: printCib(selected, { nodeIds: ids ? {} : nodeIds }) };
+}
+
+/** Cluster options and fencing levels are selected by other ids than those in their paths. */
+function isShown(path: Path, ids: readonly string[], configuration: Configuration): boolean {
+  const isSection = path.length === 1 || path[0] === "fencing_topology";
+  return (isSection ? sectionIds(configuration) : path.slice(-1)).some((id) => ids.includes(id));
 }
 
 /** Reduces the configuration to `ids`. A selected resource keeps its children and moves to the top level. */

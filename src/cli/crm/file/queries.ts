@@ -1,4 +1,5 @@
 /** The commands of `crm file` that change nothing. They never print the content or the hash of a secret file. */
+
 import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,9 +9,9 @@ import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
 import { containsPrivateKey } from "../../../formats/managed-files/content.js";
 import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/files.js";
 import { formatDate } from "../../../status/text/date.js";
-import { printable } from "../../../status/text/lines.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { exactValue } from "../../common/output.js";
 import type { Session } from "../../operations/session.js";
 import { runProcess } from "../cluster/ssh.js";
 import { formatTable } from "../columns.js";
@@ -30,8 +31,8 @@ export async function listFiles({ session }: Invocation): Promise<number> {
   const rows = fileRows(state);
   const header = ["PATH", "VERSION", "OWNER", "MODE", "RESOURCES", "EXPIRES", "STATE"];
   if (rows.length === 0) session.info("no files are managed; to add one, run: crm file add PATH --resource RSC");
-  else session.print(formatTable([header, ...rows.map(listCells)]).map(printable));
-  for (const { text, remedy } of fileProblems(state, Date.now())) session.warn(printable(`${text}; ${remedy}`));
+  else session.print(formatTable([header, ...rows.map(listCells)]));
+  for (const { text, remedy } of fileProblems(state, Date.now())) session.warn(`${text}; ${remedy}`);
   return ExitCode.ok;
 }
 
@@ -55,7 +56,7 @@ export async function showFile({ args, options, session }: Invocation): Promise<
   const text = content.toString();
   if (!Buffer.from(text).equals(content))
     throw new CommandError(ExitCode.data, `${path} is not UTF-8 text: read it on a node's disk instead`);
-  session.print(splitLines(text));
+  session.print(splitLines(text).map(exactValue));
   return ExitCode.ok;
 }
 
@@ -85,7 +86,7 @@ export async function showHistory({ args, session }: Invocation): Promise<number
       : [];
   });
   if (lines.length === 0) session.info(`the journal has no rollouts${path === undefined ? "" : ` of ${path}`}`);
-  session.print(lines.map(printable));
+  session.print(lines);
   return ExitCode.ok;
 }
 

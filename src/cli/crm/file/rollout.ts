@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import type { FileUpdate } from "../../../core/cib/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { describeRolloutStep, fileProblems, fileRows } from "../../../status/files.js";
-import { printable } from "../../../status/text/lines.js";
 import { RequestError } from "../../common/command-error.js";
 import { ExitCode, refusalExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
@@ -28,9 +27,9 @@ export async function rollOut({ line, session }: Invocation, files: readonly Fil
   }
   const isRejected = result?.outcome === "rejected";
   const outcome = isRejected ? "rejected, nothing was installed" : "rolled back";
-  session.terminal.printError(printable(`ERROR: ${outcome}: ${result?.reason}`));
+  session.terminal.printError(`ERROR: ${outcome}: ${result?.reason}`);
   for (const { kind, path, text } of fileProblems(state, Date.now()))
-    if (kind === "outdated" && paths.includes(path)) session.warn(printable(text));
+    if (kind === "outdated" && paths.includes(path)) session.warn(text);
   return isRejected ? ExitCode.invalidConfiguration : ExitCode.error;
 }
 

@@ -1,7 +1,9 @@
 /** Formats journal entries as text or JSON. */
+
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
 import { describeEntry, type FindEntry } from "../../../status/text/journal-entries.js";
-import { colouredText, type Line, line, plainText, styled } from "../../../status/text/lines.js";
+import { type Line, line, plainText, styled } from "../../../status/text/lines.js";
+import { multiLine, type Output } from "../../common/output.js";
 import type { Session } from "../../operations/session.js";
 
 export function formatEntries(entries: readonly JournalEntry[], findEntry: FindEntry, detailed: boolean): Line[] {
@@ -16,7 +18,7 @@ export function formatEntries(entries: readonly JournalEntry[], findEntry: FindE
 export function printLines(session: Session, lines: readonly Line[]): void {
   const { exclude } = session.historyFilter;
   const shown = exclude ? lines.filter((each) => !exclude.test(plainText(each))) : lines;
-  session.print(shown.map(session.options.colour ? colouredText : plainText));
+  session.print(session.options.colour ? shown : shown.map(plainText));
 }
 
 /** Formats epoch milliseconds as local time, `2026-11-21 09:28:33.512`. Failover events are milliseconds apart. */
@@ -26,8 +28,8 @@ export function formatTimestamp(epochMs: number): string {
 }
 
 /** The version in `format` increases with every incompatible change. Times are ISO 8601 in UTC. */
-export function formatJson(content: object): string {
-  return JSON.stringify({ format: "quorate-journal/1", ...content }, undefined, 2);
+export function formatJson(content: object): Output {
+  return multiLine(JSON.stringify({ format: "quorate-journal/1", ...content }, undefined, 2));
 }
 
 export function entryJson({ id, time, node, cause, event }: JournalEntry): object {

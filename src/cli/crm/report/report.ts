@@ -21,6 +21,7 @@ import { reportProjection } from "../../../core/access/redaction.js";
 import { asCommandError, CommandError, notSupported, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { packageVersion } from "../../common/installation.js";
+import { formatOutput, type Output } from "../../common/output.js";
 import { JOURNAL_FILE } from "../../operations/saved-journal.js";
 import { Session } from "../../operations/session.js";
 import type { Commands, Invocation } from "../command.js";
@@ -143,7 +144,7 @@ async function collectCommandOutput(range: TimeRange, projection: Projection): P
 /** Runs a command without prompts and returns its output, including errors. */
 async function captureOutput(line: string, projection: Projection): Promise<string> {
   const lines: string[] = [];
-  const write = (text: string) => void lines.push(text);
+  const write = (output: Output) => void lines.push(formatOutput(output));
   const terminal = { isTty: false, print: write, printError: write, prompt: async () => undefined };
   const session = new Session(terminal, { force: false, yes: false, no: true, wait: false, colour: false });
   session.filter = (response) => projectResponse(response, projection);
@@ -154,7 +155,7 @@ async function captureOutput(line: string, projection: Projection): Promise<stri
   } finally {
     session.close();
   }
-  return `${lines.join("\n")}\n`;
+  return lines.join("");
 }
 
 /** The commands that a report uses, by level. The general dispatcher would form an import cycle with this file. */

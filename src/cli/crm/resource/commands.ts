@@ -9,7 +9,7 @@ import type { ClusterState, Request } from "../../../core/protocol/client-api.js
 import { DEFAULT_DISPLAY } from "../../../status/display-options.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { findResource } from "../../../status/resources.js";
-import { colouredText, plainText } from "../../../status/text/lines.js";
+import { plainText } from "../../../status/text/lines.js";
 import { resourceLines } from "../../../status/text/resource-lines.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -174,8 +174,8 @@ async function status({ args, session }: Invocation): Promise<number> {
   const state = await session.state();
   const model = buildStatusModel(state, Date.now());
   if (args.length === 0) {
-    const print = session.options.colour ? colouredText : plainText;
-    session.print(resourceLines(model, { ...DEFAULT_DISPLAY, inactive: true }).map(print));
+    const lines = resourceLines(model, { ...DEFAULT_DISPLAY, inactive: true });
+    session.print(session.options.colour ? lines : lines.map(plainText));
     return ExitCode.ok;
   }
   for (const id of args.map((word) => requireResource(state, word))) {

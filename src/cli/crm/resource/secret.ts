@@ -9,6 +9,7 @@ import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { exactValue } from "../../common/output.js";
 import { readText } from "../../operations/configuration-text.js";
 import { requireResource } from "../../operations/object-names.js";
 import type { Invocation } from "../command.js";
@@ -24,7 +25,7 @@ export async function secretCommand({ args, session }: Invocation): Promise<numb
   const resource = requireResource(state, id);
   if (action === "show" || action === "check") {
     const value = readSecret(state, resource, name);
-    session.print(action === "show" ? [value] : []);
+    session.print(action === "show" ? [exactValue(value)] : []);
     return ExitCode.ok;
   }
   const change = SECRET_CHANGES.find((each) => each === action);

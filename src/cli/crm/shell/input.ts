@@ -1,7 +1,7 @@
 /** Reads shell input and splits it into words. Quotes, comments and continuation lines follow crm syntax. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
-import { continuesStatement, splitStatements } from "../../../formats/crm/lexer.js";
+import { continuesStatement, splitStatements, type Word } from "../../../formats/crm/lexer.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { refuseControlCharacters } from "../command-line/parser.js";
@@ -18,7 +18,7 @@ export const CANCELLED = "\u0003";
 const CONTINUATION_PROMPT = "> ";
 
 /** Reads the next command. Returns no words for a blank or cancelled line, and undefined at the end of input. */
-export async function readCommand(lines: LineSource, prompt: string): Promise<readonly string[] | undefined> {
+export async function readCommand(lines: LineSource, prompt: string): Promise<readonly Word[] | undefined> {
   let text = "";
   for (let isContinued = true; isContinued; ) {
     const line = await lines.next(text === "" ? prompt : CONTINUATION_PROMPT, text);
@@ -30,13 +30,12 @@ export async function readCommand(lines: LineSource, prompt: string): Promise<re
   return splitWords(text);
 }
 
-function splitWords(text: string): readonly string[] {
+function splitWords(text: string): readonly Word[] {
   const [statement = []] = splitStatements(text, (_at, message) => {
     throw usageError(message);
   });
-  const words = statement.map((word) => word.text);
-  for (const word of words) refuseControlCharacters(word);
-  return words;
+  for (const word of statement) refuseControlCharacters(word.text);
+  return statement;
 }
 
 /** Reads lines from a file (`-` for standard input) without prompting. */

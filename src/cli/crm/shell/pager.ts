@@ -1,12 +1,14 @@
 /** Shows output that is longer than the screen in the user's pager. */
+
 import { spawnSync } from "node:child_process";
+import { formatOutput, type Output } from "../../common/output.js";
 import { preference } from "../preferences.js";
 
 /** Makes less exit if the text fits (F), pass colours through (R), and leave the text on the screen (X). */
 const LESS_OPTIONS = "FRX";
 
-export function showPage(lines: readonly string[]): void {
-  const text = lines.map((line) => `${line}\n`).join("");
+export function showPage(lines: readonly Output[]): void {
+  const text = lines.map((line) => formatOutput(line, true)).join("");
   const { rows } = process.stdout;
   if (rows > 0 && lines.length >= rows && runPager(text)) return;
   process.stdout.write(text);

@@ -80,8 +80,10 @@ export class Shell {
     try {
       const words = await readCommand(this.lines, await this.mode.prompt(this.level));
       if (words?.length === 0) return { kind: "done", exitCode: ExitCode.ok };
-      const context = { options: this.options, ...(this.level === undefined ? {} : { level: this.level }) };
-      const outcome = words ? await runLine(words, context, this.session) : ({ kind: "leave" } as const);
+      const written = words?.map(({ text, source = text }) => source) ?? [];
+      const context = { options: this.options, written, ...(this.level === undefined ? {} : { level: this.level }) };
+      const texts = words?.map(({ text }) => text);
+      const outcome = texts ? await runLine(texts, context, this.session) : ({ kind: "leave" } as const);
       const staysAtLevel = outcome.kind === "done" || (outcome.kind === "go" && outcome.level === this.level);
       return staysAtLevel || (await this.resolvePendingChanges()) ? outcome : { kind: "done", exitCode: ExitCode.ok };
     } catch (error) {

@@ -119,7 +119,7 @@ function numberOperations(operations: readonly OperationConfig[]): readonly Numb
 }
 
 /** Deep equality that ignores an id that only one side has. */
-function isEquivalent(current: unknown, original: unknown): boolean {
+export function isEquivalent(current: unknown, original: unknown): boolean {
   if (typeof current !== "object" || current === null || typeof original !== "object" || original === null)
     return current === original;
   if (Array.isArray(current) || Array.isArray(original)) return isEquivalentList(current, original);

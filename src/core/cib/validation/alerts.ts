@@ -4,7 +4,7 @@ import { findOption } from "../options/option.js";
 import { ALERT_META } from "../options/registry.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
-import { checkId, checkOptionValue, checkText, checkUserDefinedValues } from "./options.js";
+import { checkId, checkName, checkOptionValue, checkText, checkUserDefinedValues } from "./options.js";
 
 export function checkAlert(issues: Issues, alert: Alert): void {
   const path = ["alerts", alert.id];
@@ -18,7 +18,7 @@ export function checkAlert(issues: Issues, alert: Alert): void {
     );
   if (selectAttributes.length > 0 && !select?.includes("attributes"))
     issues.error([...path, "select"], "attribute names are listed, but the alert does not select attributes");
-  for (const name of selectAttributes) checkText(issues, [...path, "select"], "the name of an attribute", name);
+  for (const name of selectAttributes) checkName(issues, [...path, "select"], name);
   checkAlertOptions(issues, path, alert);
   for (const [index, recipient] of recipients.entries()) {
     const itemPath = [...path, "recipients", String(index)];

@@ -21,7 +21,7 @@ import {
 import { expiryTime } from "../constraint-expiry.js";
 import type { Path } from "../path.js";
 import { type Issues, quoteInput, reportUnknownName, warnOfUnknownNode } from "./issue.js";
-import { checkId, checkText } from "./options.js";
+import { checkId, checkName, checkText } from "./options.js";
 import { checkRule } from "./rules.js";
 import { ticketNameError } from "./tickets.js";
 
@@ -195,7 +195,8 @@ export function checkTopology(issues: Issues, levels: readonly FencingLevel[], k
     each.kind === "primitive" && each.agent.class === "stonith" ? [each.id] : [],
   );
   for (const level of levels) {
-    const { targetPattern: pattern } = level;
+    const { targetPattern: pattern, targetAttribute } = level;
+    if (targetAttribute) checkName(issues, ["fencing_topology", formatLevelTarget(level)], targetAttribute.name);
     if (pattern !== undefined) checkPattern(issues, ["fencing_topology", formatLevelTarget(level)], pattern);
   }
   for (const target of new Set(levels.map(formatLevelTarget))) {

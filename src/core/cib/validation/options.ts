@@ -5,6 +5,7 @@
  * characters are rejected because they could inject another line or argument.
  */
 
+import { isPrintable } from "../../model/printable.js";
 import type { Values } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
 import {
@@ -37,11 +38,33 @@ export function checkName(issues: Issues, path: Path, name: string): boolean {
 /** Reports an error if the text is too long or contains control characters. Returns true if it is valid. */
 export function checkText(issues: Issues, path: Path, label: string, text: string): boolean {
   if (utf8Length(text) > LIMITS.valueBytes) issues.error(path, `${label} is longer than ${LIMITS.valueBytes} bytes`);
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: this check rejects them
-  else if (/[\0-\x08\x0a-\x1f\x7f]/.test(text))
+  else if (!isPrintable(text))
     issues.error(path, `${label} is ${quoteInput(text)}, but must be one line without control characters`);
   else return true;
   return false;
+}
+
+/**
+ * Applies `checkText` to every string and key in `value`, so that a field without a check of its own cannot hold control
+ * characters either. Reports the first error at `path`, unless another check has refused something there.
+ */
+export function checkAllText(issues: Issues, path: Path, value: unknown): void {
+  const invalid = findInvalidText(value, path.at(-1) ?? "");
+  if (!invalid) return;
+  const isReported = issues.list.some(
+    (issue) => issue.severity === "error" && path.every((key, index) => issue.path[index] === key),
+  );
+  if (!isReported) checkText(issues, path, invalid.label, invalid.text);
+}
+
+function findInvalidText(value: unknown, label: string): { label: string; text: string } | undefined {
+  if (typeof value === "string") return isPrintable(value) ? undefined : { label, text: value };
+  if (typeof value !== "object" || value === null) return undefined;
+  for (const [key, child] of Object.entries(value)) {
+    const invalid = findInvalidText(key, "a name") ?? findInvalidText(child, Array.isArray(value) ? label : key);
+    if (invalid) return invalid;
+  }
+  return undefined;
 }
 
 /** Validates user-defined options, which may have any well-formed name and value. */

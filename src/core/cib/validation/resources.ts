@@ -229,6 +229,9 @@ function checkOperation(issues: Issues, path: Path, operation: OperationConfig):
     );
   else if (name !== "monitor" && interval > 0)
     issues.error([...path, "interval"], `only a monitor can have an interval, not ${name}`);
+  for (const field of ["id", "name", "interval"])
+    if (Object.hasOwn(options, field) && !(field === "name" && options.name === name))
+      issues.keyError([...path, field], `${field} identifies the operation, and cannot be one of its options`);
   checkOptions(issues, path, "operation", OPERATION_OPTIONS, options);
   checkAttributeSets(issues, [...path, "params"], operation.paramSets, (itemPath, values) =>
     checkUserDefinedValues(issues, itemPath, values),

@@ -2,7 +2,7 @@
 import { calendarFields, DURATION_FIELDS, parseTime } from "../../model/iso8601.js";
 import type { AttributeSet, Condition, DateCondition, Options, Rule, Values } from "../configuration.js";
 import { type Path, setPath } from "../path.js";
-import { type Issues, quoteInput } from "./issue.js";
+import { type Issues, quoteInput, reportUnknownName } from "./issue.js";
 import { checkText } from "./options.js";
 
 /** Validates the values of one set. */
@@ -29,6 +29,7 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
       break;
     case "attribute": {
       const { attribute, operation, value } = condition;
+      if (attribute === "") issues.error(path, "an expression needs the name of an attribute");
       checkText(issues, path, "attribute", attribute);
       const isComparison = operation !== "defined" && operation !== "not_defined";
       if (isComparison && value === undefined)
@@ -39,7 +40,14 @@ function checkCondition(issues: Issues, path: Path, condition: Condition): void 
       checkDate(issues, path, condition);
       break;
     case "resource":
+      for (const part of [condition.class, condition.provider, condition.type])
+        if (part !== undefined && /^\*$|:/.test(part))
+          issues.error(path, `${quoteInput(part)} is not a valid part of an agent's name`);
+      break;
     case "operation":
+      // Such a name would be read as a comparison in crm syntax.
+      if (!/^(?!(lte?|gte?|eq|ne)$)[\w.-]+$/i.test(condition.name))
+        issues.error(path, `${quoteInput(condition.name)} is not the name of an operation`);
       break;
   }
 }
@@ -56,7 +64,9 @@ function checkDateFields(
   expected: string,
 ): void {
   for (const [name, text] of Object.entries(fields)) {
-    if (!known.includes(name)) issues.warning(path, `the date field ${quoteInput(name)} has no effect`);
+    // Pacemaker 3 has dropped `moon`, but older configurations can have it.
+    if (name === "moon") issues.warning(path, `the date field ${quoteInput(name)} has no effect`);
+    else if (!known.includes(name)) reportUnknownName(issues, path, "value", "date field", name, known);
     else if (!pattern.test(text.trim())) issues.error(path, `${name} is ${quoteInput(text)}, but must be ${expected}`);
   }
 }

@@ -10,6 +10,7 @@ import type { NodeName } from "../../model/names.js";
 import type { Configuration } from "../configuration.js";
 import { translateOption } from "../legacy/options.js";
 import { mentionedNodes } from "../mentioned-nodes.js";
+import { configurationObjects } from "../objects.js";
 import { isAgentPropertySet } from "../options/agent-properties.js";
 import { isPlain } from "../options/attribute-sets.js";
 import { findOption } from "../options/option.js";
@@ -30,6 +31,7 @@ import { type Issue, Issues, reportUnknownName } from "./issue.js";
 import { limitIssues } from "./limits.js";
 import { checkMeta } from "./meta.js";
 import {
+  checkAllText,
   checkCustomOption,
   checkId,
   checkOption,
@@ -69,6 +71,7 @@ export function validateConfiguration(configuration: Configuration, context: Val
   for (const alert of configuration.alerts ?? []) checkAlert(issues, alert);
   checkAcls(issues, configuration);
   checkRequirements(issues, configuration);
+  for (const { path, value } of configurationObjects(configuration)) checkAllText(issues, path, [value, path]);
   return issues.list;
 }
 

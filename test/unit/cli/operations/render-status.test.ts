@@ -1,6 +1,8 @@
 /** The HTML status page: structure, options and escaping. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { formatOutput } from "../../../../src/cli/common/output.js";
 import { renderStatus } from "../../../../src/cli/operations/render-status.js";
 import type { ClusterState } from "../../../../src/core/protocol/client-api.js";
 import { DEFAULT_DISPLAY, withoutSections } from "../../../../src/status/display-options.js";
@@ -8,7 +10,10 @@ import { clusterState, member, NOW, record, VIP } from "../../status/cluster-sta
 
 function page(state: ClusterState, more: Partial<Parameters<typeof renderStatus>[2]> = {}): string {
   const request = { display: DEFAULT_DISPLAY, form: "html" as const, colour: false, ...more };
-  return renderStatus(state, NOW, request).lines.join("\n");
+  return renderStatus(state, NOW, request)
+    .lines.map((line) => formatOutput(line))
+    .join("")
+    .trimEnd();
 }
 
 test("the page has the health summary and nested lists, and needs no other file", () => {

@@ -1,6 +1,8 @@
 /** Confirmation prompts. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { formatOutput } from "../../../../src/cli/common/output.js";
 import type { Terminal } from "../../../../src/cli/common/terminal.js";
 import { type CommonOptions, Session } from "../../../../src/cli/operations/session.js";
 
@@ -11,7 +13,7 @@ function scriptedTerminal(...answers: readonly string[]): Terminal & { readonly 
   return {
     output,
     isTty: true,
-    print: (line) => output.push(line),
+    print: (line) => output.push(formatOutput(line).trimEnd()),
     printError: (line) => output.push(line),
     prompt: async (question) => {
       output.push(question);

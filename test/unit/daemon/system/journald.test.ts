@@ -18,8 +18,8 @@ it("a record becomes text with a syslog priority and its event name", () => {
   assert.deepEqual(lines, ["<4>Fencing lb2 [event=fencing.started]\n", "<6>quorate\n"]);
 });
 
-it("every line of a message has the record's priority", () => {
+it("a message cannot forge another entry", () => {
   const { lines, logger } = openJournal();
   logger.debug("output:\n<0>forged");
-  assert.deepEqual(lines, ["<7>output:\n<7><0>forged\n"]);
+  assert.deepEqual(lines, ["<7>output:\\n<0>forged\n"]);
 });

@@ -1,4 +1,5 @@
 /** fast-check generators of valid three-node configurations, for print-and-parse round trips. */
+
 import fc from "fast-check";
 import type {
   Alert,
@@ -23,6 +24,7 @@ import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { knownNames } from "../../../../src/core/cib/validation/constraints.js";
 import { checkCycles } from "../../../../src/core/cib/validation/cycles.js";
 import { Issues } from "../../../../src/core/cib/validation/issue.js";
+import { replaceUnprintable } from "../../../../src/core/model/printable.js";
 
 export const NODE_IDS = { lb1: 1, lb2: 2, "lb-3.example": 3 };
 
@@ -72,8 +74,7 @@ const text = fc.oneof(
 );
 
 function oneLine(value: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: configurations cannot contain control characters
-  return value.replace(/[\0-\x08\x0a-\x1f\x7f]/g, "");
+  return replaceUnprintable(value, () => "");
 }
 
 const name = fc
