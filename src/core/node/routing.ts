@@ -24,6 +24,7 @@ import { handleRepairResult } from "./executor/address-repair.js";
 import { handleForcedResult, runForcedOperation } from "./executor/forced-operations.js";
 import { publishHandoverData } from "./executor/handover-data.js";
 import { runDueMonitors, triggerMonitor } from "./executor/operations.js";
+import { handleProcessExit } from "./executor/process-exit.js";
 import { handleFenceAgentResult } from "./fencer/agent-runs.js";
 import { handleDeviceQueryResult, queryDevice } from "./fencer/device-queries.js";
 import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
@@ -48,7 +49,7 @@ import { recordPeerInfo } from "./peers/peer-info.js";
 import { observePeer } from "./peers/progress.js";
 import { handleEtcdDeviceResult, handleWitnessOutcome } from "./quorum/witness-client.js";
 import { handleNetworkChange } from "./readiness/checks.js";
-import { finishOperation, handleCheckResult } from "./readiness/results.js";
+import { dropDiscardedFailures, finishOperation, handleCheckResult } from "./readiness/results.js";
 import { handleProbeResult } from "./readiness/two-node.js";
 import { overdueWrites } from "./replication/broadcast.js";
 import { handleHistorySyncTimer, onRevisionFetched } from "./replication/history-sync.js";
@@ -128,13 +129,8 @@ export function handleInput(context: StepContext, input: NodeInput): void {
       handleTicketResult(context, input.correlationId, input.result);
       return;
     case "process-exited":
-      context.trace(
-        "warn",
-        "operation.process-exited",
-        { resource: input.resource },
-        `a process of ${input.resource} has exited`,
-      );
-      triggerMonitor(context, input.resource);
+      handleProcessExit(context, input.resource);
+      dropDiscardedFailures(context);
       return;
     case "address-lost-carrier":
       // The token is how long the administrator wants an interruption of the network to be tolerated.

@@ -66,7 +66,7 @@ export type NodeInput =
   /** Completes the `query-witness` effect whose request has this `number`. */
   | { readonly kind: "witness-query-finished"; readonly number: number; readonly outcome: WitnessQueryOutcome }
   | { readonly kind: "etcd-finished"; readonly correlationId: number; readonly result: EtcdResult }
-  /** The main process of a running resource has exited, so the resource must be monitored immediately. */
+  /** A watched process of a running resource has exited. */
   | { readonly kind: "process-exited"; readonly resource: ResourceId }
   /** An IP address of a running resource was removed from its interface. `description` is for display. */
   | { readonly kind: "address-removed"; readonly resource: ResourceId; readonly description: string }

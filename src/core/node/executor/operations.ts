@@ -102,6 +102,10 @@ export function forgetResources(context: StepContext, resources: readonly Resour
 /** Cancels the resource's recurring monitors and discards their outstanding results. The DC restarts those it needs. */
 function stopMonitors(context: StepContext, resource: ResourceId): void {
   dropRecurring(context, (recurring) => recurring.call.spec.resource === resource);
+  discardMonitorResults(context, resource);
+}
+
+function discardMonitorResults(context: StepContext, resource: ResourceId): void {
   const calls = Object.entries(context.state.executor.execution.calls).filter(
     ([, { spec }]) => spec.interval === 0 || spec.resource !== resource,
   );
@@ -139,9 +143,15 @@ function stopRecurring(context: StepContext, key: string): void {
 }
 
 export function startCall(context: StepContext, call: Call): void {
+  const correlationId = addCall(context, call);
+  context.emit({ kind: "run-operation", correlationId, operation: withTrace(context, call.spec) });
+}
+
+/** Returns the call's correlation ID. */
+function addCall(context: StepContext, call: Call): number {
   const correlationId = context.allocateCorrelationId();
   setCalls(context, { ...context.state.executor.execution.calls, [correlationId]: call });
-  context.emit({ kind: "run-operation", correlationId: correlationId, operation: withTrace(context, call.spec) });
+  return correlationId;
 }
 
 /** Looks up agent tracing for every run, so that a change also applies to monitors that are already recurring. */
@@ -306,7 +316,22 @@ export function runDueMonitors(context: StepContext): void {
   }
 }
 
-/** Runs the resource's recurring monitors within `delayMs`, for example because its process has exited. */
+/**
+ * Runs the resource's recurring operations anew after a process has exited. A run in progress may have seen the process
+ * alive, so its result is discarded. With `known`, the monitors report that result without calling the agent.
+ */
+export function restartMonitors(context: StepContext, resource: ResourceId, known: OperationResult | undefined): void {
+  discardMonitorResults(context, resource);
+  for (const [key, recurring] of Object.entries(context.state.executor.execution.recurring)) {
+    if (recurring.call.spec.resource !== resource) continue;
+    setRecurring(context, key, { ...recurring, due: context.now.mono, running: true, rerun: false });
+    const call: Call = { ...recurring.call, followsExit: true };
+    if (known && call.spec.operation === "monitor") handleOperationFinished(context, addCall(context, call), known);
+    else startCall(context, call);
+  }
+}
+
+/** Runs the resource's recurring monitors within `delayMs`, for example because its interface has lost carrier. */
 export function triggerMonitor(context: StepContext, resource: ResourceId, delayMs = 0): void {
   for (const [key, recurring] of Object.entries(context.state.executor.execution.recurring)) {
     if (recurring.call.spec.resource !== resource) continue;

@@ -29,6 +29,8 @@ export interface Call {
   readonly digest: string;
   /** True for the second and later runs of a recurring operation, which report only a changed result. */
   readonly isRepeat: boolean;
+  /** Set if the exit of a watched process has triggered this run of a monitor. */
+  readonly followsExit?: true;
   /** Set if this is an address repair and not an operation of the DC. `startedAt` is monotonic time. */
   readonly repair?: { readonly description: string; readonly startedAt: number };
 }

@@ -58,14 +58,14 @@ export function finishOperation(context: StepContext, correlationId: number, res
 function mayLackPrecondition(
   context: StepContext,
   resource: ResourceId,
-  { spec, expectedRc }: Call,
+  { spec, expectedRc, followsExit }: Call,
   { kind, rc }: OperationResult,
 ): boolean {
   if (kind !== "exited" || withoutDegraded(rc) === expectedRc || rc === OcfRc.notConfigured) return false;
   const isMonitor = spec.operation === "monitor" && spec.interval > 0 && expectedRc !== OcfRc.notRunning;
   if (!isMonitor && spec.operation !== "start" && spec.operation !== "migrate_from") return false;
   // A dead process is restarted without delay. An address, however, vanishes with its interface.
-  if (isMonitor && rc === OcfRc.notRunning && !isAddress(spec.agent)) return false;
+  if (isMonitor && (rc === OcfRc.notRunning || followsExit) && !isAddress(spec.agent)) return false;
   if ((spec.params.CRM_meta_on_fail ?? "restart") !== "restart") return false;
   const check = getCheck(context, resource);
   return check !== undefined && (check.method ?? "ready") === "ready" && isSelfContained(context.state, resource);
@@ -138,6 +138,11 @@ function setProblem(
 /** Reports the failures whose check takes too long. They count as ordinary failures. */
 export function releaseOverdueFailures(context: StepContext): void {
   releaseFailures(context, ({ until }) => until <= context.now.mono, false);
+}
+
+/** Forgets the failures whose calls the executor has discarded, so that a failed check does not block the node. */
+export function dropDiscardedFailures(context: StepContext): void {
+  releaseFailures(context, ({ correlationId }) => !context.state.executor.execution.calls[correlationId], false);
 }
 
 function releaseFailures(context: StepContext, isSelected: (held: HeldFailure) => boolean, notReady: boolean): void {
