@@ -14,7 +14,7 @@ resources:
         params: { conf: /etc/haproxy/haproxy.cfg }
         op: { monitor: { interval: 1s, timeout: 10s } }
         # Replaces a check script that runs `systemctl restart haproxy || systemctl stop keepalived`. The first failure
-        # restarts HAProxy; a second within ten minutes moves the address.
+        # moves the address and restarts HAProxy; after a second within ten minutes, it stays stopped on that node.
         meta: { requires: quorum, migration-threshold: 2, failure-timeout: 10min }
   vip:
     agent: ocf:quorate:vip

@@ -71,16 +71,18 @@ async function run(site: Site): Promise<void> {
   const third = await waitForRoutes(site);
   await step(`HAProxy killed on ${third}`, () => killProxy(site, third));
   await expectService(site);
+  const fourth = await waitForRoutes(site);
+  site.expect(`${VIP} has left ${third} instead of waiting for the restart`, fourth !== third, true);
 
-  await step(`BIRD stopped on ${third}`, async () => {
-    await site.network.bird(third).stop();
-    await waitForRoutes(site, third);
+  await step(`BIRD stopped on ${fourth}`, async () => {
+    await site.network.bird(fourth).stop();
+    await waitForRoutes(site, fourth);
   });
-  await expectService(site, third);
+  await expectService(site, fourth);
   site.expect("crm_mon names the cause", /BIRD is not running/.test(await cluster.status()), true);
-  site.network.bird(third).start();
+  site.network.bird(fourth).start();
   await site.network.waitForSessions();
-  site.log(`* BIRD started on ${third}`);
+  site.log(`* BIRD started on ${fourth}`);
   await expectService(site);
 }
 

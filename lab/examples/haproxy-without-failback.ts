@@ -51,16 +51,11 @@ async function run(site: Site): Promise<void> {
 
   await checkInvalidConfiguration(site, second);
 
-  await site.step(
-    "HAProxy killed once",
-    "unplanned",
-    async () => void site.machine(second).signalByName("haproxy", "SIGKILL"),
-  );
-  site.expect("HAProxy was restarted on", await site.holder("vip"), second);
-  await site.step("HAProxy killed again", "unplanned", async () => {
+  await site.step(`HAProxy killed on ${second}`, "unplanned", async () => {
     site.machine(second).signalByName("haproxy", "SIGKILL");
     await site.waitForMove("vip", first);
   });
+  site.expect("HAProxy was restarted, and the address stays on", await site.holder("vip"), first);
   await cluster.crm("resource", "cleanup", "proxies");
 
   await site.step(`power cut of ${first}`, "unplanned", async () => {

@@ -47,9 +47,12 @@ export function schedule(snapshot: ScheduleInput): Schedule {
 export function toSchedule(run: SchedulerRun): Schedule {
   const { graph, warnings, settings, observation } = run;
   const retries = futureRetries(run);
-  const times = [settings.nextRuleChange, observation.recheckAt, ...retries.map(({ dueAt }) => dueAt)].filter(
-    (time) => time !== undefined,
-  );
+  const times = [
+    settings.nextRuleChange,
+    observation.recheckAt,
+    run.model.recheckAt,
+    ...retries.map(({ dueAt }) => dueAt),
+  ].filter((time) => time !== undefined);
   const recheckAt = times.length > 0 ? Math.min(...times) : undefined;
   const result = { graph, warnings, retries, placements: collectPlacements(run), recheckAt };
   const error = verificationError(run);

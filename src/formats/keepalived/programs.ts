@@ -1,14 +1,16 @@
 /**
  * Adds HAProxy as a resource if keepalived only watches its process. Its systemd unit restarts it after a crash, and so
- * does the cluster. The check remains, and still decides where the address goes.
+ * does the cluster. The address does not wait for that restart or for the check, which otherwise still decides where it goes.
  */
 import type { Primitive } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
+import type { ResourceId } from "../../core/model/names.js";
 import type { ImportBuilder } from "./builder.js";
 import { commandText } from "./commands.js";
+import type { FailoverUnit } from "./failover-units.js";
 import { monitorOperation } from "./rules.js";
 import { plainlyTestedProgram, type ReadScript } from "./script-analysis.js";
-import type { Check, NodeSettings } from "./settings.js";
+import type { Check, NodeSettings, TrackedCheck } from "./settings.js";
 
 const PROGRAM = "haproxy";
 
@@ -18,12 +20,27 @@ export function watchedProgram({ probe }: Check): string | undefined {
   return probe.kind === "command" ? plainlyTestedProgram(probe.target) : undefined;
 }
 
-export function addManagedProxy(nodes: readonly NodeSettings[], builder: ImportBuilder, readScript: ReadScript): void {
+/** Whether the result of the check is the state of the proxy. */
+function watchesProxy({ check, reverse }: TrackedCheck): boolean {
+  return !reverse && watchedProgram(check) === PROGRAM;
+}
+
+function tracksProxy({ routers }: FailoverUnit): boolean {
+  return routers
+    .flat()
+    .some(({ instance, group }) => [...instance.tracked, ...(group?.tracked ?? [])].some(watchesProxy));
+}
+
+/** `units` has the failover units by the id of their resource. */
+export function addManagedProxy(
+  nodes: readonly NodeSettings[],
+  units: ReadonlyMap<ResourceId, FailoverUnit>,
+  builder: ImportBuilder,
+  readScript: ReadScript,
+): void {
   const owners = ({ instances, groups }: NodeSettings) => [...instances, ...groups];
   const trackedOn = (settings: NodeSettings) => owners(settings).flatMap(({ tracked }) => tracked);
-  const watchers = nodes.map((settings) =>
-    trackedOn(settings).find(({ check, reverse }) => !reverse && watchedProgram(check) === PROGRAM),
-  );
+  const watchers = nodes.map((settings) => trackedOn(settings).find(watchesProxy));
   const check = watchers[0]?.check;
   // A check of the systemd unit or its pid file would not see a proxy that the cluster has started.
   if (!check || watchers.some((watcher) => !watcher || /systemctl|\.pid/.test(watcher.check.probe.target))) return;
@@ -51,10 +68,16 @@ export function addManagedProxy(nodes: readonly NodeSettings[], builder: ImportB
       nodes.map(({ node }) => node),
       check.probe.from,
     );
+  // The lowest score leaves the election to the priorities and weights, but lets an address leave a crashed proxy.
+  for (const [resource] of [...units].filter(([, unit]) => tracksProxy(unit)))
+    builder.addConstraint(
+      { kind: "colocation", id: builder.uniqueId(`${resource}-with-${id}`), resource, with: id, score: 1 },
+      check.probe.from,
+    );
   builder.addDifference(
     check.probe.from,
     `only watches ${PROGRAM}`,
-    `also starts it with /etc/haproxy/haproxy.cfg and restarts it in place: run \`systemctl disable --now ${PROGRAM}\` ` +
-      `on each node, or remove ${id} and its constraint to leave it to systemd`,
+    `also starts it with /etc/haproxy/haproxy.cfg and restarts it after a crash, which moves the address at once: run \`systemctl disable --now ${PROGRAM}\` ` +
+      `on each node, or remove ${id} and its constraints to leave it to systemd`,
   );
 }

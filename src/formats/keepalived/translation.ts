@@ -70,9 +70,9 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   const placementContext = { builder, checks, readScript, isSingleFile: nodes.length === 1 };
   const units = findFailoverUnits(nodes, builder);
   const addressOwners = new Map<string, string>();
-  for (const unit of units) addUnit(unit, addressOwners, placementContext, alertAgents);
+  const unitsById = new Map(units.map((unit) => [addUnit(unit, addressOwners, placementContext, alertAgents), unit]));
   if (nodes.length > 1) checks.restrictToTrackingNodes();
-  addManagedProxy(nodes, builder, readScript);
+  addManagedProxy(nodes, unitsById, builder, readScript);
   if (units[0]) noteQuorum(units[0], needsMajority || nodes.length > 2, builder);
   const configuration = builder.build(nodes.length);
   return {
@@ -84,12 +84,13 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   };
 }
 
+/** Returns the id of the unit's resource. */
 function addUnit(
   unit: FailoverUnit,
   addressOwners: Map<string, string>,
   context: PlacementContext,
   alertAgents: string,
-): void {
+): string {
   const { builder } = context;
   const placement = new Placement(unit, context);
   const members = [
@@ -106,6 +107,7 @@ function addUnit(
   placement.addConstraints(id);
   addNotifiers(unit, id, placement, context);
   addMailAlert(unit, address, builder, alertAgents);
+  return id;
 }
 
 /** An instance without addresses still elects a master, whose notify script may move a cloud address. */

@@ -14,6 +14,7 @@ import type { Model } from "./model.js";
 import { compileOrders } from "./orders.js";
 import { withReadiness } from "./readiness.js";
 import { withRebalancing } from "./rebalance.js";
+import { findServedAddresses, withReplicaPenalties } from "./served-addresses.js";
 import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
 import { withTwoNodeRules } from "./two-node.js";
@@ -26,16 +27,20 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
-  const ordering = compileOrders(context);
+  const colocations = compileColocations(context);
+  const served = findServedAddresses(context, colocations);
+  const ordering = compileOrders(context, served);
+  const orders = [...groups.flatMap((group) => groupOrders(context, group)), ...ordering.orders];
   const relations = [
     ...groups.flatMap((group) => groupRelations(context, group)),
     ...clones.flatMap((clone) => cloneLimits(context, clone)),
-    ...compileColocations(context),
+    ...colocations,
     ...ordering.relations,
     ...capacityRelations(context),
   ];
   const balanced = withRebalancing(context, compileInstances(context, tickets));
-  const instances = withTwoNodeRules(context, withReadiness(context, balanced, relations));
+  const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
+  const { instances, recheckAt } = withReplicaPenalties(context, checked, { served, relations, orders });
   const candidates = new Candidates(context.observation.nodes, instances, relations);
   const strategy = settings.options["placement-strategy"];
 
@@ -43,7 +48,8 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     ...context,
     instances,
     problem: { nodeCount: settings.nodes.length, variables: candidates.variables(), relations, strategy },
-    orders: [...groups.flatMap((group) => groupOrders(context, group)), ...ordering.orders],
+    orders,
+    recheckAt,
     serializations: ordering.serializations,
     clones: clones.map((clone) => cloneScope(context, clone)),
     instancesOf(id) {

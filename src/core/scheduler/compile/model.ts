@@ -23,6 +23,8 @@ export interface Model {
   readonly orders: readonly InstanceOrder[];
   readonly serializations: readonly Serialization[];
   readonly clones: readonly CloneScope[];
+  /** The earliest wall-clock time (ms) at which a score expires. */
+  readonly recheckAt: number | undefined;
   /** The instances of a primitive, group or clone. Empty for an unknown id. */
   instancesOf(resource: ResourceId): readonly number[];
   /**
@@ -50,7 +52,7 @@ export interface InstancePolicy {
 export interface OrderSide {
   readonly instances: readonly number[];
   readonly action: OrderAction;
-  /** Only actions and states on this node count. Set for interleaved clones. */
+  /** Only actions and states on this node count. Set for interleaved clones and served addresses. */
   readonly node?: number;
 }
 

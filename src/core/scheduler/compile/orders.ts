@@ -19,6 +19,7 @@ import {
 } from "./context.js";
 import type { InstanceOrder, Serialization } from "./model.js";
 import { type OrderLink, type OrderLinkSide, orderLinks } from "./order-links.js";
+import type { ServedAddress } from "./served-addresses.js";
 import type { Source } from "./source.js";
 
 /** At least `needed` of these instances must have performed the first action. */
@@ -35,13 +36,13 @@ export interface CompiledOrders {
   readonly serializations: readonly Serialization[];
 }
 
-export function compileOrders(context: CompileContext): CompiledOrders {
+export function compileOrders(context: CompileContext, served: readonly ServedAddress[]): CompiledOrders {
   const constraints = context.input.configuration.constraints.flatMap((constraint) =>
     constraint.kind === "order" || constraint.kind === "order-set" ? constraint : [],
   );
   const links = orderLinks(context, constraints);
   return {
-    orders: links.flatMap((link) => buildOrders(context, link)),
+    orders: links.flatMap((link) => buildOrders(context, link, link.interleaved || ordersServedAddress(link, served))),
     relations: links.flatMap((link) => buildRelations(context, link)),
     serializations: constraints.flatMap((constraint) => buildSerializations(context, constraint)),
   };
@@ -84,11 +85,28 @@ function prerequisites(
   return result;
 }
 
-function buildOrders(context: CompileContext, link: OrderLink): InstanceOrder[] {
+/**
+ * Quorate rule: a served address is ordered only with the replica on its own node, so it does not wait for the restart
+ * of the replica that it has left.
+ */
+function ordersServedAddress({ first, then }: OrderLink, served: readonly ServedAddress[]): boolean {
+  if (first.action !== then.action || (first.action !== "start" && first.action !== "stop")) return false;
+  const [clones, addresses] = first.action === "start" ? [first, then] : [then, first];
+  const isServedBy = (resource: ResourceSettings, primitive: ResourceSettings) =>
+    served.some(
+      ({ address, clone, mandatory }) =>
+        mandatory && clone === resource && clone.cloneMin === 0 && address.resource === primitive,
+    );
+  return clones.resources.every((clone) =>
+    addresses.resources.flatMap(leadingPrimitives).every((primitive) => isServedBy(clone, primitive)),
+  );
+}
+
+function buildOrders(context: CompileContext, link: OrderLink, perNode: boolean): InstanceOrder[] {
   const { first, then, source } = link;
   const mandatory = link.kind === "Mandatory";
   const dependents = instancesOf(context, then.resources);
-  const nodes = link.interleaved ? [...context.settings.nodes.keys()] : [undefined];
+  const nodes = perNode ? [...context.settings.nodes.keys()] : [undefined];
   return prerequisites(context, first, primitivesIn).flatMap(({ instances, needed, redundant }) =>
     nodes.map((node) => ({
       first: { instances: instancesPossibleOn(instances, node), action: first.action, node },

@@ -8,6 +8,12 @@ export type Unavailability = "offline" | "unclean" | "pending" | "awaited" | "st
 
 export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "promoted-node-max";
 
+/** Why a clone's replica is no place for an address. `until` is wall-clock time in ms. */
+export type ReplicaProblem = { readonly instance: number } & (
+  | { readonly state: "failed" | "stopped" }
+  | { readonly state: "held-down"; readonly until: number }
+);
+
 /** Nodes are array indexes. A source without a node refers to the node of the term that carries it. */
 export type Source =
   /** A location, colocation or order constraint. */
@@ -21,6 +27,8 @@ export type Source =
   | { readonly kind: "health" }
   /** The node's readiness check has failed. */
   | { readonly kind: "not-ready"; readonly reason: string }
+  /** The address is colocated with a clone whose replica on another node is in a better state. */
+  | ({ readonly kind: "replica" } & ReplicaProblem)
   /** `symmetric-cluster` is false and no location constraint enables the node. */
   | { readonly kind: "opt-in" }
   /** The constraint `id` limits the resource to other nodes with `resource-discovery=exclusive`. */

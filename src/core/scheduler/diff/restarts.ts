@@ -2,7 +2,7 @@
  * Plans the steps of all instances and propagates restarts along mandatory orders: an instance may not be active while
  * one that it depends on is not (Pacemaker Explained, "Symmetric and asymmetric ordering").
  */
-import { isRoutedAddress } from "../../cib/address-agents.js";
+import { implementsLease } from "../../cib/address-agents.js";
 import { append, at } from "../../model/collections.js";
 import type { InstanceOrder, Model } from "../compile/model.js";
 import type { Placement } from "../solve/problem.js";
@@ -48,7 +48,7 @@ export function planSteps(
 ): StepsByInstance {
   const demands = placement.map(
     (_, index): RestartDemands =>
-      unmigratable.has(index) || isRouteToFailure(model, index) ? { noMigration: true } : {},
+      unmigratable.has(index) || leadsToFailure(model, index) ? { noMigration: true } : {},
   );
   const planInstance = (index: number) =>
     lifeCycleSteps({
@@ -80,16 +80,26 @@ export function planSteps(
 }
 
 /**
- * Quorate rule: a routed address is withdrawn at once from a node on which a resource that it is ordered after has
- * failed. A migration would keep sending clients there until the routers have converged.
+ * Quorate rule: an address does not migrate from a node on which a resource that it is ordered after or colocated with
+ * has failed. There are no connections to hand over, and a routed address would keep attracting clients there until the
+ * routers have converged.
  */
-function isRouteToFailure(model: Model, index: number): boolean {
+function leadsToFailure(model: Model, index: number): boolean {
   const { resource, active, migration } = instanceAt(model, index);
-  if (migration || !isRoutedAddress(resource.agent)) return false;
+  if (migration || !implementsLease(resource.agent)) return false;
   const hasFailedThere = (other: number) =>
     active.some(({ node }) => activityOn(instanceAt(model, other), node)?.failure !== undefined);
-  return model.orders.some(
-    ({ restarts, first, then }) => restarts && then.instances.includes(index) && first.instances.some(hasFailedThere),
+  return (
+    model.orders.some(
+      ({ restarts, first, then }) => restarts && then.instances.includes(index) && first.instances.some(hasFailedThere),
+    ) ||
+    model.problem.relations.some(
+      (each) =>
+        each.kind === "colocation" &&
+        each.score > 0 &&
+        each.dependent.variables.includes(index) &&
+        each.primary.variables.some(hasFailedThere),
+    )
   );
 }
 
@@ -128,8 +138,11 @@ function newDemand(
   order: number,
   dependent: number,
 ): RestartDemands | undefined {
-  if (isMigrating(steps, dependent)) return disruption.preventsMigration ? { noMigration: true } : undefined;
   const { then } = at(model.orders, order);
+  if (isMigrating(steps, dependent)) {
+    const isAffected = at(steps, dependent).some((step) => isOnSide(then, step));
+    return isAffected && disruption.preventsMigration ? { noMigration: true } : undefined;
+  }
   const instance = instanceAt(model, dependent);
   const activity = activityOn(instance, placement[dependent]?.node);
   if (!activity || !isOnSide(then, activity)) return undefined;

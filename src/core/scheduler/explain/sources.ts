@@ -9,7 +9,7 @@ import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { joinPublic, type PublicText, publicText } from "../../model/public-text.js";
 import { formatScore, INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
-import type { Source, Term, Unavailability } from "../compile/source.js";
+import type { ReplicaProblem, Source, Term, Unavailability } from "../compile/source.js";
 import { ticketState } from "../input.js";
 import { nodeReports, type OperationHistory } from "../node-reports.js";
 import { describeUnclean } from "../observe/nodes.js";
@@ -117,6 +117,8 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
       const text = publicText`${node} cannot take over ${topLevelId(context, instance)}`;
       return { text: publicText`${text}: it is not ready`, privateText: `${text}: ${source.reason}` };
     }
+    case "replica":
+      return describeReplica(context, subject, source);
     case "opt-in": {
       const id = topLevelId(context, instance);
       const text = publicText`symmetric-cluster is false and no location constraint allows ${name} on ${node}`;
@@ -144,6 +146,22 @@ function termText(context: ExplainContext, subject: Assignment, { source, score 
     default:
       return describeRestriction(context, instance, source);
   }
+}
+
+function describeReplica(context: ExplainContext, subject: Assignment, problem: ReplicaProblem): ExplanationPoint {
+  const [address, server] = [context.name(subject.instance), context.name(problem.instance)];
+  const node = context.nodeName(subject.node);
+  const code = causeCode(`replica-${problem.state}`, publicText`${server}@${node}`);
+  if (problem.state !== "held-down") {
+    const state = problem.state === "failed" ? "has failed" : "is not running";
+    return { code, text: publicText`${server} ${state} on ${node}, and ${address} prefers a node where it is running` };
+  }
+  const remaining = formatRoundedDuration(problem.until - context.model.input.now);
+  return {
+    code,
+    text: publicText`${server} failed on ${node} recently, so ${address} avoids that node for another ${remaining}`,
+    command: `crm resource cleanup ${server} ${node}`,
+  };
 }
 
 /** Describes a source that restricts an instance regardless of the node. */

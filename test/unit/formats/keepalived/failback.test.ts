@@ -29,10 +29,13 @@ describe("failback", () => {
     assert.equal(simulateHolders(delayed, "VI", "attribute lb2 back-for-60s 1"), "lb1 lb1");
   });
 
-  test("haproxy is restarted in place however often it crashes", () => {
+  test("the address leaves a crashed haproxy, which is restarted however often it crashes", () => {
     const configuration = pair("priority 100", "priority 90", "weight 20");
     const crashes = ["kill-resource haproxy on lb1", "kill-resource haproxy on lb2", "kill-resource haproxy on lb1"];
-    assert.equal(simulateHolders(configuration, "VI", ...crashes), "lb1 lb1 lb1 lb1");
+    assert.equal(simulateHolders(configuration, "VI", ...crashes), "lb1 lb2 lb1 lb1");
+    const withoutPreemption = pair("priority 100\nnopreempt", "priority 90\nnopreempt");
+    const later = "run for=60s";
+    assert.equal(simulateHolders(withoutPreemption, "VI", "kill-resource haproxy on lb1", later), "lb1 lb2 lb2");
     assert.match(simulateHolders(configuration, "haproxy", ...crashes), /^(lb1\W+lb2 ?){4}$/);
   });
 

@@ -1,0 +1,177 @@
+/**
+ * Quorate rules for a served address: an uncloned `ocf:quorate:vip` or `routed-vip` that is colocated with an anonymous
+ * clone, typically of a proxy. Only the replica on the address's own node serves its clients.
+ *
+ * An address moves much faster than a service restarts. So when that replica fails, the address leaves for a node whose
+ * replica is running. A node is avoided for a hold-down time after each failure, so that a failure that follows the
+ * clients, such as a request that crashes every proxy, does not drive the address around the cluster.
+ *
+ * Never: these rules stop an address, or move one whose replica is running. They yield only penalties.
+ */
+import { implementsLease } from "../../cib/address-agents.js";
+import { at } from "../../model/collections.js";
+import type { Millis } from "../../model/duration.js";
+import { INFINITY } from "../../model/score.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import type { CloneSettings } from "../resolve/settings.js";
+import type { Colocation, Relation } from "../solve/problem.js";
+import { type CompileContext, instancesIn, isActiveOn } from "./context.js";
+import type { CompiledInstance } from "./instances.js";
+import type { InstanceOrder } from "./model.js";
+import { termsOn } from "./preference.js";
+import type { ReplicaProblem, Source } from "./source.js";
+
+/** Outweighs all finite preferences, but not a failed readiness check or an unreachable gateway. */
+const PENALTY = -10 * INFINITY;
+/** The hold-down time after a replica's first failure. It doubles with the fail count. */
+const FIRST_HOLD_DOWN_MS: Millis = 30_000;
+const MAX_HOLD_DOWN_MS: Millis = 600_000;
+
+export interface ServedAddress {
+  readonly address: ObservedInstance;
+  readonly clone: CloneSettings;
+  /** The instances that the colocation names, one per node. For a cloned group, those of one member. */
+  readonly servers: readonly ObservedInstance[];
+  readonly mandatory: boolean;
+}
+
+export function findServedAddresses(
+  { observation: { instances } }: CompileContext,
+  colocations: readonly Colocation<Source>[],
+): ServedAddress[] {
+  return colocations.flatMap(({ dependent, primary, score, classes }) => {
+    if (score <= 0 || classes || primary.role) return [];
+    const servers = primary.variables.map((index) => at(instances, index));
+    const clone = servers[0]?.kind === "anonymous" ? servers[0].resource.clone : undefined;
+    if (!clone) return [];
+    const addresses = dependent.variables.map((index) => at(instances, index)).filter(isAddress);
+    return addresses.map((address) => ({ address, clone, servers, mandatory: score >= INFINITY }));
+  });
+}
+
+function isAddress({ kind, resource }: ObservedInstance): boolean {
+  return kind === "primitive" && implementsLease(resource.agent);
+}
+
+interface Dependencies {
+  readonly served: readonly ServedAddress[];
+  readonly relations: readonly Relation<Source>[];
+  readonly orders: readonly InstanceOrder[];
+}
+
+/** Adds the penalties. `recheckAt` is the wall-clock time (ms) at which the first of them expires. */
+export function withReplicaPenalties(
+  context: CompileContext,
+  original: readonly CompiledInstance[],
+  dependencies: Dependencies,
+): { readonly instances: readonly CompiledInstance[]; readonly recheckAt: number | undefined } {
+  const instances = [...original];
+  const expiries: number[] = [];
+  for (const served of dependencies.served) {
+    const { index } = served.address;
+    for (const [node, problem] of nodesToAvoid(context, original, served, dependencies)) {
+      const instance = at(instances, index);
+      if (instance.penalties?.has(node)) continue;
+      const term = { source: { kind: "replica", ...problem }, score: PENALTY } as const;
+      instances[index] = { ...instance, penalties: new Map(instance.penalties).set(node, term) };
+      if (problem.state === "held-down") expiries.push(problem.until);
+    }
+  }
+  return { instances, recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined };
+}
+
+/** Empty unless a replica has failed and another node has a sound one. */
+function nodesToAvoid(
+  context: CompileContext,
+  instances: readonly CompiledInstance[],
+  served: ServedAddress,
+  dependencies: Dependencies,
+): (readonly [node: number, problem: ReplicaProblem])[] {
+  const { address, clone, servers, mandatory } = served;
+  const members = instancesIn(context, clone);
+  const replicas = context.observation.nodes.flatMap(({ index: node, available }) => {
+    const server = servers.find((each) => each.node === node);
+    if (!available || !server) return [];
+    const managed = members.filter((each) => each.node === node && !at(instances, each.index).fixed);
+    return { node, server, problem: findProblem(server, managed, context.settings.now) };
+  });
+  // A replica that died while no daemon watched it has no failure. An optional colocation allows its absence.
+  const hasFailed = replicas.some(({ node, server, problem }) =>
+    problem?.state === "stopped" ? mandatory && isActiveOn(address, node) && isProbed(server) : problem !== undefined,
+  );
+  const sound = replicas.filter(({ problem }) => !problem);
+  if (!hasFailed || sound.length === 0) return [];
+  const companions = findCompanions(instances, address, dependencies);
+  if (!companions) return [];
+  const isPinnedTo = (node: number) => companions.some((each) => hasMandatoryPreference(each, node));
+  const honorsPins = !sound.some(({ node }) => isPinnedTo(node));
+  return replicas.flatMap(({ node, server, problem }) => {
+    if (!problem || (honorsPins && isPinnedTo(node))) return [];
+    const mayRun = problem.state !== "failed" && (isRunning(server) || !isProbed(server));
+    return mayRun && companions.some(({ observed }) => isActiveOn(observed, node)) ? [] : [[node, problem] as const];
+  });
+}
+
+/** `members` are the instances of the replica whose failures count. */
+function findProblem(
+  server: ObservedInstance,
+  members: readonly ObservedInstance[],
+  now: number,
+): ReplicaProblem | undefined {
+  const failed = members.find(({ active }) => active.some(({ failure }) => failure && failure.recovery !== "demote"));
+  if (failed) return { state: "failed", instance: failed.index };
+  for (const { index, failCounts } of members) {
+    for (const { count, lastFailure } of failCounts) {
+      const until = lastFailure * 1000 + Math.min(MAX_HOLD_DOWN_MS, FIRST_HOLD_DOWN_MS * 2 ** (count - 1));
+      // A time far in the future comes from another clock.
+      if (now < until && until <= now + MAX_HOLD_DOWN_MS) return { state: "held-down", instance: index, until };
+    }
+  }
+  return isRunning(server) ? undefined : { state: "stopped", instance: server.index };
+}
+
+function isProbed({ unprobed, probing }: ObservedInstance): boolean {
+  return unprobed.length + probing.length === 0;
+}
+
+function isRunning({ active }: ObservedInstance): boolean {
+  return active.some(({ failure, pending }) => !failure && pending !== "start" && pending !== "stop");
+}
+
+function hasMandatoryPreference({ preferences }: CompiledInstance, node: number): boolean {
+  return termsOn(preferences, node, false).some(({ score }) => score >= INFINITY);
+}
+
+/**
+ * The address and the instances that must move with it. Undefined if the move would interrupt a service that a restart
+ * in place leaves alone, such as a database.
+ */
+function findCompanions(
+  instances: readonly CompiledInstance[],
+  address: ObservedInstance,
+  { relations, orders }: Dependencies,
+): CompiledInstance[] | undefined {
+  const observed = (index: number) => at(instances, index).observed;
+  const reached = new Set([address.index]);
+  // Iterating over a Set also visits the items that are added during the loop.
+  for (const index of reached) {
+    for (const relation of relations) {
+      if (relation.kind !== "colocation" || relation.score < INFINITY) continue;
+      const { dependent, primary, influence } = relation;
+      if (dependent.variables.includes(index))
+        for (const each of primary.variables)
+          if (primary.role || observed(each).kind !== "anonymous") reached.add(each);
+      if (influence && primary.variables.includes(index)) for (const each of dependent.variables) reached.add(each);
+    }
+  }
+  const leadsGroupOf = (leader: number, member: number) =>
+    isAddress(observed(leader)) && observed(member).resource.group?.members[0] === observed(leader).resource;
+  const restartsAfter = (first: number, then: number) =>
+    orders.some(
+      (order) => order.restarts && order.first.instances.includes(first) && order.then.instances.includes(then),
+    );
+  const movable = new Set([...reached].filter((index) => isAddress(observed(index))));
+  for (const first of movable)
+    for (const then of reached) if (leadsGroupOf(first, then) || restartsAfter(first, then)) movable.add(then);
+  return movable.size === reached.size ? [...reached].map((index) => at(instances, index)) : undefined;
+}
