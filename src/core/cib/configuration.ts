@@ -397,18 +397,18 @@ export function primitivesOf(resource: Resource): readonly Primitive[] {
 
 /** All resources, including those in groups and clones. */
 export function allResources(configuration: Configuration): readonly Resource[] {
-  return configuration.resources.flatMap(withDescendants);
+  return configuration.resources.flatMap((resource) => [resource, ...descendantsOf(resource)]);
 }
 
-function withDescendants(resource: Resource): readonly Resource[] {
-  switch (resource.kind) {
-    case "primitive":
-      return [resource];
-    case "group":
-      return [resource, ...resource.members];
-    case "clone":
-      return [resource, ...withDescendants(resource.child)];
-  }
+/** The members of a group, or the child of a clone. */
+export function childResources(resource: Resource): readonly Resource[] {
+  if (resource.kind === "group") return resource.members;
+  return resource.kind === "clone" ? [resource.child] : [];
+}
+
+/** The resources inside a group or clone, each parent before its children. */
+export function descendantsOf(resource: Resource): readonly Resource[] {
+  return resource.kind === "clone" ? [resource.child, ...childResources(resource.child)] : childResources(resource);
 }
 
 export function formatAgent(agent: AgentName): string {

@@ -4,7 +4,7 @@
  * Rules: pacemaker-fenced(7), `pcmk_ACTION_action`, `_timeout`, `_retries`, `pcmk_action_limit`, `pcmk_host_argument`.
  */
 
-import type { Configuration, Resource, Values } from "../cib/configuration.js";
+import { type Configuration, childResources, type Resource, type Values } from "../cib/configuration.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import { effectiveValues, primitiveValues } from "../cib/options/attribute-sets.js";
 import { readOption } from "../cib/options/option.js";
@@ -48,8 +48,7 @@ function devicesIn(
   const params = { ...inherited.params, ...own.params };
   const meta = { ...inherited.meta, ...own.meta };
   if (resource.kind !== "primitive") {
-    const children = resource.kind === "group" ? resource.members : [resource.child];
-    return children.flatMap((child) => devicesIn(child, configuration, { params, meta }));
+    return childResources(resource).flatMap((child) => devicesIn(child, configuration, { params, meta }));
   }
   if (readOption(RESOURCE_META, meta, "target-role") === "Stopped") return [];
   const unfences = readOption(RESOURCE_META, meta, "provides") === "unfencing";

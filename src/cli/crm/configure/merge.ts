@@ -5,10 +5,9 @@
  * A resource that the update puts into a group or clone is removed from its old position, so ids stay unique.
  */
 import {
-  allResources,
   type Clone,
   type Configuration,
-  EMPTY_CONFIGURATION,
+  descendantsOf,
   formatLevelTarget,
   type Group,
   type NodeConfig,
@@ -105,7 +104,11 @@ function withResource(resources: readonly Resource[], added: Resource): readonly
     const nested = resources.map((resource) => replaceInResource(resource, added));
     if (nested.some((resource, index) => resource !== resources[index])) return nested;
   }
-  const descendantIds = new Set(nestedIds(added).filter((id) => id !== added.id));
+  const descendantIds = new Set(
+    descendantsOf(added)
+      .map(({ id }) => id)
+      .filter((id) => id !== added.id),
+  );
   return replaceById(
     resources.filter((resource) => !descendantIds.has(resource.id)),
     [added],
@@ -134,8 +137,4 @@ function replaceInClone(clone: Clone, added: Primitive | Group): Clone {
   if (clone.child.kind === "primitive" || added.kind === "group") return clone;
   const child = replaceInGroup(clone.child, added);
   return child === clone.child ? clone : { ...clone, child };
-}
-
-function nestedIds(resource: Resource): string[] {
-  return allResources({ ...EMPTY_CONFIGURATION, resources: [resource] }).map(({ id }) => id);
 }

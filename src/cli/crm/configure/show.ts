@@ -1,12 +1,7 @@
 /** `crm configure show` and `save`: print all or part of the configuration as crm syntax, YAML or CIB XML. */
 
 import { writePrivateFile } from "../../../agents/safe-path.js";
-import {
-  allResources,
-  type Configuration,
-  EMPTY_CONFIGURATION,
-  type Resource,
-} from "../../../core/cib/configuration.js";
+import { allResources, type Configuration, descendantsOf } from "../../../core/cib/configuration.js";
 import { filterSections, sectionIds } from "../../../core/cib/editing/removal.js";
 import { nodeIdsByName } from "../../../core/cib/membership-config.js";
 import { isSecretName, mapParams, obscureSecrets } from "../../../core/cib/passwords.js";
@@ -139,7 +134,7 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
   const { templates = [], tags = [], alerts = [], aclRoles = [], aclTargets = [], nodes } = configuration;
   const isSelected = ({ id }: { readonly id: string }) => ids.includes(id);
   const resources = allResources(configuration).filter(isSelected);
-  const containedIds = new Set(resources.flatMap((resource) => descendants(resource).map(({ id }) => id)));
+  const containedIds = new Set(resources.flatMap((resource) => descendantsOf(resource).map(({ id }) => id)));
   return {
     ...filterSections(configuration, (id) => ids.includes(id)),
     fencingTopology: ids.includes("fencing_topology") ? configuration.fencingTopology : [],
@@ -152,10 +147,6 @@ function onlyObjects(configuration: Configuration, ids: readonly string[]): Conf
     aclRoles: aclRoles.filter(isSelected),
     aclTargets: aclTargets.filter(isSelected),
   };
-}
-
-function descendants(resource: Resource): readonly Resource[] {
-  return allResources({ ...EMPTY_CONFIGURATION, resources: [resource] }).slice(1);
 }
 
 function globPattern(glob: string): Pattern {

@@ -1,6 +1,6 @@
 /** `crm resource`: starts, stops, moves and inspects resources. */
 
-import { allResources, type Resource } from "../../../core/cib/configuration.js";
+import { allResources, descendantsOf } from "../../../core/cib/configuration.js";
 import type { Edit } from "../../../core/cib/editing/edits.js";
 import { possibleValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseBoolean } from "../../../core/model/boolean.js";
@@ -239,7 +239,7 @@ export function conflictingChildren(state: ClusterState, id: string, option: str
   const resource = allResources(configuration).find((candidate) => candidate.id === id);
   if (!resource) return [];
   const conflicts = (childValue: string) => !isSameValue(childValue, value);
-  return childResources(resource)
+  return descendantsOf(resource)
     .filter(({ meta }) => possibleValues(meta, option).some(conflicts))
     .map((child) => child.id);
 }
@@ -247,17 +247,6 @@ export function conflictingChildren(state: ClusterState, id: string, option: str
 function isSameValue(a: string, b: string): boolean {
   const normalize = (text: string) => parseBoolean(text) ?? text.toLowerCase();
   return normalize(a) === normalize(b);
-}
-
-function childResources(resource: Resource): readonly Resource[] {
-  switch (resource.kind) {
-    case "primitive":
-      return [];
-    case "group":
-      return resource.members;
-    case "clone":
-      return [resource.child, ...childResources(resource.child)];
-  }
 }
 
 async function restart({ args, options, session }: Invocation): Promise<number> {

@@ -4,7 +4,7 @@
  * The members of a removed group or clone take its place, unless they are removed too. A group or clone that becomes
  * empty is removed. Constraints, tags and fencing levels that are affected are reported to the caller.
  */
-import { type Configuration, formatLevelTarget, type Resource } from "../configuration.js";
+import { type Configuration, childResources, formatLevelTarget, type Resource } from "../configuration.js";
 import { DEFAULT_SET_IDS, OPTION_SECTIONS, type OptionSection } from "../options/attribute-sets.js";
 import { constraintReferences, levelReferences, rewriteReferences } from "./references.js";
 
@@ -97,11 +97,6 @@ function removeFromTree(resource: Resource, removed: ReadonlySet<string>, emptie
     return [{ ...resource, child }];
   emptied.push(resource.id);
   return remainingChildren;
-}
-
-function childResources(resource: Resource): readonly Resource[] {
-  if (resource.kind === "group") return resource.members;
-  return resource.kind === "clone" ? [resource.child] : [];
 }
 
 function findReferrers(configuration: Configuration, removed: ReadonlySet<string>): readonly string[] {

@@ -1,6 +1,13 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
 import { implementsLease, LEASE_AGENTS } from "../address-agents.js";
-import { type Configuration, formatAgent, type Options, type Primitive, type Resource } from "../configuration.js";
+import {
+  type Configuration,
+  childResources,
+  formatAgent,
+  type Options,
+  type Primitive,
+  type Resource,
+} from "../configuration.js";
 import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js";
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
@@ -79,8 +86,9 @@ function requirements(
   const path = [...parent, resource.id];
   const own = findRequires([...path, "meta"], resource.meta);
   if (resource.kind !== "primitive") {
-    const children = resource.kind === "group" ? resource.members : [resource.child];
-    return children.flatMap((child) => requirements(configuration, path, child, [...own, ...inherited]));
+    return childResources(resource).flatMap((child) =>
+      requirements(configuration, path, child, [...own, ...inherited]),
+    );
   }
   const template = configuration.templates?.find(({ id }) => id === resource.template);
   const fromTemplate = template ? findRequires(["templates", template.id, "meta"], template.meta) : [];

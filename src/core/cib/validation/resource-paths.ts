@@ -1,5 +1,5 @@
 /** Lists resources with their paths in the cluster YAML document, for use in validation issues. */
-import type { Clone, Configuration, OperationConfig, Resource } from "../configuration.js";
+import { type Configuration, childResources, type OperationConfig, type Resource } from "../configuration.js";
 import type { Path } from "../path.js";
 
 export interface ResourceWithPath {
@@ -12,20 +12,9 @@ export function resourcesWithPaths(configuration: Configuration): readonly Resou
   return configuration.resources.flatMap((resource) => withPaths(resource, ["resources"]));
 }
 
-function childrenOf(resource: Resource): readonly Clone["child"][] {
-  switch (resource.kind) {
-    case "primitive":
-      return [];
-    case "group":
-      return resource.members;
-    case "clone":
-      return [resource.child];
-  }
-}
-
 function withPaths(resource: Resource, parentPath: Path): ResourceWithPath[] {
   const path = [...parentPath, resource.id];
-  return [{ path, resource }, ...childrenOf(resource).flatMap((child) => withPaths(child, path))];
+  return [{ path, resource }, ...childResources(resource).flatMap((child) => withPaths(child, path))];
 }
 
 /** As in the cluster YAML document, the path has an index only if several operations have the same name. */
