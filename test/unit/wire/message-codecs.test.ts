@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { quorate } from "#messages";
+import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
+import { configuration as configurationCodec } from "../../../src/wire/codecs/configuration.js";
 import { checkProtocolVersion, PROTOCOL } from "../../../src/wire/frames.js";
 import {
   clientFrameCodec,
@@ -141,4 +143,9 @@ test("only versions within one minor of ours are compatible", () => {
   assert.equal(checkProtocolVersion({ major, minor: minor + 1 }), undefined);
   assert.match(checkProtocolVersion({ major, minor: minor + 2 }) ?? "", /upgrade one minor version at a time/);
   assert.match(checkProtocolVersion({ major: major + 1, minor }) ?? "", /is incompatible with/);
+});
+
+test("encoding names the field that is not a list", () => {
+  const configuration = { ...EMPTY_CONFIGURATION, properties: { "batch-limit": "1" } as never };
+  assert.throws(() => configurationCodec.toWire(configuration), /properties: expected a list/);
 });
