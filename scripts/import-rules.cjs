@@ -1,5 +1,8 @@
 /** The allowed imports, as a dependency-cruiser configuration. Type imports count. See ARCHITECTURE.md. */
 
+const { readFileSync } = require("node:fs");
+const { join } = require("node:path");
+
 /** A folder of src/core may import only the folders before it. */
 const CORE = [
   "model",
@@ -26,24 +29,14 @@ const CORE = [
 ];
 
 /** A folder of src/core/node may import only the folders before it. Top-level files may import all of them. */
-const NODE = [
-  "context",
-  "journal",
-  "peers",
-  "replication",
-  "etcd",
-  "quorum",
-  "executor",
-  "leases",
-  "fencer",
-  "controller",
-  "tickets",
-  "readiness",
-  "config",
-  "files",
-  "join",
-  "requests",
-];
+const NODE = ["context", ...listSubsystems()];
+
+/** The folders of the subsystems, in the order of their list. */
+function listSubsystems() {
+  const source = readFileSync(join(__dirname, "../src/core/node/subsystems.ts"), "utf8");
+  const [, list] = /const SUBSYSTEMS = \[([^\]]*)\]/.exec(source);
+  return list.toLowerCase().match(/\w+/g);
+}
 
 /** The other folders and the packages that each folder of src may import. */
 const SRC = {
@@ -76,8 +69,8 @@ function layers(name, root, folders, exempt = []) {
   );
 }
 
-const NODE_STATE = "^src/core/node/context/state\\.ts$";
-const SUBSYSTEM_STATE = "^src/core/node/([^/]+/state|shutdown-state)\\.ts$";
+/** Declares a read of the slice of a later subsystem. The file gives the reason. */
+const READS_AHEAD = "^src/core/node/quorum/context\\.ts$";
 const WRITER = ["^src/core/node/writer\\.ts$", "^src/core/node/[^/]+/writer\\.ts$"];
 
 /** A subsystem can write only its own slice of the node state. See src/core/node/context/writer.ts. */
@@ -121,9 +114,12 @@ module.exports = {
     // Hashes and the parsers of certificates and keys are pure functions.
     forbid("no-io-in-formats", { path: "^src/formats/" }, { dependencyTypes: ["core"], pathNot: "^crypto$" }),
     ...layers("core-layers", "src/core", CORE),
-    ...layers("node-layers", "src/core/node", NODE, [NODE_STATE]),
-    forbid("node-state-composes-slices", { path: NODE_STATE }, { path: "^src/core/node/", pathNot: SUBSYSTEM_STATE }),
-    forbid("slices-stand-alone", { path: SUBSYSTEM_STATE, pathNot: NODE_STATE }, { path: "^src/core/node/" }),
+    ...layers("node-layers", "src/core/node", NODE, [READS_AHEAD]),
+    forbid(
+      "slices-stand-alone",
+      { path: "^src/core/node/[^/]+/state\\.ts$" },
+      { path: "^src/core/node/", pathNot: "^src/core/node/context/" },
+    ),
     ...STATE_OWNERSHIP,
     forbid("node-is-private", { pathNot: "^src/(core/node|daemon|sim)/" }, { path: "^src/core/node/" }),
     forbid(

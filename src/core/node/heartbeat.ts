@@ -3,20 +3,20 @@
 import { buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
-import type { NodeState } from "./context/state.js";
-import type { StepContext } from "./context/step-context.js";
 import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
 import { usesLeases } from "./leases/addresses.js";
 import { buildHeartbeatAcks } from "./leases/membership-lease.js";
 import { advanceHeartbeat } from "./peers/links.js";
 import { worstStall } from "./peers/pause-detection.js";
 import { localPeerInfo } from "./peers/peer-info.js";
+import type { NodeState, StepContext } from "./subsystems.js";
 
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
   if (to.length === 0) return;
   const { state } = context;
   const { number, downLinks } = advanceHeartbeat(context);
   const faults = state.peers.progress.faults[context.self];
+  const { gate } = state.leases.holder;
   const heartbeat = buildHeartbeat(state.membership, {
     number,
     downLinks,
@@ -24,7 +24,11 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
     stall: worstStall(state, context.now.mono),
     acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, isWatchdogArmed(state)) : undefined,
     faults: faults?.length ? faults : undefined,
-    peerInfo: localPeerInfo(context),
+    peerInfo: {
+      ...localPeerInfo(context),
+      ...(gate.kind === "failed" && { gateProblem: gate.problem }),
+      ...(state.etcd.problem ? { etcdProblem: state.etcd.problem } : {}),
+    },
   });
   context.emit({ kind: "heartbeat", to, heartbeat });
 }

@@ -7,54 +7,51 @@
  * Every step first checks whether the process was stalled, so that its own pause is not mistaken for a peer's silence.
  */
 
-import { holderDeadline } from "../lease/holder.js";
-import { membershipDeadline, onlyTimestampsChanged } from "../membership/membership.js";
+import { onlyTimestampsChanged } from "../membership/membership.js";
 import type { Now, Step } from "../model/step.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../protocol/host-io.js";
-import { reconfigurationDeadline } from "./config/reconfiguration.js";
-import { timingDeadline } from "./config/timing.js";
+import { runningActions } from "../transition/transition.js";
 import { currentQuorum } from "./context/queries.js";
-import { type DcState, initialNodeState, type NodeState } from "./context/state.js";
-import { StepContext, type TransitionControl } from "./context/step-context.js";
+import type { Upcalls } from "./context/step-context.js";
+import { Context } from "./context/step-context.js";
 import { abortTransition, completeAction } from "./controller/abort.js";
-import { dampeningDeadline } from "./controller/attribute-dampening.js";
 import { isDispatchLimitReached } from "./controller/dispatch.js";
-import { controllerDeadline } from "./controller/transition.js";
-import { etcdDeadline } from "./etcd/connection.js";
-import { executionDeadline } from "./executor/operations.js";
-import { graceDeadline, hasPeerExits } from "./fencer/restart-grace.js";
-import { updateWatchdog } from "./fencer/watchdog.js";
-import { updateFiles } from "./files/member.js";
-import { newNodeWaitDeadline } from "./join/new-node-wait.js";
-import { journalLocalChanges } from "./journal/local-events.js";
+import { hasPeerExits } from "./fencer/restart-grace.js";
 import { flushJournal, journalQuorumChange } from "./journal/replication.js";
-import { updateLeases } from "./leases/addresses.js";
-import { leaseExpiryDeadline } from "./leases/takeover.js";
+import { journalLocalChanges } from "./local-events.js";
 import { extendReservation } from "./peers/epoch-reservation.js";
 import { journalStall, measureStall } from "./peers/pause-detection.js";
 import { isCheckDue, trackAgentRuns } from "./peers/progress.js";
 import { detectReconnect } from "./peers/reconnect.js";
 import { updateQuorum } from "./quorum/quorum-status.js";
-import { driveWitnessClient, witnessDeadline } from "./quorum/witness-client.js";
-import { readinessDeadline, updateReadiness } from "./readiness/readiness.js";
+import { driveWitnessClient } from "./quorum/witness-client.js";
+import { mayHoldDuplicate } from "./readiness/two-node.js";
 import { reconcile } from "./reconcile.js";
-import { replicationDeadline } from "./replication/broadcast.js";
-import { historySyncDeadline } from "./replication/history-sync.js";
 import { handleInput } from "./routing.js";
-import { hasVisibleChange } from "./snapshot.js";
-import { ticketsDeadline } from "./tickets/dc.js";
-import { driveMembership, updateExclusions } from "./view-changes.js";
+import { resumeAfterWrite } from "./shared-handlers.js";
+import type { NodeState, StepContext } from "./subsystems.js";
+import { hooks, initialNodeState } from "./subsystems.js";
+import { driveMembership, leaveView, updateExclusions } from "./view-changes.js";
 import { untrackedLoopState } from "./writer.js";
 
 export { newestRevision } from "./context/queries.js";
-export type { NodeState } from "./context/state.js";
 export { clusterState } from "./snapshot.js";
+export type { NodeState } from "./subsystems.js";
 
-const CONTROLLER: TransitionControl = { abortTransition, completeAction };
+const UPCALLS: Upcalls = {
+  abortTransition,
+  completeAction,
+  runningActions: ({ dc }: StepContext) => (dc.controller.transition ? runningActions(dc.controller.transition) : []),
+  driveMembership,
+  leaveView,
+  resumeAfterWrite,
+};
+const DEADLINES = hooks("deadline");
+const VISIBLE_CHANGES = hooks("hasVisibleChange");
 
 /** Creates the context of one step. `state` itself is never modified. */
 export function beginStep(state: NodeState, now: Now): StepContext {
-  return new StepContext(state, now, CONTROLLER);
+  return new Context(state, now, UPCALLS);
 }
 
 export function createNode(settings: NodeSettings, disk: DiskState, now: Now): Step<NodeState, NodeEffect> {
@@ -102,22 +99,13 @@ function canSkipReconcile(context: StepContext, before: NodeState): boolean {
 function finishStep(context: StepContext, before: NodeState): void {
   if (isCheckDue(context)) updateExclusions(context);
   reconcile(context);
-  updateWatchdog(context);
-  updateLeases(context);
-  updateFiles(context);
-  updateReadiness(context);
-  while (context.inbox.length > 0) {
-    reconcile(context);
-    // The DC may have told itself to install or reload.
-    updateFiles(context);
-  }
-  if (hasVisibleChange(before, context.state)) {
+  if (VISIBLE_CHANGES.some((hasChanged) => hasChanged(before, context.state))) {
     context.emit({ kind: "changed" });
     const quorum = currentQuorum(context.state);
     if (quorum) journalQuorumChange(context, quorum.quorate, quorum.note);
   }
   journalLocalChanges(context, before);
-  detectReconnect(context, before);
+  if (!mayHoldDuplicate(context.state)) detectReconnect(context, before);
   flushJournal(context);
   const { state, now } = context;
   // A deadline that is already past is moved to now, so that the next step does not count as a stall.
@@ -131,31 +119,8 @@ export function nextDeadline(state: NodeState): number {
   return state.wakeAt;
 }
 
-function computeDeadline(state: NodeState, steppedAt: number): number {
-  return Math.min(
-    membershipDeadline(state.membership),
-    etcdDeadline(state),
-    ticketsDeadline(state),
-    witnessDeadline(state, steppedAt),
-    executionDeadline(state.executor.execution),
-    holderDeadline(state.leases.holder, steppedAt),
-    readinessDeadline(state),
-    state.dc ? dcDeadline(state.dc, state, steppedAt) : Number.POSITIVE_INFINITY,
-  );
-}
-
-function dcDeadline(dc: DcState, state: NodeState, steppedAt: number): number {
-  return Math.min(
-    replicationDeadline(dc.replication.pendingBroadcasts),
-    historySyncDeadline(dc, steppedAt),
-    graceDeadline(dc),
-    leaseExpiryDeadline(state, dc),
-    controllerDeadline(dc, state.fencer.coordinator, steppedAt),
-    dampeningDeadline(dc),
-    reconfigurationDeadline(dc, state.membershipConfig, steppedAt),
-    timingDeadline(dc, steppedAt),
-    newNodeWaitDeadline(state, dc, steppedAt),
-  );
+function computeDeadline(state: NodeState, now: number): number {
+  return DEADLINES.reduce((earliest, deadline) => Math.min(earliest, deadline(state, now)), Infinity);
 }
 
 /** Tells membership of a stall before the input is handled, because membership may deactivate the view. */

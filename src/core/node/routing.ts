@@ -1,232 +1,93 @@
-/** Routes each input from the host to the subsystem that handles it. Peer messages go on to message-routing.ts. */
+/** Passes each input, peer message, completed write and acknowledged broadcast to the handlers of its kind. */
 
 import { maskExitReason } from "../access/secret-masking.js";
-import { withoutCredentials } from "../cib/revision.js";
-import { describeSchedulerError } from "../cib/status.js";
-import { newestEntries } from "../journal/state.js";
-import { membershipDeadline } from "../membership/membership.js";
-import { assertNever } from "../model/invariant.js";
-import type { SchedulerResult } from "../planner/scheduler-job.js";
-import type { FileTaskResult } from "../protocol/file-tasks.js";
+import { actingView } from "../membership/membership.js";
+import type { Member } from "../membership/view.js";
+import type { NodeName } from "../model/names.js";
 import type { NodeInput } from "../protocol/host-io.js";
+import { WRITE_IN_DOUBT } from "../protocol/host-io.js";
+import type { PeerMessage } from "../protocol/peer-messages.js";
 import { markWriteInDoubt } from "./config/commit.js";
-import { listJoinTokens } from "./config/credentials.js";
-import { onKeyGenerated, onWitnessKeyUpdated } from "./config/key-rotation.js";
-import { reportPreflight } from "./config/preflight.js";
-import { onNoticedRevisionPersisted, sendRevisionToNonMember } from "./config/reconfiguration.js";
-import { applyTiming, recordPeerTiming } from "./config/timing.js";
 import { newestRevision } from "./context/queries.js";
-import type { StepContext } from "./context/step-context.js";
-import { applyDampenedChanges } from "./controller/attribute-dampening.js";
-import { handleControllerTimers, handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
-import { observeEtcdResult } from "./etcd/connection.js";
-import { handleRepairResult } from "./executor/address-repair.js";
-import { handleForcedResult, runForcedOperation } from "./executor/forced-operations.js";
-import { publishHandoverData } from "./executor/handover-data.js";
-import { runDueMonitors, triggerMonitor } from "./executor/operations.js";
-import { handleProcessExit } from "./executor/process-exit.js";
-import { handleFenceAgentResult } from "./fencer/agent-runs.js";
-import { handleDeviceQueryResult, queryDevice } from "./fencer/device-queries.js";
-import { exitIfStopped, notifyIfFenced } from "./fencer/fence-reaction.js";
-import { handleMachineResponse } from "./fencer/machine-probe.js";
-import { checkHeartbeatAfterExit, handleConnectionClosed } from "./fencer/restart-grace.js";
-import { handleWatchdogOpened } from "./fencer/watchdog.js";
-import { handleFileTaskResult } from "./files/member.js";
-import { handleReloadResult } from "./files/reload.js";
-import { getFile } from "./files/requests.js";
-import { needsHeartbeatAcks } from "./heartbeat.js";
-import { journalLocalRefusal } from "./journal/dc-events.js";
-import { onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./journal/replication.js";
-import { handleAddressLost, handleGateReport } from "./leases/addresses.js";
-import { recordHeartbeatAcks } from "./leases/membership-lease.js";
-import { handleAcknowledgement, handleMessage } from "./message-routing.js";
-import { checkRequiredLevel } from "./peers/compatibility.js";
-import { extendReservation, onEpochsPersisted } from "./peers/epoch-reservation.js";
-import { receiveOnLink, updateCarrier } from "./peers/links.js";
-import { expireHints, recordHint, recordKeyFile } from "./peers/mismatches.js";
-import { recordPeerStall } from "./peers/pause-detection.js";
-import { recordPeerInfo } from "./peers/peer-info.js";
-import { observePeer } from "./peers/progress.js";
-import { handleEtcdDeviceResult, handleWitnessOutcome } from "./quorum/witness-client.js";
-import { handleNetworkChange } from "./readiness/checks.js";
-import { dropDiscardedFailures, finishOperation, handleCheckResult } from "./readiness/results.js";
-import { handleProbeResult } from "./readiness/two-node.js";
-import { overdueWrites } from "./replication/broadcast.js";
-import { handleHistorySyncTimer, onRevisionFetched } from "./replication/history-sync.js";
-import { onRevisionPersisted, recordRevisionWrite } from "./replication/revision-store.js";
-import { onRecoveryPersisted } from "./replication/state-recovery.js";
-import { forwardToDc } from "./requests/forwarding.js";
-import { guardRequest } from "./requests/guard.js";
-import { handleMoveChecked } from "./requests/resources.js";
-import { beginRestart } from "./restart.js";
-import { beginShutdown, exitIfOutdated, grantNextShutdown } from "./shutdown.js";
-import { clusterState } from "./snapshot.js";
-import { handleTicketResult } from "./tickets/dc.js";
-import { driveMembership, updateExclusions } from "./view-changes.js";
+import type { Handlers } from "./context/subsystem.js";
+import { isPermittedSender } from "./peers/senders.js";
+import { overdueWrites, recordAcknowledgement } from "./replication/broadcast.js";
+import { SHARED_HANDLERS } from "./shared-handlers.js";
+import type { Listed, NodeState, StepContext } from "./subsystems.js";
+import { subsystems } from "./subsystems.js";
+
+/** The events that lead to other events. */
+const ROUTING = {
+  inputs: {
+    time(context) {
+      if (context.state.dc) expireWrites(context);
+    },
+    message: (context, { from, incarnation, message }) => handleMessage(context, { node: from, incarnation }, message),
+    persisted(context, { correlationId, error }) {
+      const purpose = context.finishWrite(correlationId);
+      if (purpose) routeWrite(context, purpose, error);
+    },
+  },
+  messagesToDc: {
+    acknowledge: (context, { number, error }, from) => handleAcknowledgement(context, from.node, number, error),
+  },
+} as const satisfies Handlers<NodeState>;
+
+type Table = keyof Handlers<NodeState>;
+type KindsIn<Each, Name> = Each extends unknown ? keyof Each[Name & keyof Each] : never;
+/** The kinds that have a handler in one of the tables `Name`. Routing any other kind does not compile. */
+type Handled<Name extends Table> = {
+  readonly kind: {
+    [One in Name]: KindsIn<Extract<Listed | typeof SHARED_HANDLERS | typeof ROUTING, Record<One, unknown>>, One>;
+  }[Name];
+};
+type MessageTable = "messages" | "messagesFromDc" | "messagesToDc";
+
+const routeInput = router<Handled<"inputs">>("inputs");
+const routeMessage = router<Handled<MessageTable>>("messages");
+const routeMessageFromDc = router<Handled<MessageTable>>("messagesFromDc");
+const routeMessageToDc = router<Handled<MessageTable>>("messagesToDc");
+const routeWrite = router<Handled<"writes">>("writes");
+const routeContinuation = router<Handled<"continuations">>("continuations");
+
+/** Returns a function that calls every handler that the table `name` has for an event's kind. */
+function router<Event extends { readonly kind: string }>(name: Table) {
+  type Handler = (context: StepContext, event: Event, detail: unknown) => void;
+  const handlers = new Map<string, Handler[]>();
+  const owners: readonly Handlers<NodeState>[] = [SHARED_HANDLERS, ROUTING, ...subsystems];
+  for (const [kind, handler] of owners.flatMap((owner) => Object.entries(owner[name] ?? {})))
+    handlers.set(kind, [...(handlers.get(kind) ?? []), handler as Handler]);
+  return (context: StepContext, event: Event, detail?: unknown): void => {
+    for (const handler of handlers.get(event.kind) ?? []) handler(context, event, detail);
+  };
+}
 
 export function handleInput(context: StepContext, input: NodeInput): void {
+  routeInput(context, maskSecrets(context.state, input));
+}
+
+/** Agents and validation commands may print a secret, so their messages are masked before any subsystem sees them. */
+function maskSecrets(state: NodeState, input: NodeInput): NodeInput {
   switch (input.kind) {
-    case "time":
-      handleTimer(context);
-      return;
-    case "heartbeat":
-      handleHeartbeat(context, input);
-      return;
-    case "message":
-      handleMessage(context, input.from, input.incarnation, input.message);
-      return;
-    case "connection-closed":
-      handleConnectionClosed(context, { node: input.peer, incarnation: input.incarnation });
-      return;
-    case "carrier":
-      updateCarrier(context, input.linksWithoutCarrier);
-      return;
-    case "network-changed":
-      handleNetworkChange(context);
-      return;
+    case "operation-finished":
+    case "fence-agent-finished":
     case "readiness-checked":
-      handleCheckResult(context, input.correlationId, maskExitReason(input.result, newestRevision(context.state)));
-      exitIfStopped(context);
-      return;
-    case "network-probed":
-      handleProbeResult(context, input);
-      return;
-    case "file-task-finished":
-      handleFileTaskResult(context, input.correlationId, maskError(context, input.result));
-      return;
-    case "persisted":
-      handlePersisted(context, input.correlationId, input.error);
-      return;
-    case "operation-finished": {
-      const result = maskExitReason(input.result, newestRevision(context.state));
-      if (
-        !handleForcedResult(context, input.correlationId, result) &&
-        !handleReloadResult(context, input.correlationId, result) &&
-        !handleRepairResult(context, input.correlationId, result)
-      )
-        finishOperation(context, input.correlationId, result);
-      exitIfStopped(context);
-      return;
+      return { ...input, result: maskExitReason(input.result, newestRevision(state)) } as typeof input;
+    case "file-task-finished": {
+      if (input.result.error === undefined) return input;
+      const { exitReason: error } = maskExitReason({ exitReason: input.result.error }, newestRevision(state));
+      return { ...input, result: { ...input.result, error } };
     }
-    case "fence-agent-finished": {
-      const result = maskExitReason(input.result, newestRevision(context.state));
-      if (!handleDeviceQueryResult(context, input.correlationId, result))
-        handleFenceAgentResult(context, input.correlationId, result);
-      return;
-    }
-    case "scheduler-finished":
-      if (context.state.dc) handleSchedulerResult(context, input.correlationId, input.result);
-      return;
-    case "watchdog-opened":
-      handleWatchdogOpened(context, input.error);
-      return;
-    case "witness-query-finished":
-      handleWitnessOutcome(context, input.number, input.outcome);
-      return;
-    case "etcd-finished":
-      observeEtcdResult(context, input.correlationId, input.result);
-      handleEtcdDeviceResult(context, input.correlationId, input.result);
-      handleTicketResult(context, input.correlationId, input.result);
-      return;
-    case "process-exited":
-      handleProcessExit(context, input.resource);
-      dropDiscardedFailures(context);
-      return;
-    case "address-lost-carrier":
-      // The token is how long the administrator wants an interruption of the network to be tolerated.
-      triggerMonitor(context, input.resource, context.state.settings.tokenMs);
-      return;
-    case "lease-gate":
-      handleGateReport(context, input.problem);
-      return;
-    case "address-removed":
-      handleAddressLost(context, input.resource, input.description);
-      return;
-    case "handover-data":
-      publishHandoverData(context, input.resource, input.text);
-      return;
-    case "request": {
-      const refusal = guardRequest(context, input.request, () => handleClientRequest(context, input));
-      if (refusal) context.reply(input.id, { kind: "refused", ...refusal });
-      return;
-    }
-    case "refused":
-      journalLocalRefusal(context, input);
-      return;
-    case "preflight-finished":
-      reportPreflight(context, input.correlationId, input.problem);
-      return;
-    case "heartbeat-hint":
-      recordHint(context, input.from, input.hint);
-      return;
-    case "key-file":
-      recordKeyFile(context, input.key);
-      return;
-    case "key-generated":
-      onKeyGenerated(context, input.key);
-      return;
-    case "witness-key-updated":
-      onWitnessKeyUpdated(context, input.correlationId, input.stored);
-      return;
-    case "shutdown":
-      beginShutdown(context);
-      return;
-    case "restart":
-      beginRestart(context);
-      return;
-    case "machine-responded":
-      handleMachineResponse(context, input.peer);
-      return;
     default:
-      assertNever(input);
+      return input;
   }
 }
 
-function maskError(context: StepContext, result: FileTaskResult): FileTaskResult {
-  if (result.error === undefined) return result;
-  return { ...result, error: maskExitReason({ exitReason: result.error }, newestRevision(context.state)).exitReason };
-}
-
-function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
-  if (result.kind === "decided") {
-    const isIdle = handleTransitionPlan(context, correlationId, result.decision);
-    if (isIdle) grantNextShutdown(context);
-  } else if (result.kind === "move-checked") handleMoveChecked(context, correlationId, result.refusal);
-  else if (context.dc.requests.pendingMoves[correlationId])
-    handleMoveChecked(context, correlationId, { code: "failed", message: describeSchedulerError(result.error) });
-  else handleSchedulerFailure(context, correlationId, result.error);
-}
-
-/** Ignores heartbeats from nodes that are not in the membership configuration. */
-function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
-  if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
-  if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
-  recordPeerStall(context, input.from, input.heartbeat);
-  recordPeerInfo(context, input.from, input.heartbeat);
-  // The heartbeat's acknowledgements must not renew a lease under an older timing than the sender's.
-  if (recordPeerTiming(context, input.heartbeat) && applyTiming(context))
-    driveMembership(context, { kind: "timing", timing: context.state.timing });
-  if (input.heartbeat.acks || needsHeartbeatAcks(context.state))
-    recordHeartbeatAcks(context, input.from, input.heartbeat);
-  checkHeartbeatAfterExit(context, input.from, input.heartbeat.incarnation);
-  if (observePeer(context, input)) updateExclusions(context);
-  driveMembership(context, input);
-  extendReservation(context, input.heartbeat.epoch);
-  sendRevisionToNonMember(context, input.from, input.heartbeat);
-  notifyIfFenced(context, input.from, input.heartbeat);
-}
-
-function handleTimer(context: StepContext): void {
-  if (membershipDeadline(context.state.membership) <= context.now.mono) driveMembership(context, { kind: "time" });
-  runDueMonitors(context);
-  expireHints(context);
-  writeJournalIfDue(context);
-  if (context.state.dc) sendJournalIfDue(context);
-  if (context.state.dc) expireWrites(context);
-  if (context.state.dc?.phase !== "ready") return;
-  handleHistorySyncTimer(context);
-  applyDampenedChanges(context);
-  handleControllerTimers(context);
+export function handleMessage(context: StepContext, from: Member, message: PeerMessage): void {
+  if (!isPermittedSender(context.state, from, message)) return;
+  routeMessage(context, message, from);
+  if (from.node === actingView(context.state.membership)?.id.node) routeMessageFromDc(context, message, from);
+  if (context.state.dc) routeMessageToDc(context, message, from);
 }
 
 function expireWrites(context: StepContext): void {
@@ -236,69 +97,8 @@ function expireWrites(context: StepContext): void {
   }
 }
 
-function handlePersisted(context: StepContext, correlationId: number, error: string | undefined): void {
-  const purpose = context.finishWrite(correlationId);
-  if (!purpose) return;
-  switch (purpose.kind) {
-    case "epoch":
-      for (const epoch of onEpochsPersisted(context, purpose, error)) {
-        driveMembership(context, { kind: "epoch-persisted", epoch, ...(error === undefined ? {} : { error }) });
-      }
-      return;
-    case "incarnation":
-      driveMembership(context, { kind: "incarnation-persisted", ...(error === undefined ? {} : { error }) });
-      return;
-    case "revision":
-      onRevisionPersisted(context, purpose, error);
-      return;
-    case "journal":
-      onJournalWritten(context, error);
-      return;
-    case "recovered":
-      onRecoveryPersisted(context, purpose, error);
-      return;
-    case "fetched":
-      recordRevisionWrite(context, purpose.revision, error);
-      if (!context.isActiveView(purpose.view) || !context.state.dc) return;
-      onRevisionFetched(context, purpose.revision.version);
-      return;
-    case "notice":
-      onNoticedRevisionPersisted(context, purpose.revision, error);
-      return;
-    default:
-      assertNever(purpose);
-  }
-}
-
-function handleClientRequest(context: StepContext, input: Extract<NodeInput, { kind: "request" }>): void {
-  const { id, author, request } = input;
-  if (request.kind === "get-state") {
-    context.reply(id, { kind: "state", state: clusterState(context.state) });
-    return;
-  }
-  if (request.kind === "get-history") {
-    context.reply(id, { kind: "history", revisions: context.state.revisions.map(withoutCredentials) });
-    return;
-  }
-  if (request.kind === "get-journal") {
-    context.reply(id, { kind: "journal", entries: newestEntries(context.state.journal, request) });
-    return;
-  }
-  if (request.kind === "get-join-tokens") {
-    context.reply(id, { kind: "join-tokens", tokens: listJoinTokens(context) });
-    return;
-  }
-  if (request.kind === "get-file") {
-    context.reply(id, getFile(context.state, request));
-    return;
-  }
-  if (request.kind === "query-device") {
-    queryDevice(context, id, request);
-    return;
-  }
-  if (request.kind === "force-operation") {
-    runForcedOperation(context, id, author, request);
-    return;
-  }
-  forwardToDc(context, input);
+function handleAcknowledgement(context: StepContext, from: NodeName, sequence: number, error: string): void {
+  if (error.includes(WRITE_IN_DOUBT)) markWriteInDoubt(context, from);
+  const completed = recordAcknowledgement(context, from, sequence, error);
+  if (completed && completed.then.kind !== "nothing") routeContinuation(context, completed.then, completed.error);
 }

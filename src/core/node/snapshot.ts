@@ -8,14 +8,14 @@ import type { ClusterState } from "../protocol/client-api.js";
 import { describeTransition } from "../transition/transition.js";
 import { rotationStatus } from "./config/key-rotation.js";
 import { currentQuorum, newestRevision } from "./context/queries.js";
-import type { NodeState } from "./context/state.js";
-import { etcdStatus, sameEtcdStatus } from "./etcd/status.js";
+import { etcdStatus } from "./etcd/status.js";
 import { gateFaultReports } from "./leases/addresses.js";
 import { mismatchReports } from "./peers/mismatches.js";
 import { stallReports } from "./peers/pause-detection.js";
 import { peerReports } from "./peers/peer-info.js";
 import { faultReports } from "./peers/progress.js";
-import { sameWitnessStatus, witnessStatus } from "./quorum/witness-client.js";
+import { witnessStatus } from "./quorum/witness-client.js";
+import type { NodeState } from "./subsystems.js";
 
 /** The reply to `get-state`, which is also sent to clients that watch the cluster. */
 export function clusterState(state: NodeState): ClusterState {
@@ -54,30 +54,4 @@ function describeActivity({ dc }: NodeState): string {
   if (dc.phase !== "ready") return "synchronising members";
   if (dc.controller.transition) return describeTransition(dc.controller.transition);
   return dc.controller.rescheduleReason ?? dc.controller.schedulerRun?.reason ?? "";
-}
-
-/** Whether `clusterState` may differ between the two states. Compares references, so it is cheap. */
-export function hasVisibleChange(a: NodeState, b: NodeState): boolean {
-  return (
-    a.status !== b.status ||
-    a.revisions !== b.revisions ||
-    a.membershipConfig !== b.membershipConfig ||
-    a.peers.links.statuses !== b.peers.links.statuses ||
-    a.peers.stalls !== b.peers.stalls ||
-    a.peers.progress.faults !== b.peers.progress.faults ||
-    a.peers.progress.silent !== b.peers.progress.silent ||
-    a.peers.peerInfo !== b.peers.peerInfo ||
-    a.leases.holder.gate !== b.leases.holder.gate ||
-    a.peers.hints !== b.peers.hints ||
-    a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile ||
-    !sameWitnessStatus(a, b) ||
-    !sameEtcdStatus(a, b) ||
-    a.membership.view !== b.membership.view ||
-    a.membership.acting !== b.membership.acting ||
-    a.membership.allSeen !== b.membership.allSeen ||
-    a.dc?.controller.transition !== b.dc?.controller.transition ||
-    a.dc?.phase !== b.dc?.phase ||
-    a.dc?.controller.rescheduleReason !== b.dc?.controller.rescheduleReason ||
-    a.dc?.controller.schedulerRun !== b.dc?.controller.schedulerRun
-  );
 }

@@ -1,29 +1,44 @@
 /** Drives the membership state machine, and notifies the subsystems when a view begins or ends. */
 
+import { includesVersion } from "../cib/revision.js";
+import { expiredAddresses } from "../lease/state.js";
 import type { MembershipEffect, MembershipInput } from "../membership/state.js";
 import type { View } from "../membership/view.js";
+import { memberNames } from "../membership/view.js";
 import { assertNever } from "../model/invariant.js";
-import type { StepContext } from "./context/step-context.js";
+import { newestRevision } from "./context/queries.js";
+import { handleEarlyResults } from "./controller/action-results.js";
 import { republishHandoverData } from "./executor/handover-data.js";
-import { retireFencer } from "./fencer/dispatch.js";
+import { driveFencer, retireFencer } from "./fencer/dispatch.js";
 import { clearPeerExits, recordAnnouncedExits } from "./fencer/restart-grace.js";
 import { sendHeartbeat } from "./heartbeat.js";
-import { becomeDc, resignAsDc } from "./join/dc.js";
 import { reportToDc } from "./join/member.js";
 import { closeJournal } from "./journal/dc-events.js";
-import { openJournal } from "./journal/replication.js";
+import { fetchJournal, openJournal } from "./journal/replication.js";
 import { ensureEpochReserved } from "./peers/epoch-reservation.js";
 import { applyMembershipInput } from "./peers/membership.js";
 import { checkProgress } from "./peers/progress.js";
 import { addInFlightRevisions } from "./replication/revision-store.js";
+import { handleQueuedRequests } from "./requests/dispatch.js";
 import { failForwardedRequests } from "./requests/forwarding.js";
+import { prepareShutdown } from "./shutdown/shutdown.js";
+import type { StepContext } from "./subsystems.js";
+import { initialDcState } from "./subsystems.js";
+import { isEvacuating } from "./tickets/leases.js";
+import { setSharedState } from "./writer.js";
 
 export function driveMembership(context: StepContext, input: MembershipInput): void {
   for (const effect of applyMembershipInput(context, input)) applyMembershipEffect(context, effect);
 }
 
 export function updateExclusions(context: StepContext): void {
-  const exclusions = checkProgress(context);
+  const { state, now } = context;
+  const exclusions = checkProgress(context, {
+    expiredLeases: expiredAddresses(state.leases.holder),
+    isUnwritten: includesVersion(state.replication.unwrittenVersions, newestRevision(state).version),
+    isUrgent: isEvacuating(state, now.mono),
+    broadcasts: state.dc?.replication.pendingBroadcasts ?? {},
+  });
   if (exclusions) driveMembership(context, { kind: "exclusions", exclusions });
 }
 
@@ -70,9 +85,28 @@ function enterView(context: StepContext, view: View): void {
   if (context.state.stopping) context.send([view.id.node], { kind: "request-shutdown", view: view.id });
 }
 
+function becomeDc(context: StepContext, view: View): void {
+  setSharedState(context, { dc: initialDcState(view, newestRevision(context.state), context.now) });
+  context.trace(
+    "info",
+    "dc.elected",
+    { members: memberNames(view) },
+    `elected DC; members: ${memberNames(view).join(" ")}`,
+  );
+}
+
+/** Resumes the work that was waiting for the join, once the members have acknowledged its last broadcast. DC only. */
+export function resumeAfterJoin(context: StepContext): void {
+  driveFencer(context, { kind: "changed" });
+  handleEarlyResults(context);
+  for (const node of context.dc.shutdown.earlyShutdownRequests) prepareShutdown(context, node);
+  handleQueuedRequests(context);
+  fetchJournal(context);
+}
+
 /** Ends the active view. Requests that were forwarded to its DC fail, since no reply will come. */
 export function leaveView(context: StepContext): void {
-  closeJournal(context);
-  resignAsDc(context);
+  closeJournal(context, context.state.dc?.controller.transition);
+  setSharedState(context, { dc: undefined });
   failForwardedRequests(context);
 }

@@ -161,7 +161,7 @@ export type PeerMessage =
     }
   | { readonly kind: "request-shutdown"; readonly view: ViewId }
   | { readonly kind: "grant-shutdown"; readonly view: ViewId }
-  /** Announces a restart of the sender's daemon, for which the peers should wait up to `timeoutMs` (node/restart.ts). */
+  /** Announces a restart of the sender's daemon, for which the peers should wait up to `timeoutMs` (node/shutdown/restart.ts). */
   | { readonly kind: "request-restart"; readonly view: ViewId; readonly timeoutMs: Millis }
   | { readonly kind: "grant-restart"; readonly view: ViewId };
 

@@ -27,9 +27,9 @@ import type { Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
+import type { Continuation } from "../context/continuation.js";
 import { currentMembershipConfig, isQuorate } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
-import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
 import { driveFencer } from "../fencer/dispatch.js";
@@ -38,7 +38,7 @@ import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
-import type { Continuation } from "../replication/state.js";
+import type { StepContext } from "./context.js";
 import { setConfigDcState } from "./writer.js";
 
 /** The content of a revision, before the DC assigns its version. */

@@ -31,9 +31,8 @@ import { type Cause, cause } from "../../model/trace.js";
 import type { ClusterState } from "../../protocol/client-api.js";
 import type { WitnessKeyUpdate } from "../../protocol/host-io.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { hasOnDisk } from "../replication/history-sync.js";
+import type { NodeState, StepContext } from "./context.js";
 import { setConfigState } from "./writer.js";
 
 const WITNESS_RETRY_MS = 1000;

@@ -17,8 +17,8 @@ import { viewKey } from "../../model/view-id.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { PREFLIGHT_TIMEOUT_MS, type PreflightLink } from "../../protocol/preflight.js";
 import { currentMembershipConfig } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { findEtcdObstacle } from "../etcd/connection.js";
+import type { StepContext } from "./context.js";
 import type { MembershipChange } from "./state.js";
 import { setConfigDcState, setConfigState } from "./writer.js";
 

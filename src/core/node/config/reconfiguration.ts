@@ -59,8 +59,6 @@ import {
   nodesToRemove,
 } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
-import type { DcState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { markFenced } from "../fencer/dispatch.js";
@@ -86,6 +84,7 @@ import {
   rollBackRevision,
   validateRevision,
 } from "./commit.js";
+import type { DcState, StepContext } from "./context.js";
 import { findAddressObstacle, nodesMissingAddressChange, startPreflight, takeFinishedPreflight } from "./preflight.js";
 import type { MembershipChange } from "./state.js";
 import { setConfigDcState, setConfigState, setSharedState } from "./writer.js";

@@ -21,12 +21,11 @@ import { cause, traceCause } from "../../model/trace.js";
 import { witnessLeaseMs } from "../../witness/client.js";
 import { DEFAULT_LONGEST_LEASE_MS } from "../../witness/messages.js";
 import { newestRevision } from "../context/queries.js";
-import type { DcState, NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { findWriteObstacle, proposeRevision } from "./commit.js";
+import type { DcState, NodeState, StepContext } from "./context.js";
 import { setConfigDcState, setConfigState, setSharedState } from "./writer.js";
 
 /** Backoff after a member failed to write a revision. */

@@ -5,23 +5,23 @@
  */
 
 import { invariant } from "../../model/invariant.js";
-import type { DcState, NodeState } from "./state.js";
+import type { SharedDcState, SharedState } from "./state.js";
 
-/** The key under which a StepContext holds its draft. The import rules keep it inside context/. */
+/** The key under which a Context holds its draft. The import rules keep it inside context/. */
 export const DRAFT = Symbol("draft");
 
 export type Mutable<State> = { -readonly [Field in keyof State]: State[Field] };
 
 export class StateDraft {
-  readonly state: Mutable<NodeState>;
+  readonly state: Mutable<SharedState>;
   /** The copy of the DC's state, made at the first write. */
-  #dc: Mutable<DcState> | undefined;
+  #dc: Mutable<SharedDcState> | undefined;
 
-  constructor(before: NodeState) {
+  constructor(before: SharedState) {
     this.state = { ...before };
   }
 
-  get dc(): Mutable<DcState> {
+  get dc(): Mutable<SharedDcState> {
     const { dc } = this.state;
     invariant(dc, "only the DC may write DC state", { node: this.state.settings.self });
     if (this.#dc !== dc) {

@@ -8,10 +8,10 @@ import { actingView } from "../../membership/membership.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
-import type { NodeState } from "./state.js";
+import type { SharedState } from "./state.js";
 
 /** The membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
-export function currentMembershipConfig(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
+export function currentMembershipConfig(state: Pick<SharedState, "revisions" | "settings">): MembershipConfig {
   return newestRevision(state).membership ?? state.settings.membership;
 }
 
@@ -19,7 +19,7 @@ export function currentMembershipConfig(state: Pick<NodeState, "revisions" | "se
  * The configuration that determines which nodes this node communicates with. A node that is being removed stays in it,
  * without a vote, until the removal is final, because it may have been restarted in another partition.
  */
-export function effectiveMembershipConfig(state: Pick<NodeState, "revisions" | "settings">): MembershipConfig {
+export function effectiveMembershipConfig(state: Pick<SharedState, "revisions" | "settings">): MembershipConfig {
   const repairs = pendingRepairs(state.settings.addressRepair, state.revisions);
   const config = withRepairs(currentMembershipConfig(state), repairs);
   const leaving = nodesToRemove(newestRevision(state)).map(([node, entry]) => [node, { ...entry, votes: 0 }] as const);
@@ -34,7 +34,7 @@ export function nodesToRemove({
   return Object.entries(previousMembership?.nodes ?? {}).filter(([node]) => !membership?.nodes[node]);
 }
 
-export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
+export function newestRevision(state: Pick<SharedState, "revisions">): Revision {
   const newest = state.revisions.at(-1);
   invariant(newest, "the revision history must not be empty");
   return newest;
@@ -43,11 +43,11 @@ export function newestRevision(state: Pick<NodeState, "revisions">): Revision {
 /**
  * The DC's quorum result for this node's active view. Undefined without an active view, or until the result arrives.
  */
-export function currentQuorum(state: Pick<NodeState, "membership" | "status">): QuorumStatus | undefined {
+export function currentQuorum(state: Pick<SharedState, "membership" | "status">): QuorumStatus | undefined {
   const { quorum } = state.status;
   return quorum && sameViewId(actingView(state.membership)?.id, quorum.view) ? quorum : undefined;
 }
 
-export function isQuorate(state: Pick<NodeState, "membership" | "status">): boolean {
+export function isQuorate(state: Pick<SharedState, "membership" | "status">): boolean {
   return currentQuorum(state)?.quorate ?? false;
 }

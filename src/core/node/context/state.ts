@@ -1,8 +1,8 @@
 /**
- * The state of a node between two inputs, composed of the slices of its subsystems.
+ * The part of a node's state that all subsystems read. subsystems.ts adds one slice for each subsystem.
  *
- * Every subsystem may read the whole state, but can write only its own slice (writer.ts). The state is plain data.
- * Unset fields hold `undefined` instead of being absent, so that all states have one shape and are fast to copy.
+ * The state is plain data. Unset fields hold `undefined` instead of being absent, so that all states have one shape and
+ * are fast to copy.
  */
 
 import { buildHistory } from "../../cib/history.js";
@@ -19,100 +19,16 @@ import { steadyTiming, type Timing } from "../../model/timing.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { DiskState, NodeSettings } from "../../protocol/host-io.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
-import { type ConfigDcSlice, type ConfigSlice, initialConfigDcState, initialConfigState } from "../config/state.js";
-import { type ControllerDcSlice, initialControllerDcState } from "../controller/state.js";
-import { type EtcdSlice, INITIAL_ETCD_STATE } from "../etcd/state.js";
-import { type ExecutorSlice, INITIAL_EXECUTOR_STATE } from "../executor/state.js";
-import { type FencerDcSlice, type FencerSlice, INITIAL_FENCER_DC_STATE, initialFencerState } from "../fencer/state.js";
-import { type FilesDcSlice, type FilesSlice, INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE } from "../files/state.js";
-import { INITIAL_JOIN_DC_STATE, type JoinDcSlice } from "../join/state.js";
-import {
-  INITIAL_JOURNAL_DC_STATE,
-  initialJournalState,
-  type JournalDcSlice,
-  type JournalSlice,
-} from "../journal/state.js";
-import {
-  INITIAL_LEASES_DC_STATE,
-  INITIAL_LEASES_STATE,
-  type LeasesDcSlice,
-  type LeasesSlice,
-} from "../leases/state.js";
-import { initialPeersState, type PeersSlice } from "../peers/state.js";
-import {
-  INITIAL_QUORUM_DC_STATE,
-  INITIAL_QUORUM_STATE,
-  type QuorumDcSlice,
-  type QuorumSlice,
-} from "../quorum/state.js";
-import {
-  INITIAL_READINESS_DC_STATE,
-  INITIAL_READINESS_STATE,
-  type ReadinessDcSlice,
-  type ReadinessSlice,
-} from "../readiness/state.js";
-import {
-  initialReplicationDcState,
-  initialReplicationState,
-  type ReplicationDcSlice,
-  type ReplicationSlice,
-} from "../replication/state.js";
-import {
-  INITIAL_REQUESTS_DC_STATE,
-  INITIAL_REQUESTS_STATE,
-  type RequestsDcSlice,
-  type RequestsSlice,
-} from "../requests/state.js";
-import {
-  INITIAL_SHUTDOWN_DC_STATE,
-  INITIAL_SHUTDOWN_STATE,
-  type ShutdownDcSlice,
-  type ShutdownSlice,
-} from "../shutdown-state.js";
-import { INITIAL_TICKETS_STATE, type TicketsSlice } from "../tickets/state.js";
 
-export interface NodeState extends SharedState, NodeSlices {
-  /** Present while this node is the DC of a view. join/ creates and drops it. */
-  readonly dc: DcState | undefined;
-}
+/** A state with the slice of the subsystem `Name`. */
+export type Slice<Name extends string, Fields> = { readonly [Key in Name]: Fields };
 
-export interface DcState extends SharedDcState, DcSlices {}
-
-export interface NodeSlices {
-  readonly journal: JournalSlice;
-  readonly peers: PeersSlice;
-  readonly replication: ReplicationSlice;
-  readonly etcd: EtcdSlice;
-  readonly quorum: QuorumSlice;
-  readonly executor: ExecutorSlice;
-  readonly leases: LeasesSlice;
-  readonly fencer: FencerSlice;
-  readonly tickets: TicketsSlice;
-  readonly readiness: ReadinessSlice;
-  readonly config: ConfigSlice;
-  readonly files: FilesSlice;
-  readonly requests: RequestsSlice;
-  readonly shutdown: ShutdownSlice;
-}
-
-export interface DcSlices {
-  readonly journal: JournalDcSlice;
-  readonly replication: ReplicationDcSlice;
-  readonly quorum: QuorumDcSlice;
-  readonly leases: LeasesDcSlice;
-  readonly fencer: FencerDcSlice;
-  readonly controller: ControllerDcSlice;
-  readonly readiness: ReadinessDcSlice;
-  readonly config: ConfigDcSlice;
-  readonly files: FilesDcSlice;
-  readonly join: JoinDcSlice;
-  readonly requests: RequestsDcSlice;
-  readonly shutdown: ShutdownDcSlice;
-}
+/** A state with a slice that exists only on the DC, for the duration of one view. */
+export type DcSlice<Name extends string, Fields> = { readonly dc: Slice<Name, Fields> | undefined };
 
 /** The fields that every subsystem reads. Each has one writer. All times are monotonic. */
 export interface SharedState {
-  // Written by the methods of StepContext.
+  // Written by the methods of Context.
   /** Constant, except that `tokenMs` is the token in effect (config/timing.ts). */
   readonly settings: NodeSettings;
   readonly nextCorrelationId: number;
@@ -126,6 +42,10 @@ export interface SharedState {
   readonly wakeAt: number;
   readonly steppedAt: number;
   readonly startedAt: number;
+
+  // Written by view-changes.ts.
+  /** Present while this node is the DC of a view. */
+  readonly dc: SharedDcState | undefined;
 
   // Written by peers/.
   readonly membership: MembershipState;
@@ -149,7 +69,7 @@ export interface SharedState {
   /** True once this node has learnt that it was fenced. It then stops its resources and exits. */
   readonly fenced: boolean;
 
-  // Written by shutdown.ts.
+  // Written by shutdown/.
   /** True once a clean shutdown has begun. */
   readonly stopping: boolean;
 }
@@ -182,7 +102,7 @@ export type WritePurpose =
 
 export const EMPTY_STATUS: ClusterStatus = { nodes: {}, fencing: [], oneShotRequests: [] };
 
-export function initialNodeState(settings: NodeSettings, disk: DiskState, now: Now): NodeState {
+export function initialSharedState(settings: NodeSettings, disk: DiskState, now: Now): SharedState {
   const { self, incarnation, membership: membershipConfig } = settings;
   const revisions = buildHistory(disk.revisions);
   const tokenMs = revisions.at(-1)?.timing?.tokenMs ?? settings.tokenMs;
@@ -205,40 +125,5 @@ export function initialNodeState(settings: NodeSettings, disk: DiskState, now: N
     fenced: false,
     stopping: false,
     dc: undefined,
-    journal: initialJournalState(self, disk, now),
-    peers: initialPeersState(settings, disk, now),
-    replication: initialReplicationState(disk),
-    etcd: INITIAL_ETCD_STATE,
-    quorum: INITIAL_QUORUM_STATE,
-    executor: INITIAL_EXECUTOR_STATE,
-    leases: INITIAL_LEASES_STATE,
-    fencer: initialFencerState(settings),
-    tickets: INITIAL_TICKETS_STATE,
-    readiness: INITIAL_READINESS_STATE,
-    config: initialConfigState(settings),
-    files: INITIAL_FILES_STATE,
-    requests: INITIAL_REQUESTS_STATE,
-    shutdown: INITIAL_SHUTDOWN_STATE,
-  };
-}
-
-export function initialDcState(view: View, revision: Revision, now: Now): DcState {
-  return {
-    view,
-    phase: "gathering",
-    installedAt: now.mono,
-    reports: {},
-    journal: INITIAL_JOURNAL_DC_STATE,
-    replication: initialReplicationDcState(revision),
-    quorum: INITIAL_QUORUM_DC_STATE,
-    leases: INITIAL_LEASES_DC_STATE,
-    fencer: INITIAL_FENCER_DC_STATE,
-    controller: initialControllerDcState(now),
-    readiness: INITIAL_READINESS_DC_STATE,
-    config: initialConfigDcState(now),
-    files: INITIAL_FILES_DC_STATE,
-    join: INITIAL_JOIN_DC_STATE,
-    requests: INITIAL_REQUESTS_DC_STATE,
-    shutdown: INITIAL_SHUTDOWN_DC_STATE,
   };
 }

@@ -7,6 +7,7 @@
 
 import type { JournalEntry } from "../../journal/entry.js";
 import { actingView } from "../../membership/membership.js";
+import type { MembershipInput } from "../../membership/state.js";
 import type { Member } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
@@ -16,16 +17,22 @@ import { sameViewId, type ViewId } from "../../model/view-id.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { DiskRecord, NodeEffect } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
+import type { Action } from "../../scheduler/graph.js";
 import { DRAFT, StateDraft } from "./draft.js";
-import type { DcState, NodeState, WritePurpose } from "./state.js";
+import type { SharedState, WritePurpose } from "./state.js";
 
-/** The controller's entry points for the subsystems below it, which cannot import it. node.ts supplies them. */
-export interface TransitionControl {
-  abortTransition(context: StepContext, cause: Cause): void;
-  completeAction(context: StepContext, id: number, succeeded: boolean): void;
+/** Functions that a subsystem needs but cannot import, because they come later in the order. node.ts supplies them. */
+export interface Upcalls {
+  abortTransition(context: Context, cause: Cause): void;
+  completeAction(context: Context, id: number, succeeded: boolean): void;
+  runningActions(context: Context): readonly Action[];
+  driveMembership(context: Context, input: MembershipInput): void;
+  leaveView(context: Context): void;
+  resumeAfterWrite(context: Context): void;
 }
 
-export class StepContext {
+/** `State` is the part of the state that may be read. Each subsystem's context.ts names its own as `StepContext`. */
+export class Context<State extends SharedState = SharedState> {
   readonly effects: NodeEffect[] = [];
   readonly inbox: PeerMessage[] = [];
   /** Peers whose daemons are known to have exited. Membership evicts them without waiting for the token timeout. */
@@ -35,7 +42,7 @@ export class StepContext {
   /** Journal entries that the DC has created in this step and not yet stored or sent. */
   readonly entries: JournalEntry[] = [];
   /** Reflects every write of this step at once. */
-  readonly state: NodeState;
+  readonly state: State;
   readonly [DRAFT]: StateDraft;
   /** Set by every effect and state change, except for heartbeat bookkeeping. `reconcile` resets it on each pass. */
   hasChanged = false;
@@ -43,12 +50,12 @@ export class StepContext {
   dispatched = 0;
 
   constructor(
-    before: NodeState,
+    before: State,
     readonly now: Now,
-    private readonly controller: TransitionControl,
+    private readonly upcalls: Upcalls,
   ) {
     this[DRAFT] = new StateDraft(before);
-    this.state = this[DRAFT].state;
+    this.state = this[DRAFT].state as State;
   }
 
   get self(): NodeName {
@@ -56,19 +63,39 @@ export class StepContext {
   }
 
   /** The DC's state. Throws if this node is not the DC. */
-  get dc(): DcState {
+  get dc(): NonNullable<State["dc"]> {
     invariant(this.state.dc, "only the DC may read DC state", { node: this.self });
     return this.state.dc;
   }
 
   /** Aborts the transition in progress, if any, and requests a scheduler run. DC only. */
   abortTransition(cause: Cause): void {
-    this.controller.abortTransition(this, cause);
+    this.upcalls.abortTransition(this, cause);
   }
 
   /** Records the outcome of an action of the transition in progress. DC only. */
   completeAction(id: number, succeeded: boolean): void {
-    this.controller.completeAction(this, id, succeeded);
+    this.upcalls.completeAction(this, id, succeeded);
+  }
+
+  /** The running actions of the transition in progress, if any. DC only. */
+  runningActions(): readonly Action[] {
+    return this.upcalls.runningActions(this);
+  }
+
+  /** Steps the membership state machine. The view may begin or end during the call. */
+  driveMembership(input: MembershipInput): void {
+    this.upcalls.driveMembership(this, input);
+  }
+
+  /** Ends the active view for all subsystems. */
+  leaveView(): void {
+    this.upcalls.leaveView(this);
+  }
+
+  /** Starts the work that was waiting for a revision write. DC only. */
+  resumeAfterWrite(): void {
+    this.upcalls.resumeAfterWrite(this);
   }
 
   /** Returns a function that undoes all state changes and effects since this call. */

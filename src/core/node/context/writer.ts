@@ -6,37 +6,39 @@
  */
 
 import { DRAFT, type Mutable } from "./draft.js";
-import type { DcSlices, NodeSlices, SharedDcState, SharedState } from "./state.js";
-import type { StepContext } from "./step-context.js";
+import type { DcSlice, SharedDcState, SharedState, Slice } from "./state.js";
+import type { Context } from "./step-context.js";
 
-export function nodeWriter<Name extends keyof NodeSlices>(name: Name) {
-  const write = untrackedWriter(name);
-  return (context: StepContext, changes: Partial<NodeSlices[Name]>): void => {
+export function nodeWriter<Name extends string, Fields>(name: Name) {
+  return (context: Context<SharedState & Slice<Name, Fields>>, changes: Partial<Fields>): void => {
     context.hasChanged = true;
-    write(context, changes);
+    replaceSlice(context[DRAFT].state, name, changes);
   };
 }
 
 /** For bookkeeping that every heartbeat changes. It does not set `hasChanged`, so it causes no reconciliation pass. */
-export function untrackedWriter<Name extends keyof NodeSlices>(name: Name) {
-  return (context: StepContext, changes: Partial<NodeSlices[Name]>): void => {
-    const slices: Mutable<NodeSlices> = context[DRAFT].state;
-    slices[name] = { ...slices[name], ...changes };
+export function untrackedWriter<Name extends string, Fields>(name: Name) {
+  return (context: Context<SharedState & Slice<Name, Fields>>, changes: Partial<Fields>): void => {
+    replaceSlice(context[DRAFT].state, name, changes);
   };
 }
 
 /** The returned function throws if this node is not the DC. */
-export function dcWriter<Name extends keyof DcSlices>(name: Name) {
-  return (context: StepContext, changes: Partial<DcSlices[Name]>): void => {
+export function dcWriter<Name extends string, Fields>(name: Name) {
+  return (context: Context<SharedState & DcSlice<Name, Fields>>, changes: Partial<Fields>): void => {
     context.hasChanged = true;
-    const slices: Mutable<DcSlices> = context[DRAFT].dc;
-    slices[name] = { ...slices[name], ...changes };
+    replaceSlice(context[DRAFT].dc, name, changes);
   };
 }
 
+function replaceSlice(draft: object, name: string, changes: object): void {
+  const slices = draft as Record<string, object>;
+  slices[name] = { ...slices[name], ...changes };
+}
+
 /** For the shared fields that a subsystem owns. */
-export function sharedWriter<Field extends keyof SharedState | "dc">() {
-  return (context: StepContext, changes: Partial<Pick<StepContext["state"], Field>>): void => {
+export function sharedWriter<Field extends keyof SharedState>() {
+  return (context: Context, changes: Partial<Pick<SharedState, Field>>): void => {
     context.hasChanged = true;
     Object.assign(context[DRAFT].state, changes);
   };
@@ -44,7 +46,7 @@ export function sharedWriter<Field extends keyof SharedState | "dc">() {
 
 /** The returned function throws if this node is not the DC. */
 export function sharedDcWriter<Field extends keyof SharedDcState>() {
-  return (context: StepContext, changes: Partial<Pick<SharedDcState, Field>>): void => {
+  return (context: Context, changes: Partial<Pick<SharedDcState, Field>>): void => {
     context.hasChanged = true;
     Object.assign(context[DRAFT].dc, changes);
   };
@@ -52,5 +54,5 @@ export function sharedDcWriter<Field extends keyof SharedDcState>() {
 
 /** Returns shared fields for assignment. Like `untrackedWriter`, it does not set `hasChanged`. */
 export function untrackedSharedWriter<Field extends keyof SharedState>() {
-  return (context: StepContext): Mutable<Pick<SharedState, Field>> => context[DRAFT].state;
+  return (context: Context): Mutable<Pick<SharedState, Field>> => context[DRAFT].state;
 }

@@ -4,8 +4,8 @@ import { operationKey } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { type Cause, cause, traceCause } from "../../model/trace.js";
 import { actionEnded, markAborted } from "../../transition/transition.js";
-import type { StepContext } from "../context/step-context.js";
 import { journalTrigger } from "../journal/dc-events.js";
+import type { StepContext } from "./context.js";
 import { startAbortTimer } from "./in-flight-actions.js";
 import { setControllerState } from "./writer.js";
 

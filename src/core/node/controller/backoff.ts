@@ -14,9 +14,8 @@ import { OcfRc } from "../../model/ocf.js";
 import { cause } from "../../model/trace.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
 import type { Transition } from "../../transition/transition.js";
-import type { DcState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "./abort.js";
+import type { DcState, StepContext } from "./context.js";
 import { NO_BACKOFF } from "./state.js";
 import { setControllerState } from "./writer.js";
 

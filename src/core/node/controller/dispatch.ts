@@ -12,12 +12,12 @@ import { type Action, type ClearAction, describeAction, type ResourceAction } fr
 import { recordsToClear } from "../../transition/clear-history.js";
 import { actionStarted, readyActions, type Transition } from "../../transition/transition.js";
 import { isQuorate } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { dispatchFenceAction } from "../fencer/dispatch.js";
 import { journalDispatchedActions } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { callKey, completeAction } from "./abort.js";
 import { isDelayed } from "./backoff.js";
+import type { StepContext } from "./context.js";
 import { adoptInFlightAction, dropInFlightActions } from "./in-flight-actions.js";
 import { beginRetry } from "./retries.js";
 import { currentSchedulerInput } from "./scheduler-input.js";

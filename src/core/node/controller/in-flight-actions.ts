@@ -15,8 +15,7 @@ import type { Millis } from "../../model/duration.js";
 import { type Cause, traceCause } from "../../model/trace.js";
 import type { Action, ResourceAction } from "../../scheduler/graph.js";
 import { runningActions, type Transition } from "../../transition/transition.js";
-import type { DcState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { DcState, StepContext } from "./context.js";
 import type { InFlightActions } from "./state.js";
 import { setControllerState } from "./writer.js";
 

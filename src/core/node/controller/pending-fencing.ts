@@ -17,9 +17,9 @@ import {
   runningActions,
   type Transition,
 } from "../../transition/transition.js";
-import type { StepContext } from "../context/step-context.js";
 import { usesLeases } from "../leases/addresses.js";
 import { abortTransition } from "./abort.js";
+import type { StepContext } from "./context.js";
 import { currentSchedulerInput } from "./scheduler-input.js";
 
 /** Call it when no action can start. Returns true if it aborted the transition. */

@@ -5,10 +5,10 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { formatDuration } from "../../model/duration.js";
 import type { ClearAction } from "../../scheduler/graph.js";
 import type { ScheduledRetry } from "../../scheduler/schedule.js";
-import type { StepContext } from "../context/step-context.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { clearBackoffOf } from "./backoff.js";
+import type { StepContext } from "./context.js";
 
 /** Brings the status up to date with a scheduler result, and journals each retry that is new in it. */
 export function publishRetries(context: StepContext, retries: readonly ScheduledRetry[]): void {

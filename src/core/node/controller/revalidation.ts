@@ -12,10 +12,10 @@ import type { ClusterStatus } from "../../cib/status.js";
 import type { Cause } from "../../model/trace.js";
 import type { TransitionPlan } from "../../planner/scheduler-job.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
-import type { StepContext } from "../context/step-context.js";
 import { setTransitionTrigger } from "../journal/dc-events.js";
 import { lastEntryId } from "../journal/replication.js";
 import { abortTransition } from "./abort.js";
+import type { StepContext } from "./context.js";
 import type { Revalidation } from "./state.js";
 import { setControllerState } from "./writer.js";
 

@@ -7,9 +7,9 @@ import { DEFAULT_CLAIM_ATTRIBUTE, isAvailabilityMode } from "../../cib/two-node.
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { strandedByShutdowns } from "../quorum/departures.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
+import type { StepContext } from "./context.js";
 
 const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 

@@ -7,8 +7,7 @@
 import { startDelayMs } from "../../cib/options/first-run.js";
 import { formatDuration } from "../../model/duration.js";
 import { type Action, describeAction } from "../../scheduler/graph.js";
-import type { DcState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { DcState, StepContext } from "./context.js";
 import { isInFlight } from "./in-flight-actions.js";
 import { setControllerState } from "./writer.js";
 

@@ -4,10 +4,10 @@ import type { StatusChange } from "../../cib/status-changes.js";
 import { findTicket, REVOKED_TICKET, schedulingState, type TicketStatus } from "../../cib/tickets.js";
 import { cause } from "../../model/trace.js";
 import { viewKey } from "../../model/view-id.js";
-import type { StepContext } from "../context/step-context.js";
+import type { Continuation } from "../context/continuation.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { Continuation } from "../replication/state.js";
 import { abortTransition } from "./abort.js";
+import type { StepContext } from "./context.js";
 
 /**
  * Replicates the new state of a ticket, or removes its record if `ticket` is undefined. A grant sets `lastGranted` and

@@ -31,8 +31,6 @@ import {
   runningActions,
   type Transition,
 } from "../../transition/transition.js";
-import type { DcState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { awaitsRestartForQuorum } from "../fencer/restart-grace.js";
 import { journalTransitionEnd, journalTransitionStart } from "../journal/dc-events.js";
@@ -42,6 +40,7 @@ import { recordUncommittedMembers } from "../quorum/uncommitted-members.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { abortTransition } from "./abort.js";
 import { abortIfOnlyDelayed, backoffDeadline, retryDelayMs } from "./backoff.js";
+import type { DcState, StepContext } from "./context.js";
 import { dispatchReadyActions, isDispatchLimitReached } from "./dispatch.js";
 import { abortTimerDeadline, mustWaitFor, trackInFlightActions } from "./in-flight-actions.js";
 import { abortIfOnlyFencing, unfinishedRequests, waitsOnlyForFencing } from "./pending-fencing.js";

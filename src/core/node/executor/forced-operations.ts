@@ -14,8 +14,8 @@ import type { ResourceId } from "../../model/names.js";
 import type { Request } from "../../protocol/client-api.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { journalLocalCommand, summariseCommand } from "../journal/dc-events.js";
+import type { StepContext } from "./context.js";
 import { setExecutorState } from "./writer.js";
 
 type ForceRequest = Extract<Request, { kind: "force-operation" }>;

@@ -4,8 +4,8 @@ import { reprobeChanges, type UnconfirmedMigration } from "../../cib/migrations.
 import type { StatusChange } from "../../cib/status-changes.js";
 import { sortedNames } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 
 /** Like `reprobeMigrationTargets`, but also replicates the changes. */
 export function reprobeAndReplicate(context: StepContext, migrations: readonly UnconfirmedMigration[]): void {

@@ -21,10 +21,9 @@ import type { OperationResult, OperationRun } from "../../protocol/host-io.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { computeNamedDigest } from "../../scheduler/resolve/digest.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { alertOnOperation } from "../journal/alerts.js";
 import { recordOwnResult } from "../replication/status-replica.js";
-import { withStopDelay } from "./duplicate-addresses.js";
+import type { StepContext } from "./context.js";
 import { NO_MONITOR_FAILURES, withTolerance } from "./monitor-tolerance.js";
 import type { Call, ExecutionState, RecurringOperation } from "./state.js";
 import { setExecutorState } from "./writer.js";
@@ -46,10 +45,14 @@ const WARNING_UPDATE_INTERVAL_MS = 10_000;
 /** Exit codes that mean that the resource is active. */
 export const ACTIVE_CODES: readonly ExitCode[] = [OcfRc.ok, OcfRc.promoted, OcfRc.degraded, OcfRc.degradedPromoted];
 
-/** Starts an operation that the DC has dispatched. */
-export function executeOperation(context: StepContext, message: Extract<PeerMessage, { kind: "execute" }>): void {
+/** Starts an operation that the DC has dispatched. `adjust` may add parameters to those that the agent gets. */
+export function executeOperation(
+  context: StepContext,
+  message: Extract<PeerMessage, { kind: "execute" }>,
+  adjust = (spec: OperationSpec) => spec,
+): void {
   const { callId, expectedRc, digest } = message;
-  const spec = withStopDelay(context.state, withActiveParams(context, message.operation));
+  const spec = adjust(withActiveParams(context, message.operation));
   if (CANCELS_MONITORS.has(spec.operation)) stopMonitors(context, spec.resource);
   const call: Call = { callId, spec, expectedRc, digest, isRepeat: false };
   const delayMs = spec.interval > 0 ? firstRunDelayMs(spec, context.now.wall) : 0;

@@ -3,7 +3,7 @@
 import { formatAgent } from "../../cib/configuration.js";
 import type { ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
-import type { StepContext } from "../context/step-context.js";
+import type { StepContext } from "./context.js";
 import { restartMonitors } from "./operations.js";
 
 /**

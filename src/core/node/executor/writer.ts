@@ -1,4 +1,5 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 import { nodeWriter } from "../context/writer.js";
+import type { ExecutorSlice } from "./state.js";
 
-export const setExecutorState = nodeWriter("executor");
+export const setExecutorState = nodeWriter<"executor", ExecutorSlice>("executor");

@@ -19,12 +19,11 @@ import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import type { Action, FenceAction } from "../../scheduler/graph.js";
 import type { ScheduleInput } from "../../scheduler/input.js";
-import { runningActions } from "../../transition/transition.js";
 import { unfencedAttributes } from "../../transition/unfencing.js";
-import type { StepContext } from "../context/step-context.js";
 import { reprobeMigrationTargets } from "../executor/interrupted-migrations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { fenceDelays } from "./race-delay.js";
 import { setFencerState } from "./writer.js";
 
@@ -150,9 +149,7 @@ function handleFencingEnded(context: StepContext, outcome: Extract<FencerEffect,
   const restartedSince =
     context.state.status.nodes[target] && context.state.status.nodes[target].incarnation !== incarnation;
   if (outcome.succeeded) markFenced(context, target, incarnation);
-  const action =
-    context.dc.controller.transition &&
-    runningActions(context.dc.controller.transition).find((a: Action) => isFencingOf(a, target));
+  const action = context.runningActions().find((a) => isFencingOf(a, target));
   if (action) context.completeAction(action.id, outcome.succeeded && !restartedSince);
   if (action && restartedSince)
     context.abortTransition(cause("rejoined-after-fencing", [target], `${target} restarted while it was being fenced`));
@@ -168,9 +165,7 @@ function handleUnfencingEnded(
   context: StepContext,
   { request: { target }, succeeded }: Extract<FencerEffect, { kind: "ended" }>,
 ): void {
-  const action =
-    context.dc.controller.transition &&
-    runningActions(context.dc.controller.transition).find((a) => isUnfencing(a) && a.node === target);
+  const action = context.runningActions().find((a) => isUnfencing(a) && a.node === target);
   if (succeeded && action && isUnfencing(action)) {
     const set = unfencedAttributes(action, context.now.wall);
     changeStatus(context, [{ kind: "attributes", node: target, set, remove: [] }], { kind: "nothing" });

@@ -25,10 +25,10 @@ import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { hasNoRunningOperations, stopAllResources } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { setFencerState, setSharedState } from "./writer.js";
 
 /** Interval between notifications, in token timeouts. */

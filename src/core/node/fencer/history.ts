@@ -10,8 +10,8 @@ import { MAX_FENCING_RECORDS } from "../../cib/status-changes.js";
 import { interruptedAttempts, VIEW_CHANGED } from "../../fencing/outcome.js";
 import type { JournalEntry } from "../../journal/entry.js";
 import { cause, traceCause } from "../../model/trace.js";
-import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 
 /**
  * Merges the fencing records of the members' statuses (newest first) and of the journal. Returns them oldest first.

@@ -8,7 +8,7 @@
 import { silenceMs } from "../../membership/state.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
-import type { StepContext } from "../context/step-context.js";
+import type { StepContext } from "./context.js";
 import type { PeerExit } from "./state.js";
 import { setFencerState } from "./writer.js";
 

@@ -14,7 +14,7 @@
  * - If another member of its last view, or of a later one, is lost without closing its connections, there is no grace
  *   period: that member's resources cannot be recovered while any node is unclean. An administrator's request to fence
  *   the node also overrides the grace period.
- * - After an announced restart (node/restart.ts), the grace period starts when the node drops out of the view and lasts
+ * - After an announced restart (node/shutdown/restart.ts), the grace period starts when the node drops out of the view and lasts
  *   for its `restartTimeoutMs`. The loss of another member does not end it, but the loss of the machine does
  *   (machine-probe.ts).
  *
@@ -33,10 +33,9 @@ import { cause } from "../../model/trace.js";
 import type { PeerExitReport } from "../../protocol/peer-messages.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig } from "../context/queries.js";
-import type { DcState, NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { DcState, NodeState, StepContext } from "./context.js";
 import { isMachineDown, probeMachine } from "./machine-probe.js";
 import type { PeerExit } from "./state.js";
 import { setFencerDcState, setFencerState } from "./writer.js";

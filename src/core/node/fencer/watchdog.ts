@@ -20,12 +20,11 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { hasNoRunningOperations } from "../executor/operations.js";
 import { isQuorumConfirmedByDc, membershipLeaseStart } from "../leases/membership-lease.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { WatchdogState } from "./state.js";
 import { setFencerState } from "./writer.js";
 

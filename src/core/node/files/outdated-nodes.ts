@@ -12,10 +12,10 @@ import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
-import type { StepContext } from "../context/step-context.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { obsoleteProbes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { setFilesDcState } from "./writer.js";
 
 export function markOutdatedNodes(context: StepContext): void {

@@ -12,11 +12,10 @@ import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { configuredTimeoutMs } from "../executor/forced-operations.js";
 import { ACTIVE_CODES, CANCELS_MONITORS } from "../executor/operations.js";
 import { computePlan } from "../readiness/plan.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { Reload } from "./state.js";
 import { setFilesState } from "./writer.js";
 

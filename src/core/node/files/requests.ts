@@ -9,10 +9,9 @@ import { standbysFirst } from "../../scheduler/reload-order.js";
 import { findWriteObstacle, proposeRevision } from "../config/commit.js";
 import { newestRevision } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { ReloadRequest } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 

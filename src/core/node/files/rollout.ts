@@ -15,10 +15,10 @@ import type { NodeName } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
 import { findWriteObstacle, proposeRevision } from "../config/commit.js";
-import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { appendEntry } from "../journal/replication.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { setFilesDcState } from "./writer.js";
 
 /** For the validation, and for the installation on each node. */

@@ -25,15 +25,14 @@ import { lockAttributes } from "../../cib/shutdown-locks.js";
 import { type ClusterStatus, NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { applyChanges, type StatusChange } from "../../cib/status-changes.js";
 import { mergeTickets, type Tickets } from "../../cib/tickets.js";
-import { memberNames, type View } from "../../membership/view.js";
+import { memberNames } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { storedText } from "../../model/trace.js";
 import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { effectiveMembershipConfig, newestRevision } from "../context/queries.js";
-import { EMPTY_STATUS, initialDcState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import { EMPTY_STATUS } from "../context/state.js";
 import { requestFirstSchedulerRun } from "../controller/abort.js";
 import { completeInterruptedFencings, mergeFencingHistory } from "../fencer/history.js";
 import { mergePeerExitReports, startGracePeriods } from "../fencer/restart-grace.js";
@@ -45,24 +44,10 @@ import { hasOnDisk, syncHistory } from "../replication/history-sync.js";
 import { initMemberStore } from "../replication/member-stores.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
 import { logMemberDamage } from "../replication/state-recovery.js";
+import type { StepContext } from "./context.js";
 import { shouldWaitForNewNodes } from "./new-node-wait.js";
 import { distrustStaleDownStates } from "./stale-down-state.js";
-import { setJoinDcState, setSharedDcState, setSharedState } from "./writer.js";
-
-export function becomeDc(context: StepContext, view: View): void {
-  setSharedState(context, { dc: initialDcState(view, newestRevision(context.state), context.now) });
-  context.trace(
-    "info",
-    "dc.elected",
-    { members: memberNames(view) },
-    `elected DC; members: ${memberNames(view).join(" ")}`,
-  );
-}
-
-/** Drops the DC's state of all subsystems. Does nothing on other nodes. */
-export function resignAsDc(context: StepContext): void {
-  setSharedState(context, { dc: undefined });
-}
+import { setJoinDcState, setSharedDcState } from "./writer.js";
 
 export function handleJoinReport(context: StepContext, from: NodeName, report: MemberReport): void {
   setSharedDcState(context, { reports: { ...context.dc.reports, [from]: report } });

@@ -6,7 +6,6 @@ import { revokedGrants } from "../../cib/tickets.js";
 import type { View } from "../../membership/view.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { highestCallId, ownOperations } from "../executor/operations.js";
 import { confirmedFencings } from "../fencer/agent-runs.js";
 import { peerExitReports } from "../fencer/restart-grace.js";
@@ -16,6 +15,7 @@ import { lastSeenReports } from "../leases/takeover.js";
 import { versionsOnDisk } from "../replication/revision-store.js";
 import { setOwnStatus } from "../replication/status-replica.js";
 import { remainingTicketLeases } from "../tickets/leases.js";
+import type { StepContext } from "./context.js";
 
 export function reportToDc(context: StepContext, view: View): void {
   const nodeStatus = ownStatus(context, view);

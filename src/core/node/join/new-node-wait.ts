@@ -12,8 +12,7 @@ import type { ClusterStatus } from "../../cib/status.js";
 import { memberNames } from "../../membership/view.js";
 import { sortedKeys } from "../../model/names.js";
 import { currentMembershipConfig, newestRevision } from "../context/queries.js";
-import type { DcState, NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { DcState, NodeState, StepContext } from "./context.js";
 
 export function shouldWaitForNewNodes(
   { state, now }: StepContext,

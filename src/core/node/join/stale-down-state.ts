@@ -11,8 +11,8 @@ import { clusterProperty } from "../../cib/options/registry.js";
 import type { NodeStatus } from "../../cib/status.js";
 import type { NodeName } from "../../model/names.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import type { StepContext } from "./context.js";
 
 type NodeStatuses = Readonly<Record<NodeName, NodeStatus>>;
 

@@ -1,7 +1,7 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 
-import { dcWriter, sharedDcWriter, sharedWriter } from "../context/writer.js";
+import { dcWriter, sharedDcWriter } from "../context/writer.js";
+import type { JoinDcSlice } from "./state.js";
 
-export const setJoinDcState = dcWriter("join");
-export const setSharedState = sharedWriter<"dc">();
+export const setJoinDcState = dcWriter<"join", JoinDcSlice>("join");
 export const setSharedDcState = sharedDcWriter<"phase" | "reports">();

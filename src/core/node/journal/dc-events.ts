@@ -18,7 +18,7 @@ import { type QueuedRequest, REQUEST_CLASSES, type Request } from "../../protoco
 import type { NodeInput } from "../../protocol/host-io.js";
 import { type Action, MAX_EXPLAINED_LINES } from "../../scheduler/graph.js";
 import { isComplete, type Transition } from "../../transition/transition.js";
-import type { StepContext } from "../context/step-context.js";
+import type { StepContext } from "./context.js";
 import { amendEntry, appendEntry, lastEntryId, recordLocalEvent, storeStepEntries } from "./replication.js";
 import { setJournalDcState } from "./writer.js";
 
@@ -118,10 +118,9 @@ export function journalTransitionEnd(
 }
 
 /** Called when the view ends. Unsent entries are kept locally, and the other nodes fetch them in the next view. */
-export function closeJournal(context: StepContext): void {
+export function closeJournal(context: StepContext, transition: Transition | undefined): void {
   if (!context.state.dc) return;
-  if (context.dc.controller.transition)
-    journalTransitionEnd(context, context.dc.controller.transition, "the membership changed");
+  if (transition) journalTransitionEnd(context, transition, "the membership changed");
   storeStepEntries(context);
 }
 

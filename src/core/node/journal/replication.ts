@@ -27,8 +27,8 @@ import { type Member, memberNames, type View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { PublicText } from "../../model/public-text.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { StepContext } from "../context/step-context.js";
 import { alertOnEntries } from "./alerts.js";
+import type { StepContext } from "./context.js";
 import { setJournalDcState, setJournalState } from "./writer.js";
 
 /** Maximum number of entries in one message (about 50 KiB). */
@@ -217,7 +217,7 @@ export type JournalMessage = Extract<
 >;
 
 /** The caller must check that the message belongs to the active view. */
-export function handleJournalMessage(context: StepContext, from: NodeName, message: JournalMessage): void {
+export function handleJournalMessage(context: StepContext, message: JournalMessage, { node: from }: Member): void {
   switch (message.kind) {
     case "journal":
       storeEntries(context, message.entries);

@@ -19,11 +19,10 @@ import { publicText } from "../../model/public-text.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";
 import { recordLocalEvent } from "../journal/replication.js";
+import type { NodeState, StepContext } from "./context.js";
 import { addsAddress, holderEnvironment } from "./environment.js";
 import { setLeasesState } from "./writer.js";
 

@@ -10,8 +10,8 @@ import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
+import type { StepContext } from "./context.js";
 import { membershipLeaseStart, quorateUntil } from "./membership-lease.js";
 
 export function holderEnvironment(context: StepContext): HolderEnvironment {

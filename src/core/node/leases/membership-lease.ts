@@ -14,8 +14,8 @@ import type { View } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
 import { isQuorate } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { witnessLeaseRemainingMs } from "../quorum/witness-client.js";
+import type { StepContext } from "./context.js";
 import { setLeasesState, setLeasesStateUntracked } from "./writer.js";
 
 /** Records the send time of the heartbeat with this number, and returns its acknowledgements and its claim. */

@@ -4,11 +4,10 @@ import { peerClaimEnd } from "../../lease/acks.js";
 import { absentNodes, type LastSeen, leaseStatus, mergeClaimEnds } from "../../lease/takeover.js";
 import { leaseExpiredAt } from "../../lease/timing.js";
 import { cause } from "../../model/trace.js";
-import type { DcState, NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { witnessClaimsEndAt } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { usesLeases } from "./addresses.js";
+import type { DcState, NodeState, StepContext } from "./context.js";
 import { setLeasesDcState } from "./writer.js";
 
 /** Returns the remaining time of each peer's claim, for the join report. */

@@ -2,7 +2,7 @@
 import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type LinksStep } from "../../links/links.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import type { StepContext } from "../context/step-context.js";
+import type { StepContext } from "./context.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
 /** Returns false for a stale heartbeat, or a duplicate that arrived on another link. */

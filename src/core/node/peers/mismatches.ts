@@ -19,8 +19,7 @@ import { type PublicText, publicText } from "../../model/public-text.js";
 import type { Mismatch } from "../../protocol/client-api.js";
 import type { HeartbeatHint } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { NodeState, StepContext } from "./context.js";
 import { setPeersState } from "./writer.js";
 
 /** Hosts repeat a hint about once a second while its cause lasts. */
@@ -52,10 +51,12 @@ function isRefuted({ state, now, self }: StepContext, node: NodeName, { setting 
   return silenceMs(membership, node, now.mono) < settings.tokenMs;
 }
 
-/** A key that a rotation has replaced is still usable, because the state directory has its successor. */
-export function recordKeyFile(context: StepContext, key: ClusterKey | undefined): void {
+/**
+ * Compares the `key` in the key file with the `current` one. A key that a rotation has replaced is still usable, because
+ * the state directory has its successor.
+ */
+export function recordKeyFile(context: StepContext, key: ClusterKey | undefined, current: ClusterKey): void {
   const stored = knownKeys(newestRevision(context.state).credentials?.keys);
-  const { current } = context.state.config.keys.ring;
   const isUsable = key === current || (key !== undefined && stored.includes(key) && stored.includes(current));
   setPeersState(context, { hasWrongKeyFile: !isUsable });
 }

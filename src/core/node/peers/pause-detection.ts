@@ -12,9 +12,8 @@ import type { Heartbeat, Stall } from "../../membership/heartbeat.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { StallReport } from "../../protocol/client-api.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { recordLocalEvent } from "../journal/replication.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { OwnStall } from "./state.js";
 import { setPeersState } from "./writer.js";
 

@@ -10,8 +10,7 @@ import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { PeerReport } from "../../protocol/client-api.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { NodeState, StepContext } from "./context.js";
 import { setPeersState } from "./writer.js";
 
 /** With a larger offset, the logs of two nodes appear in the wrong order. */
@@ -19,7 +18,6 @@ const MAX_CLOCK_SKEW_MS: Millis = 1000;
 const MIN_SKEW_DURATION_MS: Millis = 10_000;
 
 export function localPeerInfo({ state, now }: StepContext): PeerInfo {
-  const { gate } = state.leases.holder;
   const { featureLevel, timing } = newestRevision(state);
   return {
     version: state.settings.version,
@@ -29,8 +27,6 @@ export function localPeerInfo({ state, now }: StepContext): PeerInfo {
     tokenMs: state.fileTokenMs,
     ...(timing && { timing }),
     ...(state.peers.hasWrongKeyFile && { hasWrongKeyFile: true }),
-    ...(gate.kind === "failed" && { gateProblem: gate.problem }),
-    ...(state.etcd.problem ? { etcdProblem: state.etcd.problem } : {}),
   };
 }
 

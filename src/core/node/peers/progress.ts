@@ -12,10 +12,7 @@
  * Time during which this process was stalled does not count towards any timeout.
  */
 
-import { includesVersion } from "../../cib/revision.js";
-import { findTicket } from "../../cib/tickets.js";
 import { buildMonitorSpec } from "../../fencing/device.js";
-import { expiredAddresses } from "../../lease/state.js";
 import {
   describeFault,
   type FaultReport,
@@ -35,9 +32,8 @@ import { type Cause, cause, traceCause } from "../../model/trace.js";
 import type { ConnectionSample, NodeInput } from "../../protocol/host-io.js";
 import { clusterOptions } from "../../scheduler/resolve/cluster-options.js";
 import { newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { recordLocalEvent } from "../journal/replication.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { Connection, ProgressState } from "./state.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
 
@@ -66,6 +62,18 @@ interface PendingTask {
   readonly fault: NodeFault;
   readonly warnMs: Millis;
   readonly timeoutMs: Millis;
+}
+
+/** What the subsystems after this one know about the node's progress. */
+export interface ProgressInputs {
+  /** Leased addresses that expired while assigned to this node. */
+  readonly expiredLeases: readonly string[];
+  /** Whether the newest revision is missing from this node's disk. */
+  readonly isUnwritten: boolean;
+  /** Whether another site may be counting down to a takeover. */
+  readonly isUrgent: boolean;
+  /** On the DC, by sequence number: the members that have yet to acknowledge each broadcast. */
+  readonly broadcasts: Readonly<Record<number, { readonly members: readonly NodeName[] }>>;
 }
 
 const NONE: readonly never[] = [];
@@ -182,8 +190,8 @@ export function isCheckDue({ state, now }: StepContext): boolean {
 }
 
 /** Updates this node's faults. Returns the exclusions for membership if they have changed. */
-export function checkProgress(context: StepContext): Exclusions | undefined {
-  const { warned, expired } = advancePendingTasks(context);
+export function checkProgress(context: StepContext, inputs: ProgressInputs): Exclusions | undefined {
+  const { warned, expired } = advancePendingTasks(context, inputs);
   const { progress } = context.state.peers;
   const { membership } = context.state;
   const { others } = membership.roster;
@@ -197,11 +205,8 @@ export function checkProgress(context: StepContext): Exclusions | undefined {
     ...warned.filter(
       (fault, index) => isLocalFault(fault) && index === warned.findIndex(({ kind }) => kind === fault.kind),
     ),
-    ...makeFaults("lease", expiredAddresses(context.state.leases.holder)),
-    ...makeFaults(
-      "storage",
-      includesVersion(context.state.replication.unwrittenVersions, newestRevision(context.state).version) ? [""] : NONE,
-    ),
+    ...makeFaults("lease", inputs.expiredLeases),
+    ...makeFaults("storage", inputs.isUnwritten ? [""] : NONE),
   ];
   logFaultChanges(context, progress.faults[context.self] ?? NONE, faults);
   setFaults(context, context.self, faults);
@@ -219,17 +224,19 @@ function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): reado
 }
 
 /** Adds the time since the last check to each pending task. Returns the faults of those that are overdue. */
-function advancePendingTasks(context: StepContext): Record<"warned" | "expired", readonly NodeFault[]> {
+function advancePendingTasks(
+  context: StepContext,
+  inputs: ProgressInputs,
+): Record<"warned" | "expired", readonly NodeFault[]> {
   const { state, now } = context;
   const elapsedMs = Math.min(now.mono - state.peers.progress.checkedAt, overdueAfterMs(state.membership));
   const waitedMs: Record<string, Millis> = {};
   const warned: NodeFault[] = [];
   const expired: NodeFault[] = [];
-  const isUrgent = isEvacuating(state, now.mono);
   for (const { key, fault, warnMs, timeoutMs } of [
     ...pendingDiskWrites(state),
-    ...pendingAgentRuns(state, isUrgent),
-    ...pendingMemberReplies(state, isUrgent),
+    ...pendingAgentRuns(state, inputs.isUrgent),
+    ...pendingMemberReplies(state, inputs),
   ]) {
     const previous = state.peers.progress.waitedMs[key];
     const totalMs = previous === undefined ? 0 : previous + elapsedMs;
@@ -239,14 +246,6 @@ function advancePendingTasks(context: StepContext): Record<"warned" | "expired",
   }
   updateProgress(context, { waitedMs, checkedAt: now.mono });
   return { warned, expired };
-}
-
-/** Whether the site has just lost an automatic ticket, and may be unable to tell the other sites what still runs here. */
-function isEvacuating({ tickets, status }: NodeState, now: number): boolean {
-  return Object.entries(tickets.leases).some(([ticket, { until }]) => {
-    const { problem, waitMs = 0 } = findTicket(status.tickets, ticket)?.arbitration ?? {};
-    return problem !== undefined && now >= until && now < until + waitMs;
-  });
 }
 
 /** Only the oldest write is timed, so a backlog is not a fault. A slow journal write only causes a warning. */
@@ -272,18 +271,18 @@ function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly Pending
 }
 
 /** The oldest reply that the DC is still waiting for from each member. */
-function pendingMemberReplies(state: NodeState, isUrgent: boolean): readonly PendingTask[] {
+function pendingMemberReplies(state: NodeState, { isUrgent, broadcasts }: ProgressInputs): readonly PendingTask[] {
   const { dc, settings } = state;
   const { progress } = state.peers;
   if (!dc) return NONE;
   const timeoutMs = isUrgent
     ? scaledTimeout(EVACUATION_TIMEOUT_MS, state)
     : Math.max(REPLY_TIMEOUT_MS, 2 * baseConnectionTimeout(state));
-  const broadcasts = Object.entries(dc.replication.pendingBroadcasts);
+  const pending = Object.entries(broadcasts);
   return memberNames(dc.view).flatMap((node): PendingTask[] => {
     // A member that knows of its own fault decides by itself whether to withdraw.
     if (node === settings.self || progress.faults[node]?.some(isLocalFault)) return [];
-    const awaited = dc.reports[node] ? broadcasts.find(([, { members }]) => members.includes(node))?.[0] : "report";
+    const awaited = dc.reports[node] ? pending.find(([, { members }]) => members.includes(node))?.[0] : "report";
     if (awaited === undefined) return [];
     const key = `${dc.view.id.epoch} ${node} ${awaited}`;
     return [{ key, fault: { kind: "unresponsive", subject: node }, warnMs: timeoutMs, timeoutMs }];

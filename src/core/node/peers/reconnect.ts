@@ -5,12 +5,9 @@
  * here. The host therefore announces the addresses again.
  */
 import { memberNames } from "../../membership/view.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { NodeState, StepContext } from "./context.js";
 
 export function detectReconnect(context: StepContext, before: NodeState): void {
-  // Both nodes may hold an address. readiness/two-node.ts announces it once it is known which of them keeps it.
-  if (context.state.readiness.twoNode && context.state.readiness.twoNode.phase !== "single") return;
   if (hasNewMember(before, context.state) || hasRecoveredLink(before, context.state))
     context.emit({ kind: "network-healed" });
 }

@@ -2,11 +2,13 @@
  * Which peer may send which message. The links only prove that a sender has the cluster key. A node that was evicted,
  * or an earlier incarnation of a member, has the key too and must not change anything.
  */
+
 import { actingView } from "../../membership/membership.js";
 import type { Member, View } from "../../membership/view.js";
+import { sameViewId } from "../../model/view-id.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
 import { isQuorate } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
+import type { NodeState } from "./context.js";
 
 export function isPermittedSender(state: NodeState, sender: Member, message: PeerMessage): boolean {
   if (!Object.hasOwn(state.nodeIds, sender.node)) return false;
@@ -31,10 +33,8 @@ export function isPermittedSender(state: NodeState, sender: Member, message: Pee
       const { view, attempt } = state.membership;
       return viewHasMember(view, sender) || ("view" in attempt && viewHasMember(attempt.view, sender));
     }
-    case "response":
-      return isMember && sender.node === message.view.node;
     default:
-      return isMember;
+      return isMember && sameViewId(actingView(state.membership)?.id, message.view);
   }
 }
 

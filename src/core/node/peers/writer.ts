@@ -1,7 +1,8 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 import { nodeWriter, sharedWriter, untrackedSharedWriter, untrackedWriter } from "../context/writer.js";
+import type { PeersSlice } from "./state.js";
 
-export const setPeersState = nodeWriter("peers");
-export const setPeersStateUntracked = untrackedWriter("peers");
+export const setPeersState = nodeWriter<"peers", PeersSlice>("peers");
+export const setPeersStateUntracked = untrackedWriter<"peers", PeersSlice>("peers");
 export const setSharedState = sharedWriter<"membership">();
 export const untrackedSharedState = untrackedSharedWriter<"membership">();

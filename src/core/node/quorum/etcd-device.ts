@@ -5,8 +5,8 @@ import type { EtcdResult } from "../../etcd/messages.js";
 import type { WitnessClientInput } from "../../witness/client.js";
 import { type EtcdDeviceInput, stepEtcdDevice } from "../../witness/etcd/device.js";
 import type { WitnessRequest } from "../../witness/messages.js";
-import type { StepContext } from "../context/step-context.js";
 import { AWAITING_REGISTRATION, findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
+import type { StepContext } from "./context.js";
 import { setQuorumState } from "./writer.js";
 
 /** Returns the outcome if the request fails at once. */

@@ -19,8 +19,8 @@ import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import { sumVotes } from "../../quorum/quorum.js";
 import { currentMembershipConfig, nodesToRemove } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { storedVersionsOf } from "../replication/history-sync.js";
+import type { StepContext } from "./context.js";
 import { setQuorumDcState } from "./writer.js";
 
 /** Records the members that the next scheduler run must treat as in standby. */

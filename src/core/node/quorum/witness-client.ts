@@ -31,8 +31,7 @@ import {
   witnessClientDeadline,
 } from "../../witness/client.js";
 import { currentMembershipConfig, currentQuorum, newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { NodeState, StepContext } from "./context.js";
 import { askEtcdDevice, continueEtcdDevice } from "./etcd-device.js";
 import { INITIAL_QUORUM_STATE } from "./state.js";
 import { setQuorumState } from "./writer.js";

@@ -9,7 +9,7 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
-import type { StepContext } from "../context/step-context.js";
+import type { StepContext } from "./context.js";
 import type { Check } from "./state.js";
 import { activeResources, isAddress } from "./verdict.js";
 import { setReadinessState } from "./writer.js";

@@ -19,9 +19,9 @@ import { OcfRc } from "../../model/ocf.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { StepContext } from "../context/step-context.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { setReadinessDcState } from "./writer.js";
 
 /** After this time a request is answered with the results that have arrived. */

@@ -8,8 +8,8 @@ import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { planTakeover, type TakeoverPlan, type TakeoverScope } from "../../scheduler/takeover.js";
 import { newestRevision } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { getCheck, setChecks } from "./checks.js";
+import type { StepContext } from "./context.js";
 import type { Check, CheckPlan } from "./state.js";
 import { setReadinessState } from "./writer.js";
 

@@ -4,8 +4,8 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
 import { currentQuorum } from "../context/queries.js";
-import type { StepContext } from "../context/step-context.js";
 import { recheck } from "./checks.js";
+import type { StepContext } from "./context.js";
 import { setReadinessState } from "./writer.js";
 
 const RESEND_MS: Millis = 10_000;

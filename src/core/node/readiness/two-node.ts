@@ -10,12 +10,11 @@ import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/host-io.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
-import { holding, peerStatus } from "../executor/duplicate-addresses.js";
 import type { Call } from "../executor/state.js";
 import { publishReadiness } from "./checks.js";
 import { probeWaitMs, trackClaim } from "./claim.js";
+import type { NodeState, StepContext } from "./context.js";
+import { holding, peerStatus } from "./duplicate-addresses.js";
 import { GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
 import { computePlan } from "./plan.js";
 import type { AddressWatch, TwoNodeState } from "./state.js";
@@ -197,4 +196,9 @@ function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): vo
   ]);
   setReadinessState(context, { twoNode, twoNodeAttributes: Object.fromEntries(attributes) });
   publishReadiness(context);
+}
+
+/** Whether both nodes may hold an address. It is then announced only once it is known which of them keeps it. */
+export function mayHoldDuplicate({ readiness: { twoNode } }: NodeState): boolean {
+  return twoNode !== undefined && twoNode.phase !== "single";
 }

@@ -10,7 +10,7 @@ import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
-import type { NodeState } from "../context/state.js";
+import type { NodeState } from "./context.js";
 
 const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
 /** Agents that provide no file or device for a later resource. */

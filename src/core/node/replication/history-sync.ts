@@ -11,8 +11,8 @@ import { findRevision, isEmptyVersion, truncateHistory } from "../../cib/history
 import { compareVersions, formatVersion, includesVersion, type RevisionVersion } from "../../cib/revision.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
-import type { StepContext } from "../context/step-context.js";
 import { replicate } from "./broadcast.js";
+import type { StepContext } from "./context.js";
 import { removeStoredVersion } from "./member-stores.js";
 import { isOnDisk, versionsOnDisk } from "./revision-store.js";
 import { setReplicationDcState } from "./writer.js";

@@ -3,7 +3,7 @@
 import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
 import type { NodeName } from "../../model/names.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
-import type { StepContext } from "../context/step-context.js";
+import type { StepContext } from "./context.js";
 import type { MemberStore } from "./state.js";
 import { setReplicationDcState } from "./writer.js";
 

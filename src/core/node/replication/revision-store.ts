@@ -22,9 +22,9 @@ import {
 } from "../../cib/revision.js";
 import { storedText } from "../../model/trace.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
-import type { NodeState, WritePurpose } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { WritePurpose } from "../context/state.js";
 import { acknowledge } from "./broadcast.js";
+import type { NodeState, StepContext } from "./context.js";
 import { setReplicationDcState, setReplicationState, setSharedState } from "./writer.js";
 
 type RevisionState = Pick<NodeState, "revisions" | "replication">;

@@ -2,12 +2,11 @@
 
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { OperationRecord } from "../../cib/status.js";
-import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { NodeName } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
-import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { DiskState } from "../../protocol/host-io.js";
 import type { StorageHealth } from "../../protocol/peer-messages.js";
+import type { Continuation } from "../context/continuation.js";
 
 export interface ReplicationSlice {
   /** The last quorate view whose DC the status replica followed, and the sequence number of the last broadcast applied. */
@@ -76,47 +75,3 @@ export interface PendingBroadcast {
   readonly revision?: RevisionVersion;
   readonly timeout?: { readonly forMs: number; readonly until: number };
 }
-
-/** The action that the DC takes when all recipients have acknowledged a broadcast. */
-export type Continuation =
-  | { readonly kind: "nothing" }
-  | { readonly kind: "join" }
-  | { readonly kind: "recovered"; readonly to: readonly NodeName[] }
-  | { readonly kind: "history-sync"; readonly to: readonly NodeName[]; readonly version: RevisionVersion }
-  | {
-      readonly kind: "execute-fence";
-      readonly node: NodeName;
-      readonly correlationId: number;
-      readonly run: FenceAgentSpec;
-    }
-  | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
-  | { readonly kind: "reply"; readonly to: RequestOrigin; readonly message: string }
-  /** In this and the next three variants, `to` is absent if the DC made the change automatically. */
-  | {
-      readonly kind: "commit-revision";
-      readonly to?: RequestOrigin;
-      readonly revision: Revision;
-      readonly message: string;
-    }
-  /** The joint and the final revision of a membership change. Single-revision automatic changes use the second too. */
-  | {
-      readonly kind: "joint-written";
-      readonly to?: RequestOrigin;
-      readonly revision: Revision;
-      readonly message: string;
-    }
-  | {
-      readonly kind: "final-written";
-      readonly to?: RequestOrigin;
-      readonly revision: Revision;
-      readonly message: string;
-    }
-  /** `error` is the reason for the rollback. */
-  | {
-      readonly kind: "rollback-written";
-      readonly to?: RequestOrigin;
-      readonly revision: Revision;
-      readonly error: string;
-    }
-  | { readonly kind: "watchdog-released"; readonly node: NodeName }
-  | { readonly kind: "grant-shutdown" | "grant-restart"; readonly node: NodeName };

@@ -6,11 +6,11 @@ import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
-import type { StepContext } from "../context/step-context.js";
 import { cancelDampening, dampenChange } from "../controller/attribute-dampening.js";
 import { requestRevalidation } from "../controller/revalidation.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound } from "./common.js";
+import type { StepContext } from "./context.js";
 import { recordRequest } from "./deduplication.js";
 
 /**

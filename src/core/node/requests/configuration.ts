@@ -12,7 +12,6 @@ import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
 import { targetToken, witnessTimingError } from "../config/timing.js";
-import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
 import { watchdogConfigError } from "../fencer/watchdog.js";
@@ -20,6 +19,7 @@ import { newLeaseError } from "../leases/new-leases.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
 import { prepareTicketsFor } from "../tickets/requests.js";
 import { requestClient } from "./common.js";
+import type { StepContext } from "./context.js";
 
 export function replaceConfiguration(
   context: StepContext,

@@ -12,7 +12,6 @@ import { type QueuedRequest, REQUEST_CLASSES, type Request, type RequestOrigin }
 import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
-import type { StepContext } from "../context/step-context.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
@@ -22,6 +21,7 @@ import { switchTicket } from "../tickets/requests.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
 import { refuse, requestClient, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
+import type { StepContext } from "./context.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";

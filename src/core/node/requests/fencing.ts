@@ -8,11 +8,11 @@ import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { replyToClient } from "../context/reply.js";
-import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearFencingBackoff, driveFencer, markFenced } from "../fencer/dispatch.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { isNode, nodeNotFound, requestClient } from "./common.js";
+import type { StepContext } from "./context.js";
 import { addOneShotRequest } from "./one-shot.js";
 
 /**

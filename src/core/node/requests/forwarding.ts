@@ -3,8 +3,8 @@
 import { actingView } from "../../membership/membership.js";
 import type { Response } from "../../protocol/client-api.js";
 import type { NodeInput } from "../../protocol/host-io.js";
-import type { StepContext } from "../context/step-context.js";
 import { findRequestObstacle } from "../peers/compatibility.js";
+import type { StepContext } from "./context.js";
 import { setRequestsState } from "./writer.js";
 
 export function forwardToDc(

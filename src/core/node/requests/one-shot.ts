@@ -4,9 +4,9 @@ import type { OneShotRequest } from "../../cib/status.js";
 import type { StatusChange } from "../../cib/status-changes.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import type { StepContext } from "../context/step-context.js";
 import { abortTransition } from "../controller/abort.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 
 /** Adds a request, replacing any of the same kind for the same target. Replies `message` once it is replicated. */
 export function addOneShotRequest(

@@ -17,8 +17,8 @@ import { deepEqual } from "../../model/deep-equal.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
-import type { StepContext } from "../context/step-context.js";
 import { setTicket } from "../controller/tickets.js";
+import type { StepContext } from "./context.js";
 import { recordRequest } from "./deduplication.js";
 
 export function changeTicket(

@@ -23,10 +23,9 @@ import {
 import { describeArbitration } from "../../tickets/report.js";
 import { type Arbitration, type ArbitrationStep, INITIAL_ARBITRATION, type Tenure } from "../../tickets/state.js";
 import { isQuorate } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { setTicket } from "../controller/tickets.js";
 import { findEtcdObstacle, sendEtcdRequest } from "../etcd/connection.js";
+import type { NodeState, StepContext } from "./context.js";
 import { leaseQueryDeadline, mergeLeases, queryLeases, recordLease } from "./leases.js";
 import { resetIfStopFailed, resetIfStopOverdue, stopCheckDeadline } from "./self-reset.js";
 import { currentSite, lastKnownSite } from "./site.js";

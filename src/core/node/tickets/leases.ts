@@ -11,8 +11,7 @@ import type { NodeName } from "../../model/names.js";
 import { mapValues } from "../../model/records.js";
 import type { PeerMessage, RemainingTicketLeases } from "../../protocol/peer-messages.js";
 import { pollIntervalMs } from "../../tickets/timing.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { TicketLease } from "./state.js";
 import { setTicketsState } from "./writer.js";
 
@@ -65,4 +64,12 @@ function shortestGrantedLeaseMs({ membershipConfig, status }: NodeState): number
     ([ticket]) => findTicket(status.tickets, ticket)?.granted,
   );
   return Math.min(...granted.map(([, { leaseMs }]) => leaseMs));
+}
+
+/** Whether the site has just lost an automatic ticket, and may be unable to tell the other sites what still runs here. */
+export function isEvacuating({ tickets, status }: NodeState, now: number): boolean {
+  return Object.entries(tickets.leases).some(([ticket, { until }]) => {
+    const { problem, waitMs = 0 } = findTicket(status.tickets, ticket)?.arbitration ?? {};
+    return problem !== undefined && now >= until && now < until + waitMs;
+  });
 }

@@ -7,8 +7,8 @@ import type { Refusal } from "../../model/refusal.js";
 import type { Request, RequestOrigin } from "../../protocol/client-api.js";
 import { covers, type Guarantee } from "../../tickets/records.js";
 import { hasRecorded, requestSwitchover, reserveGuarantee } from "../../tickets/requests.js";
-import type { StepContext } from "../context/step-context.js";
 import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { arbitrationOf, automaticTickets, findOutage, maintainTickets, storeArbitration } from "./dc.js";
 import { currentExamination, currentSite, examine, guaranteeFor } from "./site.js";
 

@@ -5,9 +5,8 @@
 import { MIN_TICKET_LEASE_MS } from "../../cib/membership-config.js";
 import { findTicket } from "../../cib/tickets.js";
 import type { Millis } from "../../model/duration.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { isWatchdogArmed } from "../fencer/watchdog.js";
+import type { NodeState, StepContext } from "./context.js";
 import { announcedRestartMs, currentExamination, examine } from "./site.js";
 import type { StopCheck } from "./state.js";
 import { setTicketsState } from "./writer.js";

@@ -14,9 +14,8 @@ import type { Guarantee } from "../../tickets/records.js";
 import type { Dependents, Site } from "../../tickets/state.js";
 import { waitingTimeMs } from "../../tickets/timing.js";
 import { isQuorate, newestRevision } from "../context/queries.js";
-import type { NodeState } from "../context/state.js";
-import type { StepContext } from "../context/step-context.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import type { NodeState, StepContext } from "./context.js";
 import type { Examination } from "./state.js";
 import { setTicketsState } from "./writer.js";
 

@@ -1,4 +1,5 @@
 /** Write access to the state of this subsystem. Only files in this folder may import it. */
 import { nodeWriter } from "../context/writer.js";
+import type { TicketsSlice } from "./state.js";
 
-export const setTicketsState = nodeWriter("tickets");
+export const setTicketsState = nodeWriter<"tickets", TicketsSlice>("tickets");

@@ -1,7 +1,7 @@
 /** Watchers must be notified of the DC's final state, because `crm --wait` returns when the activity becomes empty. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { NodeState } from "../../../../src/core/node/context/state.js";
+import type { NodeState } from "../../../../src/core/node/subsystems.js";
 import { type NodeCore, productionCore } from "../../../../src/sim/node-core.js";
 import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
 import { runScenario } from "../../../../src/sim/scenario/run.js";

@@ -2,8 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
-import type { NodeState } from "../../../../../src/core/node/context/state.js";
-import type { StepContext } from "../../../../../src/core/node/context/step-context.js";
 import {
   executeOperation,
   executionDeadline,
@@ -11,6 +9,7 @@ import {
   runDueMonitors,
 } from "../../../../../src/core/node/executor/operations.js";
 import { beginStep, createNode } from "../../../../../src/core/node/node.js";
+import type { NodeState, StepContext } from "../../../../../src/core/node/subsystems.js";
 import type { OperationResult } from "../../../../../src/core/protocol/host-io.js";
 
 const SETTINGS = {

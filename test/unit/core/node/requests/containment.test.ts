@@ -1,13 +1,15 @@
 /** No configuration or request can crash a daemon, and a scheduler failure does not affect running resources. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Configuration, Primitive, Rule, Values } from "../../../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../../../src/core/cib/membership-config.js";
 import { effectiveValues, optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
+import { newestRevision } from "../../../../../src/core/node/context/queries.js";
 import { setControllerState } from "../../../../../src/core/node/controller/writer.js";
-import { becomeDc } from "../../../../../src/core/node/join/dc.js";
 import { beginStep } from "../../../../../src/core/node/node.js";
 import { guardRequest } from "../../../../../src/core/node/requests/guard.js";
+import { initialDcState } from "../../../../../src/core/node/subsystems.js";
 import type { Request } from "../../../../../src/core/protocol/client-api.js";
 import type { NodeInput } from "../../../../../src/core/protocol/host-io.js";
 import { productionCore } from "../../../../../src/sim/node-core.js";
@@ -174,8 +176,9 @@ test("an exception while a request is handled undoes its changes and effects", (
     incarnation: 1,
     tokenMs: 1000,
   };
-  const context = beginStep(productionCore.create(settings, { epoch: 0, revisions: [] }, now).state, now);
-  becomeDc(context, { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] });
+  const state = productionCore.create(settings, { epoch: 0, revisions: [] }, now).state;
+  const view = { id: { epoch: 1, node: "a", incarnation: 1 }, members: [] };
+  const context = beginStep({ ...state, dc: initialDcState(view, newestRevision(state), now) }, now);
   setControllerState(context, { rescheduleReason: "before" });
   const before = structuredClone(context.state);
   const refusal = guardRequest(context, { kind: "cleanup" }, () => {

@@ -5,25 +5,29 @@
  * away. When the cluster is idle and nothing is active on the node, the DC marks it as left and grants the request.
  */
 
-import { pendingMigrationsTo, reprobeChanges, unconfirmedAtTarget, unconfirmedFromSource } from "../cib/migrations.js";
-import { lockAttributes } from "../cib/shutdown-locks.js";
-import type { NodeStatus } from "../cib/status.js";
-import { actingView } from "../membership/membership.js";
-import type { NodeName } from "../model/names.js";
-import { cause } from "../model/trace.js";
-import { tryView } from "../scheduler/checked-view.js";
-import { instanceViews } from "../scheduler/current.js";
-import type { StepContext } from "./context/step-context.js";
-import { abortTransition } from "./controller/abort.js";
-import { currentSchedulerInput } from "./controller/scheduler-input.js";
-import { reprobeAndReplicate } from "./executor/interrupted-migrations.js";
-import { reactToOwnFencing } from "./fencer/fence-reaction.js";
-import { disarmWatchdog } from "./fencer/watchdog.js";
-import { recordLocalEvent, writeJournal } from "./journal/replication.js";
-import { leaveSilently } from "./peers/membership.js";
-import { membersShuttingDown, strandedByShutdowns } from "./quorum/departures.js";
-import { changeStatus } from "./replication/broadcast.js";
-import { driveMembership, leaveView } from "./view-changes.js";
+import {
+  pendingMigrationsTo,
+  reprobeChanges,
+  unconfirmedAtTarget,
+  unconfirmedFromSource,
+} from "../../cib/migrations.js";
+import { lockAttributes } from "../../cib/shutdown-locks.js";
+import type { NodeStatus } from "../../cib/status.js";
+import { actingView } from "../../membership/membership.js";
+import type { NodeName } from "../../model/names.js";
+import { cause } from "../../model/trace.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import { instanceViews } from "../../scheduler/current.js";
+import { abortTransition } from "../controller/abort.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
+import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
+import { reactToOwnFencing } from "../fencer/fence-reaction.js";
+import { disarmWatchdog } from "../fencer/watchdog.js";
+import { recordLocalEvent, writeJournal } from "../journal/replication.js";
+import { leaveSilently } from "../peers/membership.js";
+import { membersShuttingDown, strandedByShutdowns } from "../quorum/departures.js";
+import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
 import { setSharedState, setShutdownDcState, setShutdownState } from "./writer.js";
 
 export function beginShutdown(context: StepContext): void {
@@ -68,15 +72,15 @@ export function prepareShutdown(context: StepContext, node: NodeName): void {
  * Reacts to the news that this node was fenced. The peers are told that it left only after its resources have stopped.
  */
 export function shutDownAfterFencing(context: StepContext, from: NodeName): void {
-  leaveView(context);
+  context.leaveView();
   leaveSilently(context);
   reactToOwnFencing(context, from);
   writeJournal(context);
 }
 
 export function completeShutdown(context: StepContext): void {
-  leaveView(context);
-  driveMembership(context, { kind: "leave" });
+  context.leaveView();
+  context.driveMembership({ kind: "leave" });
   writeJournal(context);
   context.trace("info", "node.left", {}, "left the cluster");
   disarmWatchdog(context);

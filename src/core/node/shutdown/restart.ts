@@ -12,29 +12,28 @@
  * Safety argument: docs/internals/restarts.md. Scenarios: test/scenario/restart/announced-*.scn
  */
 
-import { effectiveValues } from "../cib/options/attribute-sets.js";
-import { clusterProperty } from "../cib/options/registry.js";
-import type { NodeStatus } from "../cib/status.js";
-import { heldLeases } from "../lease/state.js";
-import { EXTENDED_LEASE_MS } from "../lease/timing.js";
-import { actingView } from "../membership/membership.js";
-import type { View } from "../membership/view.js";
-import type { Millis } from "../model/duration.js";
-import type { NodeName } from "../model/names.js";
-import { type Cause, cause } from "../model/trace.js";
-import { sameViewId } from "../model/view-id.js";
-import { isAttributeSet } from "../scheduler/observe/nodes.js";
-import { newestRevision } from "./context/queries.js";
-import type { StepContext } from "./context/step-context.js";
-import { writeJournal } from "./journal/replication.js";
-import { unextendedAddresses, usesLeases } from "./leases/addresses.js";
-import { strandedBy } from "./quorum/departures.js";
-import { grantedWitnessVotes } from "./quorum/witness-client.js";
-import { changeStatus } from "./replication/broadcast.js";
+import { effectiveValues } from "../../cib/options/attribute-sets.js";
+import { clusterProperty } from "../../cib/options/registry.js";
+import type { NodeStatus } from "../../cib/status.js";
+import { heldLeases } from "../../lease/state.js";
+import { EXTENDED_LEASE_MS } from "../../lease/timing.js";
+import { actingView } from "../../membership/membership.js";
+import type { View } from "../../membership/view.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import { type Cause, cause } from "../../model/trace.js";
+import { sameViewId } from "../../model/view-id.js";
+import { isAttributeSet } from "../../scheduler/observe/nodes.js";
+import { newestRevision } from "../context/queries.js";
+import { writeJournal } from "../journal/replication.js";
+import { unextendedAddresses, usesLeases } from "../leases/addresses.js";
+import { strandedBy } from "../quorum/departures.js";
+import { grantedWitnessVotes } from "../quorum/witness-client.js";
+import { changeStatus } from "../replication/broadcast.js";
+import { prepareTicketsForRestart } from "../tickets/requests.js";
+import type { StepContext } from "./context.js";
 import { beginShutdown } from "./shutdown.js";
-import type { RestartRequest } from "./shutdown-state.js";
-import { prepareTicketsForRestart } from "./tickets/requests.js";
-import { driveMembership, leaveView } from "./view-changes.js";
+import type { RestartRequest } from "./state.js";
 import { setShutdownDcState, setShutdownState } from "./writer.js";
 
 /** A cluster may never become idle, and a node that left may never return. After this time, neither is waited for. */
@@ -128,8 +127,8 @@ function exitForRestart(context: StepContext): void {
     const text = `${resource} may expire during the restart: too few nodes are online to extend its lease`;
     context.trace("warn", "operation.lease-not-extended", { resource }, text);
   }
-  leaveView(context);
-  driveMembership(context, { kind: "leave" });
+  context.leaveView();
+  context.driveMembership({ kind: "leave" });
   writeJournal(context);
   context.emit({ kind: "exit", code: "restart", reason: "announced restart; the resources keep running" });
 }

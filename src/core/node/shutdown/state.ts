@@ -1,7 +1,7 @@
 /** State of a clean shutdown or an announced restart. */
-import type { Millis } from "../model/duration.js";
-import type { NodeName } from "../model/names.js";
-import type { ViewId } from "../model/view-id.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import type { ViewId } from "../../model/view-id.js";
 
 export interface ShutdownSlice {
   /** Why this node is too old for the cluster's configuration, if that is the reason for stopping. */

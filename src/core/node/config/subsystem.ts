@@ -1,0 +1,72 @@
+/** Applies the membership configuration, the timing and the keys. The DC commits revisions. */
+
+import type { Subsystem } from "../context/subsystem.js";
+import { recordKeyFile } from "../peers/mismatches.js";
+import { syncHistory } from "../replication/history-sync.js";
+import { commitIfWitnessStored, commitRevision, onRollbackWritten } from "./commit.js";
+import type { NodeState } from "./context.js";
+import { maintainCredentials } from "./credentials.js";
+import { onKeyGenerated, onWitnessKeyUpdated, updateKeyring } from "./key-rotation.js";
+import { recordPreflightResult, reportPreflight, runPreflight } from "./preflight.js";
+import {
+  applyMembershipConfig,
+  completePreflight,
+  handleRevisionNotice,
+  maintainMembershipConfig,
+  onFinalRevisionWritten,
+  onJointRevisionWritten,
+  onNoticedRevisionPersisted,
+  reconfigurationDeadline,
+} from "./reconfiguration.js";
+import { initialConfigDcState, initialConfigState } from "./state.js";
+import { applyTiming, maintainTiming, timingDeadline } from "./timing.js";
+
+export const CONFIG = {
+  name: "config",
+
+  initialState: initialConfigState,
+  initialDcState: (_, now) => initialConfigDcState(now),
+  inputs: {
+    "preflight-finished": (context, { correlationId, problem }) => reportPreflight(context, correlationId, problem),
+    "key-file": (context, { key }) => recordKeyFile(context, key, context.state.config.keys.ring.current),
+    "key-generated": (context, { key }) => onKeyGenerated(context, key),
+    "witness-key-updated": (context, { correlationId, stored }) => onWitnessKeyUpdated(context, correlationId, stored),
+  },
+  messages: { "notify-revision": (context, { revision }) => handleRevisionNotice(context, revision) },
+  messagesFromDc: { "run-preflight": runPreflight },
+  messagesToDc: { "preflight-result": (context, message, from) => recordPreflightResult(context, from.node, message) },
+  writes: { notice: (context, { revision }, error) => onNoticedRevisionPersisted(context, revision, error) },
+  continuations: {
+    "commit-revision"(context, { to, revision, message }, error) {
+      commitRevision(context, to, revision, message, error);
+      context.resumeAfterWrite();
+    },
+    "joint-written"(context, { to, revision, message }, error) {
+      onJointRevisionWritten(context, to, revision, message, error);
+      syncHistory(context);
+    },
+    "final-written"(context, { to, revision, message }, error) {
+      onFinalRevisionWritten(context, to, revision, message, error);
+      context.resumeAfterWrite();
+    },
+    "rollback-written"(context, { to, revision, error }) {
+      onRollbackWritten(context, to, revision, error);
+      context.resumeAfterWrite();
+    },
+  },
+  prepare(context) {
+    if (applyMembershipConfig(context)) context.driveMembership({ kind: "nodes", nodeIds: context.state.nodeIds });
+    if (applyTiming(context)) context.driveMembership({ kind: "timing", timing: context.state.timing });
+    updateKeyring(context);
+  },
+  reconcile(context) {
+    if (context.state.dc?.phase !== "ready") return;
+    if (commitIfWitnessStored(context) || completePreflight(context)) context.resumeAfterWrite();
+    maintainMembershipConfig(context);
+    maintainCredentials(context);
+    maintainTiming(context);
+  },
+  deadline: ({ dc, membershipConfig }, now) =>
+    dc ? Math.min(reconfigurationDeadline(dc, membershipConfig, now), timingDeadline(dc, now)) : Infinity,
+  hasVisibleChange: (a, b) => a.membershipConfig !== b.membershipConfig,
+} as const satisfies Subsystem<NodeState>;

@@ -1,0 +1,19 @@
+/** Registers the cluster in etcd, and detects a rollback of etcd. */
+
+import type { Subsystem } from "../context/subsystem.js";
+import { etcdDeadline, maintainEtcd, observeEtcdResult } from "./connection.js";
+import type { NodeState } from "./context.js";
+import { INITIAL_ETCD_STATE } from "./state.js";
+import { sameEtcdStatus } from "./status.js";
+
+export const ETCD = {
+  name: "etcd",
+
+  initialState: () => INITIAL_ETCD_STATE,
+  inputs: {
+    "etcd-finished": (context, { correlationId, result }) => observeEtcdResult(context, correlationId, result),
+  },
+  reconcile: maintainEtcd,
+  deadline: etcdDeadline,
+  hasVisibleChange: (a, b) => !sameEtcdStatus(a, b),
+} as const satisfies Subsystem<NodeState>;

@@ -1,0 +1,47 @@
+/** Runs fence agents and feeds the watchdog. The DC fences nodes, and waits for restarting daemons. */
+
+import type { Subsystem } from "../context/subsystem.js";
+import { handleFenceAgentResult, runFenceAgent } from "./agent-runs.js";
+import type { NodeState } from "./context.js";
+import { handleDeviceQueryResult } from "./device-queries.js";
+import { driveFencer, sendFenceAgentRun } from "./dispatch.js";
+import { restoreFencingHistory } from "./history.js";
+import { handleMachineResponse } from "./machine-probe.js";
+import { graceDeadline, handleConnectionClosed, updateGracePeriods } from "./restart-grace.js";
+import { INITIAL_FENCER_DC_STATE, initialFencerState } from "./state.js";
+import { completeWatchdogRelease, handleWatchdogArmed, handleWatchdogOpened, updateWatchdog } from "./watchdog.js";
+
+export const FENCER = {
+  name: "fencer",
+
+  initialState: initialFencerState,
+  initialDcState: () => INITIAL_FENCER_DC_STATE,
+  inputs: {
+    "connection-closed": (context, { peer, incarnation }) =>
+      handleConnectionClosed(context, { node: peer, incarnation }),
+    "fence-agent-finished"(context, { correlationId, result }) {
+      handleDeviceQueryResult(context, correlationId, result);
+      handleFenceAgentResult(context, correlationId, result);
+    },
+    "watchdog-opened": (context, { error }) => handleWatchdogOpened(context, error),
+    "machine-responded": (context, { peer }) => handleMachineResponse(context, peer),
+  },
+  messagesFromDc: { "execute-fence": runFenceAgent },
+  messagesToDc: {
+    "executed-fence"(context, { correlationId, result }) {
+      // An early result is sent again, because the fencer repeats its requests once the view is ready.
+      if (context.dc.phase === "ready") driveFencer(context, { kind: "agent-finished", correlationId, result });
+    },
+    "fetched-journal": (context, { entries }) => restoreFencingHistory(context, entries),
+    "watchdog-armed": (context, { watchdogMs }, from) => handleWatchdogArmed(context, from.node, watchdogMs),
+  },
+  continuations: {
+    "execute-fence": (context, { node, correlationId, run }) => sendFenceAgentRun(context, node, correlationId, run),
+    "watchdog-released": (context, { node }) => completeWatchdogRelease(context, node),
+  },
+  reconcile(context) {
+    if (context.state.dc?.phase === "ready") updateGracePeriods(context);
+  },
+  finish: updateWatchdog,
+  deadline: ({ dc }) => (dc ? graceDeadline(dc) : Infinity),
+} as const satisfies Subsystem<NodeState>;

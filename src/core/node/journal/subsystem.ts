@@ -1,0 +1,29 @@
+/** Stores journal entries and raises alerts. The DC numbers and distributes the entries. */
+
+import type { Subsystem } from "../context/subsystem.js";
+import type { NodeState } from "./context.js";
+import { journalLocalRefusal } from "./dc-events.js";
+import { handleJournalMessage, onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./replication.js";
+import { INITIAL_JOURNAL_DC_STATE, initialJournalState } from "./state.js";
+
+export const JOURNAL = {
+  name: "journal",
+
+  initialState: (settings, disk, now) => initialJournalState(settings.self, disk, now),
+  initialDcState: () => INITIAL_JOURNAL_DC_STATE,
+  inputs: {
+    time(context) {
+      writeJournalIfDue(context);
+      if (context.state.dc) sendJournalIfDue(context);
+    },
+    refused: journalLocalRefusal,
+  },
+  messages: {
+    journal: handleJournalMessage,
+    "journal-spans": handleJournalMessage,
+    "fetch-journal": handleJournalMessage,
+    "fetched-journal": handleJournalMessage,
+    "journal-notes": handleJournalMessage,
+  },
+  writes: { journal: (context, _, error) => onJournalWritten(context, error) },
+} as const satisfies Subsystem<NodeState>;

@@ -1,0 +1,26 @@
+/** Holds the membership lease and renews address leases. The DC waits for the leases of lost nodes to expire. */
+
+import { holderDeadline } from "../../lease/holder.js";
+import type { Subsystem } from "../context/subsystem.js";
+import { handleAddressLost, handleGateReport, updateLeases } from "./addresses.js";
+import type { NodeState } from "./context.js";
+import { INITIAL_LEASES_DC_STATE, INITIAL_LEASES_STATE } from "./state.js";
+import { leaseExpiryDeadline, updateLeaseStatus } from "./takeover.js";
+
+export const LEASES = {
+  name: "leases",
+
+  initialState: () => INITIAL_LEASES_STATE,
+  initialDcState: () => INITIAL_LEASES_DC_STATE,
+  inputs: {
+    "lease-gate": (context, { problem }) => handleGateReport(context, problem),
+    "address-removed": (context, { resource, description }) => handleAddressLost(context, resource, description),
+  },
+  reconcile(context) {
+    if (context.state.dc?.phase === "ready") updateLeaseStatus(context);
+  },
+  finish: updateLeases,
+  deadline: (state, now) =>
+    Math.min(holderDeadline(state.leases.holder, now), state.dc ? leaseExpiryDeadline(state, state.dc) : Infinity),
+  hasVisibleChange: (a, b) => a.leases.holder.gate !== b.leases.holder.gate,
+} as const satisfies Subsystem<NodeState>;

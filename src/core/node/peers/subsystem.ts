@@ -1,0 +1,54 @@
+/** Tracks the other nodes: membership, links, epochs, stalls and faults. */
+
+import { membershipDeadline } from "../../membership/membership.js";
+import type { MembershipMessage } from "../../membership/messages.js";
+import type { Member } from "../../membership/view.js";
+import type { Subsystem } from "../context/subsystem.js";
+import { rejectRequest } from "./compatibility.js";
+import type { NodeState, StepContext } from "./context.js";
+import { onEpochsPersisted } from "./epoch-reservation.js";
+import { updateCarrier } from "./links.js";
+import { expireHints, recordHint } from "./mismatches.js";
+import { initialPeersState } from "./state.js";
+
+export const PEERS = {
+  name: "peers",
+
+  initialState: initialPeersState,
+  inputs: {
+    time: expireHints,
+    carrier: (context, input) => updateCarrier(context, input.linksWithoutCarrier),
+    "heartbeat-hint": (context, { from, hint }) => recordHint(context, from, hint),
+  },
+  messages: {
+    propose: toMembership,
+    promise: toMembership,
+    refuse: toMembership,
+    install: toMembership,
+    leave: toMembership,
+  },
+  messagesToDc: { "unreadable-request": (context, message, from) => rejectRequest(context, from.node, message) },
+  writes: {
+    epoch(context, purpose, error) {
+      for (const epoch of onEpochsPersisted(context, purpose, error))
+        context.driveMembership({ kind: "epoch-persisted", epoch, error });
+    },
+    incarnation: (context, _, error) => context.driveMembership({ kind: "incarnation-persisted", error }),
+  },
+  deadline: (state) => membershipDeadline(state.membership),
+  hasVisibleChange: (a, b) =>
+    a.membership.view !== b.membership.view ||
+    a.membership.acting !== b.membership.acting ||
+    a.membership.allSeen !== b.membership.allSeen ||
+    a.peers.links.statuses !== b.peers.links.statuses ||
+    a.peers.stalls !== b.peers.stalls ||
+    a.peers.progress.faults !== b.peers.progress.faults ||
+    a.peers.progress.silent !== b.peers.progress.silent ||
+    a.peers.peerInfo !== b.peers.peerInfo ||
+    a.peers.hints !== b.peers.hints ||
+    a.peers.hasWrongKeyFile !== b.peers.hasWrongKeyFile,
+} as const satisfies Subsystem<NodeState>;
+
+function toMembership(context: StepContext, message: MembershipMessage, { node, incarnation }: Member): void {
+  context.driveMembership({ kind: "message", from: node, incarnation, message });
+}

@@ -1,0 +1,34 @@
+/** Talks to the witness. The DC computes quorum. */
+
+import { isQuorate } from "../context/queries.js";
+import type { Subsystem } from "../context/subsystem.js";
+import { restoreVotes } from "../replication/state-recovery.js";
+import type { NodeState } from "./context.js";
+import { updateQuorum } from "./quorum-status.js";
+import { INITIAL_QUORUM_DC_STATE, INITIAL_QUORUM_STATE } from "./state.js";
+import {
+  driveWitnessClient,
+  handleEtcdDeviceResult,
+  handleWitnessOutcome,
+  sameWitnessStatus,
+  witnessDeadline,
+} from "./witness-client.js";
+
+export const QUORUM = {
+  name: "quorum",
+
+  initialState: () => INITIAL_QUORUM_STATE,
+  initialDcState: () => INITIAL_QUORUM_DC_STATE,
+  inputs: {
+    "witness-query-finished": (context, { number, outcome }) => handleWitnessOutcome(context, number, outcome),
+    "etcd-finished": (context, { correlationId, result }) => handleEtcdDeviceResult(context, correlationId, result),
+  },
+  reconcile(context) {
+    driveWitnessClient(context);
+    if (context.state.dc?.phase !== "ready") return;
+    updateQuorum(context);
+    if (isQuorate(context.state)) restoreVotes(context);
+  },
+  deadline: witnessDeadline,
+  hasVisibleChange: (a, b) => !sameWitnessStatus(a, b),
+} as const satisfies Subsystem<NodeState>;

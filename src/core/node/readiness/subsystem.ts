@@ -1,0 +1,51 @@
+/** Checks that this node could take over each resource. See docs/internals/readiness.md. */
+
+import { replyToClient } from "../context/reply.js";
+import type { Subsystem } from "../context/subsystem.js";
+import { handleNetworkChange, runDueChecks } from "./checks.js";
+import type { NodeState } from "./context.js";
+import { answerReadinessRequests, handleReadinessReport } from "./dc.js";
+import { updatePlan } from "./plan.js";
+import { startResourceCheck } from "./proposals.js";
+import { handleCheckRequest, reportReadiness } from "./report.js";
+import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
+import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE } from "./state.js";
+import { handleProbeResult, twoNodeDeadline, updateTwoNode } from "./two-node.js";
+
+export const READINESS = {
+  name: "readiness",
+
+  initialState: () => INITIAL_READINESS_STATE,
+  initialDcState: () => INITIAL_READINESS_DC_STATE,
+  inputs: {
+    "network-changed": handleNetworkChange,
+    "readiness-checked": (context, { correlationId, result }) => handleCheckResult(context, correlationId, result),
+    "process-exited": dropDiscardedFailures,
+    "network-probed": handleProbeResult,
+    "operation-finished": (context, { correlationId, result }) => finishOperation(context, correlationId, result),
+  },
+  messagesFromDc: {
+    "check-readiness": (context, { view, round }) => handleCheckRequest(context, view, round),
+    "check-resource": startResourceCheck,
+  },
+  messagesToDc: {
+    readiness: (context, message, from) => handleReadinessReport(context, from.node, message),
+    "resource-checked": (context, { node, id, response }) => replyToClient(context, { node, id }, response),
+  },
+  finish(context) {
+    updatePlan(context);
+    runDueChecks(context);
+    releaseOverdueFailures(context);
+    updateTwoNode(context);
+    reportReadiness(context);
+    if (context.state.dc) answerReadinessRequests(context);
+  },
+  // Replanning and resending are not urgent, and wait for the next heartbeat.
+  deadline: (state) =>
+    Math.min(
+      twoNodeDeadline(state),
+      state.readiness.due,
+      state.readiness.heldFailures[0]?.until ?? Infinity,
+      state.dc?.readiness.requests[0]?.until ?? Infinity,
+    ),
+} as const satisfies Subsystem<NodeState>;

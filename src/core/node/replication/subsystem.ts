@@ -1,0 +1,54 @@
+/** Holds the status replica and the revisions. The DC broadcasts changes and collects acknowledgements. */
+
+import { findRevision } from "../../cib/history.js";
+import { replyToClient } from "../context/reply.js";
+import type { Subsystem } from "../context/subsystem.js";
+import { replicationDeadline } from "./broadcast.js";
+import type { NodeState } from "./context.js";
+import {
+  handleHistorySyncTimer,
+  historySyncDeadline,
+  onRevisionFetched,
+  onRevisionTransferred,
+} from "./history-sync.js";
+import { onRevisionPersisted, recordRevisionWrite, writeRevision } from "./revision-store.js";
+import { initialReplicationDcState, initialReplicationState } from "./state.js";
+import { onRecoveryAcknowledged, onRecoveryPersisted, persistRecovery } from "./state-recovery.js";
+
+export const REPLICATION = {
+  name: "replication",
+
+  initialState: (_, disk) => initialReplicationState(disk),
+  initialDcState: initialReplicationDcState,
+  inputs: {
+    time(context) {
+      if (context.state.dc?.phase === "ready") handleHistorySyncTimer(context);
+    },
+  },
+  messagesFromDc: {
+    "fetch-revision"(context, { view, version }) {
+      const revision = findRevision(context.state.revisions, version);
+      if (revision) context.send([view.node], { kind: "revision", view, revision });
+    },
+    "fetch-status": (context, { view }) =>
+      context.send([view.node], { kind: "status", view, status: context.state.status }),
+    "write-revision": writeRevision,
+    recovered: persistRecovery,
+  },
+  writes: {
+    revision: onRevisionPersisted,
+    recovered: onRecoveryPersisted,
+    fetched(context, { view, revision }, error) {
+      recordRevisionWrite(context, revision, error);
+      if (context.isActiveView(view) && context.state.dc) onRevisionFetched(context, revision.version);
+    },
+  },
+  continuations: {
+    reply: (context, { to, message }) => replyToClient(context, to, { kind: "done", message }),
+    recovered: (context, { to }, error) => onRecoveryAcknowledged(context, to, error),
+    "history-sync": (context, { to, version }) => onRevisionTransferred(context, to, version),
+  },
+  deadline: ({ dc }, now) =>
+    dc ? Math.min(replicationDeadline(dc.replication.pendingBroadcasts), historySyncDeadline(dc, now)) : Infinity,
+  hasVisibleChange: (a, b) => a.status !== b.status || a.revisions !== b.revisions,
+} as const satisfies Subsystem<NodeState>;

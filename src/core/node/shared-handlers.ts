@@ -1,0 +1,156 @@
+/** Handles the events that concern several subsystems in an order of their own, or that need the whole state. */
+
+import { withoutCredentials } from "../cib/revision.js";
+import { describeSchedulerError } from "../cib/status.js";
+import { newestEntries } from "../journal/state.js";
+import { membershipDeadline } from "../membership/membership.js";
+import type { SchedulerResult } from "../planner/scheduler-job.js";
+import type { NodeInput } from "../protocol/host-io.js";
+import { listJoinTokens, maintainCredentials } from "./config/credentials.js";
+import { sendRevisionToNonMember } from "./config/reconfiguration.js";
+import { applyTiming, recordPeerTiming } from "./config/timing.js";
+import type { Handlers } from "./context/subsystem.js";
+import { handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
+import { runForcedOperation } from "./executor/forced-operations.js";
+import { executeOperation, stopClearedMonitors } from "./executor/operations.js";
+import { queryDevice } from "./fencer/device-queries.js";
+import { notifyIfFenced } from "./fencer/fence-reaction.js";
+import { checkHeartbeatAfterExit } from "./fencer/restart-grace.js";
+import { getFile } from "./files/requests.js";
+import { needsHeartbeatAcks } from "./heartbeat.js";
+import { onJoinBroadcastAcknowledged } from "./join/dc.js";
+import { alertOnAttributes } from "./journal/alerts.js";
+import { prepareActivation } from "./leases/addresses.js";
+import { recordHeartbeatAcks } from "./leases/membership-lease.js";
+import { checkRequiredLevel } from "./peers/compatibility.js";
+import { extendReservation } from "./peers/epoch-reservation.js";
+import { receiveOnLink } from "./peers/links.js";
+import { recordPeerStall } from "./peers/pause-detection.js";
+import { recordPeerInfo } from "./peers/peer-info.js";
+import { observePeer } from "./peers/progress.js";
+import { onQuorumStatusReceived } from "./quorum/quorum-status.js";
+import { withStopDelay } from "./readiness/duplicate-addresses.js";
+import { acknowledge } from "./replication/broadcast.js";
+import { syncHistory } from "./replication/history-sync.js";
+import { applyStatusChanges, installSnapshot } from "./replication/status-replica.js";
+import { handleQueuedRequests } from "./requests/dispatch.js";
+import { forwardToDc } from "./requests/forwarding.js";
+import { guardRequest } from "./requests/guard.js";
+import { handleMoveChecked } from "./requests/resources.js";
+import { exitIfOutdated, grantNextShutdown } from "./shutdown/shutdown.js";
+import { clusterState } from "./snapshot.js";
+import type { NodeState, StepContext } from "./subsystems.js";
+import { driveMembership, resumeAfterJoin, updateExclusions } from "./view-changes.js";
+
+export const SHARED_HANDLERS = {
+  inputs: {
+    time(context) {
+      if (membershipDeadline(context.state.membership) <= context.now.mono) driveMembership(context, { kind: "time" });
+    },
+    heartbeat: handleHeartbeat,
+    "scheduler-finished"(context, { correlationId, result }) {
+      if (context.state.dc) handleSchedulerResult(context, correlationId, result);
+    },
+    request(context, input) {
+      const refusal = guardRequest(context, input.request, () => handleClientRequest(context, input));
+      if (refusal) context.reply(input.id, { kind: "refused", ...refusal });
+    },
+  },
+  messagesFromDc: {
+    snapshot(context, message) {
+      const before = context.state.status;
+      installSnapshot(context, message.status);
+      onQuorumStatusReceived(context, message, before);
+      acknowledge(context, message, "");
+    },
+    "change-status"(context, message) {
+      const before = context.state.status;
+      // The DC applied the changes to its own replica before it sent them.
+      if (!context.state.dc) applyStatusChanges(context, message.changes);
+      alertOnAttributes(context, message.changes);
+      onQuorumStatusReceived(context, message, before);
+      stopClearedMonitors(context, message.changes);
+      acknowledge(context, message, "");
+    },
+    execute(context, message) {
+      prepareActivation(context, message.operation);
+      executeOperation(context, message, (spec) => withStopDelay(context.state, spec));
+    },
+  },
+  continuations: {
+    join(context, _, error) {
+      onJoinBroadcastAcknowledged(context, error);
+      if (context.dc.phase === "ready") resumeAfterJoin(context);
+    },
+  },
+} as const satisfies Handlers<NodeState>;
+
+/** Ignores heartbeats from nodes that are not in the membership configuration. */
+function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
+  if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
+  if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
+  recordPeerStall(context, input.from, input.heartbeat);
+  recordPeerInfo(context, input.from, input.heartbeat);
+  // The heartbeat's acknowledgements must not renew a lease under an older timing than the sender's.
+  if (recordPeerTiming(context, input.heartbeat) && applyTiming(context))
+    driveMembership(context, { kind: "timing", timing: context.state.timing });
+  if (input.heartbeat.acks || needsHeartbeatAcks(context.state))
+    recordHeartbeatAcks(context, input.from, input.heartbeat);
+  checkHeartbeatAfterExit(context, input.from, input.heartbeat.incarnation);
+  if (observePeer(context, input)) updateExclusions(context);
+  driveMembership(context, input);
+  extendReservation(context, input.heartbeat.epoch);
+  sendRevisionToNonMember(context, input.from, input.heartbeat);
+  notifyIfFenced(context, input.from, input.heartbeat);
+}
+
+function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {
+  if (result.kind === "decided") {
+    const isIdle = handleTransitionPlan(context, correlationId, result.decision);
+    if (isIdle) grantNextShutdown(context);
+  } else if (result.kind === "move-checked") handleMoveChecked(context, correlationId, result.refusal);
+  else if (context.dc.requests.pendingMoves[correlationId])
+    handleMoveChecked(context, correlationId, { code: "failed", message: describeSchedulerError(result.error) });
+  else handleSchedulerFailure(context, correlationId, result.error);
+}
+
+function handleClientRequest(context: StepContext, input: Extract<NodeInput, { kind: "request" }>): void {
+  const { id, author, request } = input;
+  if (request.kind === "get-state") {
+    context.reply(id, { kind: "state", state: clusterState(context.state) });
+    return;
+  }
+  if (request.kind === "get-history") {
+    context.reply(id, { kind: "history", revisions: context.state.revisions.map(withoutCredentials) });
+    return;
+  }
+  if (request.kind === "get-journal") {
+    context.reply(id, { kind: "journal", entries: newestEntries(context.state.journal, request) });
+    return;
+  }
+  if (request.kind === "get-join-tokens") {
+    context.reply(id, { kind: "join-tokens", tokens: listJoinTokens(context) });
+    return;
+  }
+  if (request.kind === "get-file") {
+    context.reply(id, getFile(context.state, request));
+    return;
+  }
+  if (request.kind === "query-device") {
+    queryDevice(context, id, request);
+    return;
+  }
+  if (request.kind === "force-operation") {
+    runForcedOperation(context, id, author, request);
+    return;
+  }
+  forwardToDc(context, input);
+}
+
+/** Starts the work that was waiting for a revision write: the next write, queued requests and history sync. */
+export function resumeAfterWrite(context: StepContext): void {
+  // Before the queue, so that a stream of writes cannot starve a key rotation.
+  maintainCredentials(context);
+  handleQueuedRequests(context);
+  syncHistory(context);
+}

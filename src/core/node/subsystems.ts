@@ -1,0 +1,90 @@
+/** The subsystems of a node, and the state that they compose. */
+
+import type { Revision } from "../cib/revision.js";
+import type { View } from "../membership/view.js";
+import type { Now } from "../model/step.js";
+import type { DiskState, NodeSettings } from "../protocol/host-io.js";
+import { CONFIG } from "./config/subsystem.js";
+import type { SharedDcState, SharedState } from "./context/state.js";
+import { initialSharedState } from "./context/state.js";
+import type { Context } from "./context/step-context.js";
+import type { Subsystem } from "./context/subsystem.js";
+import { CONTROLLER } from "./controller/subsystem.js";
+import { ETCD } from "./etcd/subsystem.js";
+import { EXECUTOR } from "./executor/subsystem.js";
+import { FENCER } from "./fencer/subsystem.js";
+import { FILES } from "./files/subsystem.js";
+import { JOIN } from "./join/subsystem.js";
+import { JOURNAL } from "./journal/subsystem.js";
+import { LEASES } from "./leases/subsystem.js";
+import { PEERS } from "./peers/subsystem.js";
+import { QUORUM } from "./quorum/subsystem.js";
+import { READINESS } from "./readiness/subsystem.js";
+import { REPLICATION } from "./replication/subsystem.js";
+import { REQUESTS } from "./requests/subsystem.js";
+import { SHUTDOWN } from "./shutdown/subsystem.js";
+import { TICKETS } from "./tickets/subsystem.js";
+
+/**
+ * A subsystem may import and read only those before it, and hooks and handlers run in this order.
+ * scripts/import-rules.cjs reads this list.
+ */
+const SUBSYSTEMS = [
+  JOURNAL,
+  PEERS,
+  REPLICATION,
+  ETCD,
+  QUORUM,
+  EXECUTOR,
+  LEASES,
+  FENCER,
+  CONTROLLER,
+  TICKETS,
+  READINESS,
+  CONFIG,
+  FILES,
+  JOIN,
+  REQUESTS,
+  SHUTDOWN,
+] as const;
+
+export type Listed = (typeof SUBSYSTEMS)[number];
+
+/** The slices that the hook `Initial` creates, by the name of their subsystem. */
+type Slices<Initial extends "initialState" | "initialDcState"> = {
+  readonly [Each in Listed as Initial extends keyof Each ? Each["name"] : never]: Each extends Record<
+    Initial,
+    (...args: never[]) => infer Slice
+  >
+    ? Slice
+    : never;
+};
+
+type DcState = SharedDcState & Slices<"initialDcState">;
+/** The state of a node between two inputs. */
+export type NodeState = SharedState & Slices<"initialState"> & { readonly dc: DcState | undefined };
+export type StepContext = Context<NodeState>;
+
+/** This does not compile if a subsystem reads a slice that none creates. */
+export const subsystems: readonly Subsystem<NodeState>[] = SUBSYSTEMS;
+
+/** The implementations of a hook, in order. */
+export function hooks<Hook extends keyof Subsystem<NodeState>>(
+  hook: Hook,
+): readonly NonNullable<Subsystem<NodeState>[Hook]>[] {
+  return subsystems.map((subsystem) => subsystem[hook]).filter((each) => each !== undefined);
+}
+
+export function initialNodeState(settings: NodeSettings, disk: DiskState, now: Now): NodeState {
+  const slices = subsystems.flatMap(({ name, initialState }) =>
+    initialState ? [[name, initialState(settings, disk, now)]] : [],
+  );
+  return { ...initialSharedState(settings, disk, now), ...Object.fromEntries(slices) };
+}
+
+export function initialDcState(view: View, revision: Revision, now: Now): DcState {
+  const slices = subsystems.flatMap(({ name, initialDcState }) =>
+    initialDcState ? [[name, initialDcState(revision, now)]] : [],
+  );
+  return { view, phase: "gathering", installedAt: now.mono, reports: {}, ...Object.fromEntries(slices) };
+}
