@@ -2,8 +2,8 @@
  * Bundles tsc's output into the files that bin/command.js loads. Usage: node scripts/bundle.js
  *
  * For each command, dist/bundles gets a manifest, COMMAND.json, with its bundle, inputs and build time. The packages
- * ship only that directory, so bundles must not load anything from node_modules or dist/src. They are not minified, so
- * stack traces are readable without a source map.
+ * ship only that directory and koffi, so bundles must not load anything else from node_modules or dist/src. They are not
+ * minified, so stack traces are readable without a source map.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
@@ -33,8 +33,8 @@ const sharedEntry = {
   },
 };
 
-/** Optional dependencies of blessed, for a widget that Quorate does not use. */
-const NOT_BUNDLED = ["term.js", "pty.js"];
+/** The native module, and the optional dependencies of blessed for a widget that Quorate does not use. */
+const NOT_BUNDLED = ["koffi", "term.js", "pty.js"];
 
 /** blessed's description of xterm, which it uses if the system has none for the terminal. */
 const TERMINAL_FILES = ["xterm", "xterm.termcap"];

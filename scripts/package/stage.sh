@@ -17,6 +17,14 @@ copy_programs() {
   find "$home/bin" -type f -exec sed -i '1s|^#!/usr/bin/env node$|#!/usr/lib/quorate/bin/node|' {} +
 }
 
+# koffi cannot be bundled, because it is native. Only its loader and the module for this architecture are needed.
+copy_koffi() {
+  local arch
+  arch=$("$node" -p process.arch)
+  cp --parents node_modules/koffi/{package.json,index.cjs,src/koffi/index.cjs,src/koffi/src/*.cjs} \
+    node_modules/@koromix/koffi-linux-"$arch"/{package.json,index.js,linux_"$arch"/koffi.node} "$home"
+}
+
 # The license is beside bin/ in a release archive, and among the documentation in NodeSource's packages.
 copy_nodejs() {
   local prefix=${node%/*/*} license
@@ -52,6 +60,7 @@ copy_documentation() {
 }
 
 copy_programs
+copy_koffi
 copy_nodejs
 link_commands
 copy_units

@@ -1,0 +1,133 @@
+/** ARP and NDP: finds out whether another host has an address, and announces that this host has it. */
+import { setTimeout as delay } from "node:timers/promises";
+import { AF_INET, AF_INET6, addressBytes, familyOf, RawSocket } from "./inet.js";
+import { MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, sendto, setSocketOption, socket } from "./libc.js";
+import type { Link, LinkHardware } from "./netlink/links.js";
+import {
+  NEIGHBOURS,
+  type Neighbour,
+  type NeighbourEntry,
+  removeNeighbour,
+  setNeighbourState,
+  useNeighbour,
+} from "./netlink/neighbours.js";
+import { NETLINK_ROUTE, sharedSocket } from "./netlink/socket.js";
+import { readSetting } from "./sysctl.js";
+
+/**
+ * Returns the targets for which another host answers within `waitMs`. The kernel resolves them afresh, so this works
+ * on every type of interface. It leaves no cache entry behind. A target that cannot be probed counts as unanswered.
+ */
+export async function probeNeighbours(
+  targets: readonly Neighbour[],
+  waitMs: number,
+  signal?: AbortSignal,
+): Promise<NeighbourEntry[]> {
+  if (targets.length === 0) return [];
+  const kernel = sharedSocket(NETLINK_ROUTE);
+  kernel.request(targets.flatMap((target) => [setNeighbourState(target, "failed"), useNeighbour(target)]));
+  try {
+    await delay(waitMs, undefined, signal && { signal });
+    const wanted = new Set(targets.map(keyOf));
+    return kernel.dump(NEIGHBOURS).filter((entry) => wanted.has(keyOf(entry)) && ANSWERED.includes(entry.state));
+  } finally {
+    kernel.request(targets.map(removeNeighbour));
+  }
+}
+
+/** A reachable entry becomes `delay` when it is used after its time has run out. */
+const ANSWERED: readonly NeighbourEntry["state"][] = ["reachable", "delay"];
+const keyOf = ({ index, address }: Neighbour) => `${index} ${address}`;
+
+/**
+ * Tells the hosts on the link that the addresses are on this interface. Does nothing if the interface does not resolve
+ * addresses. Tries every address, and returns the errors. Needs CAP_NET_RAW.
+ */
+export function announceAddresses(link: Link, addresses: readonly string[]): unknown[] {
+  const { index, name, hardware } = link;
+  if (!hardware) return [];
+  const errors: unknown[] = [];
+  let isRouter: boolean | undefined;
+  for (const address of addresses) {
+    try {
+      if (familyOf(address) === AF_INET) sendGratuitousArp(index, hardware, address);
+      else {
+        isRouter ??= (readSetting(`net/ipv6/conf/${name}/forwarding`) ?? 0) !== 0;
+        sendAdvertisement(index, address, neighbourAdvertisement(hardware, address, isRouter));
+      }
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+  return errors;
+}
+
+const AF_PACKET = 17;
+const ETH_P_IP = 0x0800;
+const ETH_P_ARP = 0x0806;
+const ARP_REQUEST = 1;
+const ARP_REPLY = 2;
+
+/** Stays open, because closing a packet socket takes many milliseconds. With protocol 0 it receives nothing. */
+let packetSocket: number | undefined;
+
+/** Sends both a reply and a request (RFC 5227, section 3), because some hosts accept only one form. */
+function sendGratuitousArp(index: number, hardware: LinkHardware, address: string): void {
+  packetSocket ??= socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  // struct sockaddr_ll, extended for the longer addresses of InfiniBand.
+  const destination = Buffer.alloc(12 + Math.max(8, hardware.broadcast.length));
+  destination.writeUInt16LE(AF_PACKET);
+  destination.writeUInt16BE(ETH_P_ARP, 2);
+  destination.writeUInt32LE(index, 4);
+  destination.writeUInt8(hardware.broadcast.length, 11);
+  hardware.broadcast.copy(destination, 12);
+  for (const operation of [ARP_REPLY, ARP_REQUEST]) {
+    const packet = arpPacket(operation, hardware, addressBytes(address));
+    sendto(packetSocket, packet, packet.length, MSG_DONTWAIT, destination, destination.length);
+  }
+}
+
+/** RFC 826. Linux takes a reply for gratuitous only if both hardware addresses are the same. */
+function arpPacket(operation: number, { type, address, broadcast }: LinkHardware, ip: Buffer): Buffer {
+  const header = Buffer.from([type >> 8, type, ETH_P_IP >> 8, 0, address.length, ip.length, 0, operation]);
+  return Buffer.concat([header, address, ip, operation === ARP_REPLY ? address : broadcast, ip]);
+}
+
+const IPPROTO_IPV6 = 41;
+const IPPROTO_ICMPV6 = 58;
+const IPV6_MULTICAST_HOPS = 18;
+const IPV6_MULTICAST_LOOP = 19;
+const ALL_NODES = "ff02::1";
+
+/** The kernel fills in the checksum. Receivers require a hop limit of 255 (RFC 4861, section 7.1.2). */
+function sendAdvertisement(index: number, address: string, packet: Buffer): void {
+  const raw = new RawSocket(AF_INET6, IPPROTO_ICMPV6);
+  try {
+    setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, 255);
+    setSocketOption(raw.fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, 0);
+    raw.bind(address, index);
+    raw.send(packet, ALL_NODES, index);
+  } finally {
+    raw.close();
+  }
+}
+
+const ADVERTISEMENT = 136;
+const ROUTER = 0x80;
+const OVERRIDE = 0x20;
+const TARGET_LINK_LAYER_ADDRESS = 2;
+const ARPHRD_INFINIBAND = 32;
+
+/**
+ * RFC 4861, section 4.4. A host that receives an advertisement without the Router flag deletes its routes through that
+ * address (section 7.2.5).
+ */
+function neighbourAdvertisement({ type, address }: LinkHardware, target: string, isRouter: boolean): Buffer {
+  // RFC 4391, section 9.3, puts two reserved bytes before an InfiniBand address.
+  const start = type === ARPHRD_INFINIBAND ? 4 : 2;
+  const option = Buffer.alloc(Math.ceil((start + address.length) / 8) * 8);
+  option.set([TARGET_LINK_LAYER_ADDRESS, option.length / 8]);
+  option.set(address, start);
+  const header = Buffer.from([ADVERTISEMENT, 0, 0, 0, OVERRIDE | (isRouter ? ROUTER : 0), 0, 0, 0]);
+  return Buffer.concat([header, addressBytes(target), option]);
+}

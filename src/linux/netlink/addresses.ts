@@ -1,0 +1,104 @@
+/** The IP addresses of interfaces (rtnetlink(7), struct ifaddrmsg). */
+import { AF_INET6, addressBytes, addressText, familyOf, isFamily } from "../inet.js";
+import {
+  Attributes,
+  attribute,
+  cString,
+  type Message,
+  message,
+  NLM_F_CREATE,
+  NLM_F_DUMP,
+  NLM_F_REPLACE,
+  uint32,
+} from "./message.js";
+import type { Dump } from "./socket.js";
+
+export const RTM_NEWADDR = 20;
+export const RTM_DELADDR = 21;
+const RTM_GETADDR = 22;
+
+const HEADER_BYTES = 8;
+const IFA_ADDRESS = 1;
+const IFA_LOCAL = 2;
+const IFA_LABEL = 3;
+const IFA_CACHEINFO = 6;
+
+const IFA_F_SECONDARY = 0x01;
+const IFA_F_NODAD = 0x02;
+const IFA_F_PERMANENT = 0x80;
+const RT_SCOPE_LINK = 253;
+const RT_SCOPE_HOST = 254;
+const FOREVER = 0xffffffff;
+
+/** An address on the interface with the given index. */
+export interface InterfaceAddress {
+  readonly index: number;
+  readonly address: string;
+  readonly prefix: number;
+}
+
+export interface ListedAddress extends InterfaceAddress {
+  /** IPv4 only: the interface already had an address in the same network. */
+  readonly isSecondary: boolean;
+  readonly hasLifetime: boolean;
+  readonly isLinkLocal: boolean;
+}
+
+export const ADDRESSES: Dump<ListedAddress> = {
+  request: message(RTM_GETADDR, NLM_F_DUMP, Buffer.alloc(HEADER_BYTES)),
+  decode: decodeAddress,
+};
+
+function decodeAddress(payload: Buffer): ListedAddress | undefined {
+  const attributes = new Attributes(payload, HEADER_BYTES);
+  const [family, flags] = [payload.readUInt8(0), payload.readUInt8(2)];
+  if (!isFamily(family)) return undefined;
+  return {
+    index: payload.readUInt32LE(4),
+    // On a point-to-point link, IFA_ADDRESS is the peer.
+    address: addressText(attributes.get(IFA_LOCAL) ?? attributes.require(IFA_ADDRESS)),
+    prefix: payload.readUInt8(1),
+    isSecondary: family !== AF_INET6 && (flags & IFA_F_SECONDARY) !== 0,
+    hasLifetime: (flags & IFA_F_PERMANENT) === 0,
+    isLinkLocal: payload.readUInt8(3) === RT_SCOPE_LINK,
+  };
+}
+
+export interface AddressOptions {
+  /** Whole seconds until the kernel removes the address. The default is Infinity. */
+  readonly lifetimeSeconds?: number;
+  /** IPv4 only. */
+  readonly label?: string;
+  /** IPv4 only: the address is valid only within this host. */
+  readonly hasHostScope?: boolean;
+}
+
+/**
+ * Adds the address, or changes the lifetime of an existing one. The kernel has no request that only changes it.
+ *
+ * An IPv6 address skips duplicate address detection, which would delay it by a second. It is also deprecated, so that it
+ * is never chosen as the source of an outgoing connection (RFC 6724, section 5, rule 3).
+ */
+export function setAddress(target: InterfaceAddress, options: AddressOptions = {}): Message {
+  const { lifetimeSeconds = FOREVER, label, hasHostScope } = options;
+  const isIpv6 = familyOf(target.address) === AF_INET6;
+  const valid = Math.min(lifetimeSeconds, FOREVER);
+  const scope = hasHostScope || target.address.startsWith("127.") ? RT_SCOPE_HOST : 0;
+  return message(
+    RTM_NEWADDR,
+    NLM_F_CREATE | NLM_F_REPLACE,
+    identify(target, isIpv6 ? IFA_F_NODAD : 0, scope),
+    attribute(IFA_CACHEINFO, Buffer.concat([uint32(isIpv6 ? 0 : valid), uint32(valid), Buffer.alloc(8)])),
+    ...(label && !isIpv6 ? [attribute(IFA_LABEL, cString(label))] : []),
+  );
+}
+
+/** Fails with EADDRNOTAVAIL if the interface does not have the address, and with ENODEV if it no longer exists. */
+export function removeAddress(target: InterfaceAddress): Message {
+  return message(RTM_DELADDR, 0, identify(target, 0, 0));
+}
+
+function identify({ index, address, prefix }: InterfaceAddress, flags: number, scope: number): Buffer {
+  const header = Buffer.from([familyOf(address), prefix, flags, scope]);
+  return Buffer.concat([header, uint32(index), attribute(IFA_LOCAL, addressBytes(address))]);
+}
