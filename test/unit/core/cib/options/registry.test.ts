@@ -22,7 +22,7 @@ const HUGE_NUMBER = "9".repeat(400);
 const DUMMY: Primitive = {
   kind: "primitive",
   id: "r",
-  agent: { class: "ocf", provider: "quorate", type: "Dummy" },
+  agent: { class: "ocf", provider: "quorate", type: "vip" },
   params: [],
   meta: [],
   operations: [],
