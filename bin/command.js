@@ -49,7 +49,8 @@ const COMMANDS = {
   // Parts of the daemon, started through tool.js.
   "executor-worker": { module: "dist/src/daemon/executor/executor-worker.js", name: "runExecutorWorker" },
   "tool-server": { module: "dist/src/cli/tools/tool-server.js", name: "serveTools" },
-  "vip-handover": { module: "dist/src/daemon/handover/main.js", name: "vipHandover" },
+  "built-in-agent": { module: "dist/src/agents/builtin/main.js", name: "builtInAgent" },
+  "vip-drain": { module: "dist/src/agents/builtin/vip/handover/drain.js", name: "vipDrain" },
   "scheduler-thread": { module: "dist/src/daemon/scheduler/scheduler-thread.js", name: "runSchedulerThread" },
   "etcd-worker": { module: "dist/src/daemon/etcd/etcd-worker.js", name: "runEtcdWorker" },
   "ipc-worker": { module: "dist/src/daemon/ipc/ipc-worker.js", name: "runIpcWorker" },

@@ -1,10 +1,9 @@
 # shellcheck shell=sh
-# Validates, locates, adds and removes IP addresses, and detects address conflicts.
+# Validates, locates, adds and removes the addresses of routed-vip, which are on lo.
 #
 # The functions work on global variables:
 #   $address             the address
 #   $family, $host_bits  4 and 32, or 6 and 128; set by read_family
-#   $nic, $prefix        the interface and prefix length that the address should have
 #   $holders             the interfaces that currently have the address
 #
 # Variables are shared with lib/ocf.sh and the agent:
@@ -12,12 +11,12 @@
 
 # --- validation
 
-# validate_addresses HINT: checks the parameter ip, and sets $addresses. HINT says what to do with a prefix length.
+# Checks the parameter ip, and sets $addresses.
 validate_addresses() {
   have_command ip || fail "$OCF_ERR_INSTALLED" "ip is not installed on this node: install the package iproute2"
   split_addresses
   for address in $addresses; do
-    address_is_valid || fail_configured "parameter ip: '$address' is neither an IPv4 nor an IPv6 address ($1)"
+    address_is_valid || fail_configured "parameter ip: '$address' is neither an IPv4 nor an IPv6 address (omit the prefix length)"
   done
 }
 
@@ -67,12 +66,11 @@ ipv4_is_valid() {
   [ -z "$rest" ]
 }
 
-# --- current and intended interface
+# --- the current interface
 
 # read_holders OUTPUT: parses the output of `ip addr show`. Sets $canonical_address, and $holders to one word
 # `NIC/PREFIX/FLAGS` per interface. FLAGS are the interface flags, plus SECONDARY for a secondary IPv4 address, each
-# followed by a comma. Ignores an expiring address on lo, which only serves draining connections (lib/handover.sh),
-# unless the agent sets $uses_loopback.
+# followed by a comma.
 read_holders() {
   holders='' canonical_address=$address
   while read -r first second third; do
@@ -88,10 +86,7 @@ read_holders() {
           *" secondary "*) flags=${flags}SECONDARY, ;;
         esac
         canonical_address=${second%/*}
-        case "${uses_loopback-}$holder $third " in
-          "lo "*" dynamic "*) ;;
-          *) holders="$holders $holder/${second#*/}/$flags" ;;
-        esac
+        holders="$holders $holder/${second#*/}/$flags"
         ;;
     esac
   done <<END
@@ -121,139 +116,43 @@ kernel_lacks_address() {
   [ "$?" = 1 ]
 }
 
-# Sets $nic and $prefix from the parameters. Defaults come from the narrowest local network that contains the address.
-find_nic_and_prefix() {
-  nic=$OCF_RESKEY_nic prefix=$OCF_RESKEY_cidr_netmask
-  if [ -z "$nic" ] || [ -z "$prefix" ]; then
-    find_narrowest_network
-    [ "$longest_prefix" -lt 0 ] || nic=${nic:-$device} prefix=${prefix:-$longest_prefix}
-  fi
-  prefix=${prefix:-$host_bits}
-  [ -n "$nic" ] ||
-    fail "$OCF_ERR_GENERIC" \
-      "no active interface is in the network of $address: bring the interface up, or set nic and cidr_netmask"
-}
-
-# Sets $longest_prefix (-1 if no network matches) and $device. A local network is a route without a gateway, whether the
-# kernel, a DHCP client or a router advertisement created it. Routes such as `unreachable` start with their type.
-find_narrowest_network() {
-  longest_prefix=-1
-  while read -r network route; do
-    case $network,$route in
-      *,via\ * | *\ via\ *) ;;
-      */*,*)
-        route=${route#*dev }
-        [ "${network#*/}" -le "$longest_prefix" ] || longest_prefix=${network#*/} device=${route%% *}
-        ;;
-    esac
-  done <<END
-$(ip -o "-$family" route show table main match "$address" ${nic:+dev "$nic"} 2>/dev/null)
-END
-}
-
-# True if all $holders are on $nic, and that interface is up and has a carrier. Otherwise sets $address_problem. An
-# empty $nic is set to the first holder.
+# True if all $holders are on lo, and lo is up. Otherwise sets $address_problem.
 address_is_usable() {
-  address_problem=
   for holder in $holders; do
-    interface=${holder%%/*}
-    nic=${nic:-$interface}
-    [ "$interface" = "$nic" ] || address_problem="on the wrong interface, $interface: stop the resource to remove it"
-    case ,${holder##*/} in
-      *,NO-CARRIER,*) address_problem="on $interface, which has no carrier: check its cable and switch port" ;;
-      *,UP,*) ;;
-      *) address_problem="on $interface, which is down: run 'ip link set dev $interface up'" ;;
+    case $holder in
+      lo/*/UP,* | lo/*,UP,*) continue ;;
+      lo/*) address_problem="on lo, which is down: run 'ip link set dev lo up'" ;;
+      *) address_problem="on the wrong interface, ${holder%%/*}: stop the resource to remove it" ;;
     esac
-    [ -z "$address_problem" ] || return 1
+    return 1
   done
 }
 
-# Sets $found (all, some or none), $error_message (the first problem), $watch_lines (for the watch file),
-# $announceable (a list of NIC/ADDRESS) and $primary_addresses (the IPv4 addresses that are first in their network).
+# Sets $found (true or empty), $error_message (the first problem) and $watch_lines (for the watch file).
 inspect_addresses() {
-  found='' error_message='' watch_lines='' announceable='' primary_addresses=''
+  found='' error_message='' watch_lines=''
   for address in $addresses; do
     read_family
     find_holders
     if [ -z "$holders" ]; then
-      [ "${found:-none}" = none ] && found=none || found=some
       error_message=${error_message:-$address is not on any interface}
       continue
     fi
-    [ "${found:-all}" = all ] && found=all || found=some
-    nic=$OCF_RESKEY_nic
+    found=true
     address_is_usable || error_message=${error_message:-$address is $address_problem}
     record_placement
-    case $family$holders in
-      6* | *SECONDARY* | */32/*) ;;
-      *) primary_addresses="$primary_addresses $address" ;;
-    esac
   done
 }
 
 record_placement() {
   prefix_length=${holders##* }
   prefix_length=${prefix_length#*/}
-  watch_lines="$watch_lines${watch_lines:+$newline}address $nic $canonical_address ${prefix_length%%/*}"
-  case ,${holders##*/} in
-    *,LOOPBACK,* | *,NOARP,*) ;;
-    *) announceable="$announceable $nic/$canonical_address" ;;
-  esac
-}
-
-# --- conflict detection
-
-# parse_placement NIC/PREFIX/ADDRESS
-parse_placement() {
-  nic=${1%%/*}
-  address=${1##*/}
-  prefix=${1#*/}
-  prefix=${prefix%/*}
-  read_family
-}
-
-# Fails the action if another host answers for an address in $missing. Invalidates the neighbour entry, makes the kernel
-# resolve it again (ARP or neighbour solicitation), and deletes the result. Sets $probed to the addresses checked.
-require_no_conflict() {
-  parse_centiseconds "$OCF_RESKEY_conflict_wait"
-  [ -n "$missing" ] && [ "$cs" -gt 0 ] || return 0
-  run_ip_neigh 'replace * nud failed' 'replace * use'
-  sleep "$((cs / 100)).$((cs % 100 / 10))$((cs % 10))"
-  run_ip_neigh 'show to *' 'del *'
-  while read -r address _ mac state; do
-    case $state in
-      REACHABLE | DELAY)
-        fail "$OCF_ERR_GENERIC" "$address is in use by another host, $mac: remove the address from that host"
-        ;;
-    esac
-  done <<END
-$neighbour_entries
-END
-  probed=$missing
-}
-
-# run_ip_neigh COMMAND...: runs each `ip neigh` COMMAND for each address in $missing, with `ADDRESS dev NIC` in place of
-# `*`. The batch stops at the first error. Sets $neighbour_entries to the output.
-run_ip_neigh() {
-  script=
-  for placement in $missing; do
-    for step in "$@"; do
-      script="${script}neigh ${step%%\**}${placement##*/} dev ${placement%%/*}${step#*\*}$newline"
-    done
-  done
-  neighbour_entries=$(exec_ip_batch "$script" 2>/dev/null)
-}
-
-# exec_ip_batch LINES [OPTION]: call only inside $( ). Uses one process, where a pipeline would use three.
-exec_ip_batch() {
-  exec ip ${2:+"$2"} -batch - <<END
-$1
-END
+  watch_lines="$watch_lines${watch_lines:+$newline}address lo $canonical_address ${prefix_length%%/*}"
 }
 
 # --- adding and removing
 
-# add_address [add|replace]: adds the address and reads it back in a single run of ip.
+# Adds or replaces the address, and reads it back in a single run of ip.
 # IPv6 addresses skip duplicate address detection, which would delay them by a second, and are marked deprecated, so
 # that they are never the source of this node's outgoing connections.
 # With requires=lease, the address expires after one second unless quorated renews it.
@@ -261,18 +160,23 @@ add_address() {
   address_options="" lifetime=""
   [ "${OCF_RESKEY_CRM_meta_requires-}" != lease ] || lifetime=1
   case $family in
-    4) address_options=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"}${OCF_RESKEY_label:+" label $OCF_RESKEY_label"} ;;
+    4) address_options=${lifetime:+" valid_lft $lifetime preferred_lft $lifetime"} ;;
     6) address_options=" nodad${lifetime:+" valid_lft $lifetime"} preferred_lft 0" ;;
   esac
-  ip_output=$(exec_ip_batch "addr ${1:-add} $address/$prefix dev $nic$address_options${newline}addr show to $address/$host_bits" "-$family" 2>&1)
+  ip_output=$(
+    exec ip "-$family" -batch - 2>&1 <<END
+addr replace $address/$host_bits dev lo$address_options
+addr show to $address/$host_bits
+END
+  )
   read_holders "$ip_output"
   [ -n "$holders" ] || add_failed "${ip_output%%"$newline"*}"
 }
 
 add_failed() {
   case $1 in
-    *"Operation not permitted"*) fail "$OCF_ERR_PERM" "not permitted to add $address to $nic: run as root" ;;
-    *) fail "$OCF_ERR_GENERIC" "cannot add $address/$prefix to $nic: $1" ;;
+    *"Operation not permitted"*) fail "$OCF_ERR_PERM" "not permitted to add $address to lo: run as root" ;;
+    *) fail "$OCF_ERR_GENERIC" "cannot add $address to lo: $1" ;;
   esac
 }
 

@@ -7,6 +7,8 @@ import type { AgentName } from "../core/cib/configuration.js";
 import { agentEnvironment } from "./agent-environment.js";
 import { agentPath, isInstalled } from "./agent-files.js";
 import { runAgent } from "./agent-run.js";
+import { formatMetadata } from "./builtin/description.js";
+import { builtInDescription } from "./builtin/descriptions.js";
 import { isGluePlugin } from "./glue-plugins.js";
 import { type AgentMetadata, type MetadataLookup, parseMetadata } from "./metadata.js";
 import { readUnitMetadata } from "./systemd/unit-metadata.js";
@@ -44,6 +46,8 @@ type MetadataOutput =
   | { readonly kind: "failed"; readonly reason: string };
 
 async function runMetadataAction(path: string, agent: AgentName, timeLimitMs: number): Promise<MetadataOutput> {
+  const builtIn = builtInDescription(agent);
+  if (builtIn) return { kind: "output", output: formatMetadata(builtIn) };
   const fenceArgs = () => (isGluePlugin(agent.type) ? ["-t", agent.type, "-m"] : ["-o", "metadata"]);
   const args = agent.class === "stonith" ? fenceArgs() : ["meta-data"];
   const result = await runAgent({ path, args, env: agentEnvironment(agent, "meta-data"), timeLimitMs });

@@ -18,9 +18,9 @@ import { COROSYNC_DIRECTORY, CorosyncConfFile } from "./config/corosync-conf-fil
 import { MembershipFileSync } from "./config/membership-file-sync.js";
 import { waitForOwnAddress } from "./config/own-address.js";
 import { EtcdProxy } from "./etcd/etcd-proxy.js";
-import { AddressLifetimes } from "./executor/address-lifetimes.js";
 import { ExecutorProxy } from "./executor/executor-proxy.js";
 import type { ExecutorEvents } from "./executor/executor-worker.js";
+import { AddressLifetimes } from "./gate/address-lifetimes.js";
 import { LeaseGate } from "./gate/lease-gate.js";
 import { IpcProxy, type IpcProxyHost } from "./ipc/ipc-proxy.js";
 import { IpcServer } from "./ipc/ipc-server.js";
@@ -177,11 +177,11 @@ export class Daemon {
   }
 
   private openLeases(loop: Loop): Pick<Components, "lifetimes" | "gate"> {
-    const lifetimes = new AddressLifetimes();
+    const host = { now: () => clock.now(), warn: (message: string) => this.logger.warn(message) };
+    const lifetimes = new AddressLifetimes(host);
     const gate = new LeaseGate({
-      now: () => clock.now(),
+      ...host,
       report: (problem) => loop.input({ kind: "lease-gate", ...(problem === undefined ? {} : { problem }) }),
-      warn: (message) => this.logger.warn(message),
     });
     this.closers.unshift(
       () => gate.close(),
@@ -197,9 +197,9 @@ export class Daemon {
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),
       handoverData: (resource, text) => loop.input({ kind: "handover-data", resource, text }),
-      addressesChanged: async (resource, addresses) => {
-        lifetimes.track(resource, addresses);
+      addressesChanged: (resource, addresses) => {
         gate.track(resource, addresses);
+        return lifetimes.track(resource, addresses);
       },
     };
     const { runDir, stateDir, keyFile } = this.settings.config;
@@ -269,12 +269,11 @@ export class Daemon {
         loop.input({ kind: "heartbeat", from, link, heartbeat, connection: messages.sample(from) });
       }),
     );
-    const carriers = new CarrierWatch(
-      self,
-      nodes,
-      (linksWithoutCarrier) => loop.input({ kind: "carrier", linksWithoutCarrier }),
-      () => loop.input({ kind: "network-changed" }),
-    );
+    const carriers = new CarrierWatch(self, nodes, {
+      carriersChanged: (linksWithoutCarrier) => loop.input({ kind: "carrier", linksWithoutCarrier }),
+      networkChanged: () => loop.input({ kind: "network-changed" }),
+      warn: (message) => this.logger.warn(message),
+    });
     this.closers.unshift(() => carriers.close());
     return { messages, heartbeats, carriers };
   }

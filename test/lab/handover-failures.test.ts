@@ -134,11 +134,6 @@ await inLab(import.meta.url, () => {
     },
   );
 
-  testMove("a holder that cannot remove the address is fenced first", async ({ source }) => {
-    await failAndRejoin(source, ({ machine }) => mock(machine, "ip", "echo 'Cannot open netlink socket' >&2; exit 1"));
-    await waitForJournalEntry(/stop vip .*Cannot open netlink socket/);
-  });
-
   for (const side of ["source", "target"] as const) {
     for (const [faultName, injectFault] of Object.entries({
       "loses its power": cutPower,
@@ -167,7 +162,7 @@ await inLab(import.meta.url, () => {
     await moveTo(move.target);
     await waitForConnectionCount();
     for (const node of [move.source, move.target]) {
-      const drainers = () => node.machine.processes().filter(({ command }) => /vip-handover drain/.test(command));
+      const drainers = () => node.machine.processes().filter(({ command }) => /vip-drain/.test(command));
       await eventually(`${node.name} drains`, () => drainers().length > 0);
       for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
       await failAndRejoin(node, killDaemon);

@@ -3,12 +3,12 @@
  * permanent and on the lab's switch, so only the gate can silence them.
  */
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
 import { afterEach, before, beforeEach, describe, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
-import { run, runOrFail } from "../../lab/common/command.js";
-import { PROJECT } from "../../lab/common/project.js";
+import { runOrFail } from "../../lab/common/command.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
-import { listProcesses } from "../../lab/namespaces/processes.js";
+import { BuiltInAgents } from "../../src/agents/builtin/built-in-agents.js";
 import type { OperationSpec } from "../../src/core/cib/operation-spec.js";
 import type { OperationResult } from "../../src/core/protocol/host-io.js";
 import { LeaseGate } from "../../src/daemon/gate/lease-gate.js";
@@ -25,10 +25,6 @@ function operation(name: string, type = "vip"): OperationSpec {
   return { resource: "vip", agent, operation: name, interval: 0, timeoutMs: 20_000, params };
 }
 
-function nftPids(): readonly number[] {
-  return listProcesses(process.pid).flatMap(({ command, pid }) => (command === "nft --interactive" ? [pid] : []));
-}
-
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
   describe("the lease gate", () => {
@@ -42,17 +38,18 @@ await inLab(import.meta.url, () => {
     const ping = async (address: string) => (await client.run(["ping", "-c1", "-W0.2", address])).code === 0;
     const untilOpen = () => eventually("the gate is open", async () => (await ping(VIP4)) && (await ping(VIP6)));
 
-    async function openGate(maxInputBytes?: number): Promise<void> {
+    function createGate(): void {
       reports = [];
-      gate = new LeaseGate(
-        { now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined },
-        maxInputBytes,
-      );
+      gate = new LeaseGate({ now: () => now(), report: (problem) => reports.push(problem), warn: () => undefined });
       gate.setEnabled(true);
+    }
+
+    async function openGate(): Promise<void> {
+      createGate();
       await eventually("the gate is confirmed", isConfirmed);
     }
 
-    /** Resolves when nft has applied the lease, because a start waits for that. */
+    /** Resolves when the kernel has applied the lease, because a start waits for that. */
     async function start(ms: number, seconds?: number): Promise<void> {
       renew(ms, seconds);
       await gate.around(operation("start"), async () => SUCCESS);
@@ -97,18 +94,21 @@ await inLab(import.meta.url, () => {
       await untilOpen();
     });
 
-    test("a closed gate suppresses gratuitous ARP, which bypasses the packet filter", async () => {
-      const env = { OCF_RESKEY_CRM_meta_requires: "lease" };
-      const announce = () =>
-        run([`${PROJECT}/resource-agents/lib/announce`, "/dev/full", `lab-switch/${VIP4}`], { env });
-      const isAnnounced = async () => (await client.runOrFail(["ip", "neigh", "show", VIP4])).includes("lladdr");
+    test("gratuitous ARP, which bypasses the packet filter, is held back while the gate is closed", async (context) => {
+      const address = "198.18.0.101";
+      const agents = new BuiltInAgents();
+      context.after(() => agents.close());
+      await runOrFail(["ip", "address", "add", `${address}/24`, "dev", "lab-switch"]);
       await client.runOrFail(["sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_accept"]);
-      await start(0);
-      await client.runOrFail(["ip", "neigh", "flush", "all"]);
-      await announce();
+      const isAnnounced = async () => (await client.runOrFail(["ip", "neigh", "show", address])).includes("lladdr");
+      renew(0);
+      const spec = operation("start");
+      await gate.around({ ...spec, params: { ...spec.params, ip: address } }, async () => SUCCESS);
+      const environment = { OCF_RESKEY_ip: address, OCF_RESKEY_CRM_meta_requires: "lease" };
+      await agents.run({ type: "vip", action: "announce", environment, timeoutMs: LONG_MS });
+      await delay(100);
       assert.equal(await isAnnounced(), false);
-      await start(LONG_MS);
-      await announce();
+      renew(LONG_MS);
       await eventually("the announcement arrives", isAnnounced);
     });
 
@@ -140,50 +140,38 @@ await inLab(import.meta.url, () => {
       await assertSilent();
     });
 
-    test("a killed or hung nft is reported and replaced", async () => {
-      for (const [signal, problem] of [
-        ["SIGKILL", /nft exited \(SIGKILL\)/],
-        ["SIGSTOP", /nft did not respond/],
-      ] as const) {
-        await start(0);
-        reports.length = 0;
-        for (const pid of nftPids()) process.kill(pid, signal);
-        renew(LONG_MS);
-        await eventually("the gate is confirmed again", isConfirmed);
-        assert.match(reports[0] ?? "", problem);
-        await untilOpen();
-      }
-    });
-
-    test("a missing nft is reported, does not block the address for long, and is used once it is back", async () => {
-      await start(0, 1);
-      const program = (await runOrFail(["sh", "-c", "command -v nft"])).trim();
-      await runOrFail(["mount", "--bind", "/dev/null", program]);
-      try {
-        for (const pid of nftPids()) process.kill(pid, "SIGKILL");
-        await eventually("it is reported", () => /nft is not installed/.test(reports.at(-1) ?? ""));
-        await start(LONG_MS);
-        await untilOpen();
-      } finally {
-        await runOrFail(["umount", program]);
-      }
-      await eventually("the gate is confirmed again", isConfirmed);
+    test("rules that the kernel refuses are reported, and loaded once it accepts them", async () => {
+      gate.setEnabled(false);
+      await gate.close();
+      const rival = spawn("nft", ["--interactive"], {
+        stdio: ["pipe", "ignore", "inherit"],
+        env: { ...process.env, HOME: "/none" },
+      });
+      rival.stdin.write("add table inet quorate-lease { flags owner; }\n");
+      await eventually("the table is taken", async () =>
+        /owner/.test(await runOrFail(["nft", "list", "ruleset", "inet"])),
+      );
+      createGate();
+      await eventually("it is reported", () => /refused the rules: .*EPERM/.test(reports.at(-1) ?? "")).finally(() =>
+        rival.kill(),
+      );
+      await start(LONG_MS);
+      await untilOpen();
+      await eventually("the gate is confirmed", isConfirmed);
       await start(0);
       await assertSilent();
     });
 
-    test("nft is replaced before its history grows large, and the gate keeps working", async () => {
-      await gate.close();
-      await openGate(30_000);
-      const old = nftPids();
-      await eventually("nft is replaced", async () => {
-        await start(0);
-        await start(LONG_MS);
-        return !nftPids().some((pid) => old.includes(pid));
-      });
+    test("a thousand addresses are gated together", async () => {
+      const others = Array.from({ length: 1100 }, (_, index) => `198.19.${index >> 8}.${index & 255}`);
+      const addresses = [...others, VIP4, VIP6].map((address) => ({ address }));
+      gate.track("vip", addresses);
+      const isGuarded = async () =>
+        (await runOrFail(["nft", "list", "set", "inet quorate-lease guarded4"])).includes(`${others.at(-1)} `);
+      await eventually("all are guarded", isGuarded);
       await untilOpen();
-      await start(0);
-      await runOrFail(["nft", "flush", "ruleset"]);
+      renew(0);
+      await eventually("the gate is closed", async () => !(await ping(VIP4)));
       await assertSilent();
     });
 

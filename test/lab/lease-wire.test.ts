@@ -105,9 +105,8 @@ await inLab(import.meta.url, () => {
       assert.notEqual(activeNode(await cluster.waitUntilSettled(), "vip"), holder.name, "it does not fail back");
     });
 
-    test("the address keeps running when nft is killed, and loses its gate when it is no longer leased", async () => {
-      assert.equal(holder.machine.signalByName("nft", "SIGKILL"), 1);
-      await eventually("a new nft guards the address", () => isGuarded(holder));
+    test("the address keeps running, and loses its gate, when it is no longer leased", async () => {
+      await eventually("the gate guards the address", () => isGuarded(holder));
       await cluster.crm("resource", "meta", "vip", "set", "requires", "quorum");
       const listTables = () => holder.machine.runOrFail(["nft", "list", "tables"]);
       await eventually("the gate is gone", async () => !(await listTables()).includes("quorate-lease"));

@@ -67,6 +67,15 @@ await inLab(import.meta.url, () => {
     });
   }
 
+  test("a listener on all addresses gets its connections too", async (context) => {
+    await hold(context, NOBODY, 'net.createServer((s) => s.end("intruder")).listen(5403, "::", ready)');
+    const server = await takePort({ protocol: "tcp", address: undefined, port: 5403 }, logger, (each) =>
+      listen("::", each),
+    );
+    context.after(() => server.close());
+    assert.equal((await connect(5403, "127.0.0.1").toArray()).join(""), "daemon");
+  });
+
   test("a port that root has bound is left alone", async (context) => {
     for (const [holder, port] of [
       ["127.0.0.1", 5407],

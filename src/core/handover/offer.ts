@@ -7,7 +7,7 @@
  *     ADDRESS PORT CLIENT PORT                        the connections of the preceding drain
  *     end
  *
- * The connection lines are also the input of lib/tickle-clients, so a node that does not accept the offer, or does not
+ * The connection lines are the same as those that a monitor records, so a node that does not accept the offer, or does not
  * understand it, resets the connections. The agent delays its announcement until the `busy` ports have a listener.
  */
 import type { Millis } from "../model/duration.js";
@@ -65,4 +65,9 @@ export function parseOffer(text: string): Offer | undefined {
     else return undefined;
   }
   return { listeners, drains };
+}
+
+/** The ports that clients are using, according to an offer. */
+export function busyPorts(text: string): number[] {
+  return [...new Set(Array.from(text.matchAll(/^listen \S+ (\d+) busy$/gm), ([, port]) => Number(port)))];
 }

@@ -5,7 +5,7 @@
  * Every run produces exactly one result.
  *
  * Agent classes:
- * - `ocf`: runs the agent.
+ * - `ocf`: runs the agent, within this process if the action is built in (agents/builtin).
  * - `stonith`: start runs the fence agent's `monitor` action and marks the device active until it is stopped or the
  *   daemon restarts.
  * - `lsb`: runs an init script (init-script.ts).
@@ -21,6 +21,7 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
+import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import { releasesResource } from "../../core/cib/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
@@ -37,7 +38,7 @@ import { FileTasks } from "../files/file-tasks.js";
 import { validationOperation } from "../files/validator.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { setLauncherLockFile } from "./agent-launcher.js";
-import { type AgentResult, terminateRunningAgents } from "./agent-process.js";
+import { type AgentResult, type AgentRun, terminateRunningAgents } from "./agent-process.js";
 import { AgentSbin } from "./agent-sbin.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent, runFenceAgent } from "./fence-agent.js";
@@ -102,6 +103,7 @@ export class Executor {
   private readonly files: FileTasks;
   private readonly traces: RunTraces;
   private readonly throttle = new AgentThrottle();
+  private readonly builtIns = new BuiltInAgents();
   private readonly systemd = new SystemdExecutor();
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
@@ -132,6 +134,7 @@ export class Executor {
       removed: callbacks.addressGone,
       linkDown: (resource) => callbacks.carrierLost?.(resource),
       linkUp: (resource) => this.announce(resource),
+      warn: callbacks.warn,
     });
     const { temporary, watch, handoverData } = this.directories;
     this.spareSpace = new SpareRunSpace(join(runDirectory, "spare"), [temporary, watch, handoverData], callbacks.warn);
@@ -193,6 +196,7 @@ export class Executor {
     this.processes.close();
     this.addresses.close();
     this.systemd.close();
+    this.builtIns.close();
     terminateRunningAgents();
   }
 
@@ -230,9 +234,10 @@ export class Executor {
   }
 
   private async runThrottled(spec: OperationRun, queuedAt: number): Promise<OperationResult> {
-    const release = runsAsProcess(spec.agent)
-      ? await this.throttle.acquire(spec.operation === "monitor" ? "monitors" : "actions")
-      : undefined;
+    const release =
+      runsAsProcess(spec.agent) && !isBuiltIn(spec.agent, spec.operation)
+        ? await this.throttle.acquire(spec.operation === "monitor" ? "monitors" : "actions")
+        : undefined;
     return this.execute(spec, Math.round(performance.now() - queuedAt)).finally(release);
   }
 
@@ -270,7 +275,7 @@ export class Executor {
     }
   }
 
-  private async runOcfAgent(spec: OperationRun, inView: InView = (run) => run): Promise<AgentResult> {
+  private async runOcfAgent(spec: OperationRun, inView?: InView): Promise<AgentResult> {
     const path = ocfAgentPath(spec.agent);
     if (path === undefined) return notRun(`${JSON.stringify(spec.agent.type)} is not a valid agent name`);
     if (!isFileName(spec.resource)) return notRun(`${JSON.stringify(spec.resource)} is not a valid resource id`);
@@ -284,12 +289,18 @@ export class Executor {
     this.tools?.ensureListening();
     const { timeoutMs, operation } = spec;
     const run = { path, args: [operation], environment: environment.variables, input: "", timeoutMs };
-    const result = await this.traces.run(inView(run), spec);
+    const result = await (inView || !isBuiltIn(spec.agent, operation)
+      ? this.traces.run(inView?.(run) ?? run, spec)
+      : this.traces.run(run, spec, (traced) => this.runBuiltIn(spec, traced)));
     const handoverData = this.handoverFiles.readIfChanged(spec.resource);
     if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
     return result.kind === "not-run" && result.code === "ENOENT"
       ? { ...result, reason: `agent ${path} is not installed` }
       : result;
+  }
+
+  private runBuiltIn({ agent, operation }: OperationSpec, { environment, timeoutMs }: AgentRun): Promise<AgentResult> {
+    return this.builtIns.run({ type: agent.type, action: operation, environment, timeoutMs });
   }
 
   private runScript(spec: OperationRun): Promise<AgentResult> {

@@ -10,7 +10,7 @@
  */
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
-import { processStartTime } from "../system/process-start-time.js";
+import { processStartTime } from "../../linux/process-start-time.js";
 import { watchProcess } from "./agent-launcher.js";
 
 const SLOW_POLL_MS: Millis = 10_000;

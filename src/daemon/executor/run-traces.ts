@@ -30,12 +30,12 @@ export class RunTraces {
     private readonly onError: (message: string) => void,
   ) {}
 
-  /** Like `runAgent`, but writes a trace if the operation asks for one. */
-  async run(run: AgentRun, spec: OperationRun): Promise<AgentResult> {
-    if (!spec.trace) return runAgent(run);
+  /** Calls `execute`, and writes a trace if the operation asks for one. */
+  async run(run: AgentRun, spec: OperationRun, execute = runAgent): Promise<AgentResult> {
+    if (!spec.trace) return execute(run);
     const startedAt = new Date();
     const traced: AgentRun = { ...run, environment: { ...run.environment, ...SHELL_TRACE }, captureTrace: true };
-    const result = await runAgent(traced);
+    const result = await execute(traced);
     const text = withoutSecrets(
       formatTrace(run, spec, result, startedAt, new Date()),
       run.environment,

@@ -16,7 +16,7 @@ import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { getOwn } from "../../core/model/records.js";
-import { processStartTime } from "../system/process-start-time.js";
+import { processStartTime } from "../../linux/process-start-time.js";
 import type { AgentResult } from "./agent-process.js";
 import { addDropIn, hasDropIn, NO_RESTART, removeDropIns, SHUTDOWN_ORDER } from "./unit-drop-in.js";
 

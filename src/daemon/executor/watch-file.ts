@@ -1,14 +1,17 @@
 /**
  * Parses the file (QUORATE_WATCH) in which an agent lists the addresses and processes to watch.
  *
- * Each address is a line `address NIC ADDRESS [PREFIX_LENGTH]`; all other lines contain pids. Malformed content is
- * ignored, so that a faulty agent cannot harm the daemon. Most agents do not write the file.
+ * Each address is a line `address NIC ADDRESS [PREFIX_LENGTH]`; all other lines contain pids. Malformed content and
+ * unknown interfaces are ignored, so that a faulty agent cannot harm the daemon. Most agents do not write the file.
  */
 import { readFileSync } from "node:fs";
-import { isIPv6 } from "node:net";
+import { isIP } from "node:net";
+import { addressBytes, addressText, hostPrefix } from "../../linux/inet.js";
+import { linkIndex } from "../../linux/netlink/links.js";
 import type { WatchedAddress } from "./address-watch.js";
 
-const MAX_LENGTH = 10_000;
+/** Enough for ten thousand addresses. */
+const MAX_LENGTH = 1_000_000;
 
 export interface WatchList {
   readonly pids: readonly number[];
@@ -25,16 +28,20 @@ export function readWatchFile(file: string): WatchList {
       .flat()
       .filter((word) => /^[1-9]\d{0,9}$/.test(word))
       .map(Number),
-    addresses: lines.flatMap(([first, nic, address, prefix = ""]) =>
-      first === "address" && nic && address
-        ? [{ nic, address, ...(isValidPrefixLength(address, prefix) ? { prefix: Number(prefix) } : {}) }]
-        : [],
-    ),
+    addresses: parseAddresses(lines.filter(([first]) => first === "address")),
   };
 }
 
-function isValidPrefixLength(address: string, length: string): boolean {
-  return /^\d{1,3}$/.test(length) && Number(length) <= (isIPv6(address) ? 128 : 32);
+function parseAddresses(lines: readonly (readonly string[])[]): WatchedAddress[] {
+  const nics = new Set(lines.map(([, nic = ""]) => nic));
+  const indexes = new Map([...nics].map((nic) => [nic, linkIndex(nic)]));
+  return lines.flatMap(([, nic = "", text = "", length = ""]) => {
+    const index = indexes.get(nic);
+    if (index === undefined || isIP(text) === 0 || text.includes("%")) return [];
+    const hasLength = /^\d{1,3}$/.test(length) && Number(length) <= hostPrefix(text);
+    const prefix = hasLength ? Number(length) : hostPrefix(text);
+    return [{ nic, index, address: addressText(addressBytes(text)), prefix }];
+  });
 }
 
 function readOrEmpty(file: string): string {

@@ -3,7 +3,7 @@ import { isIP, SocketAddress } from "node:net";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 
-/** How long an address stays guarded after its lifetime. Covers renewals of the lifetime while nft hangs. */
+/** How long an address stays guarded after its lifetime. Covers renewals of the lifetime while an update hangs. */
 const GUARD_SLACK_MS: Millis = 1000;
 
 /** Monotonic times. */

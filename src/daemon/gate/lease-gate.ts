@@ -2,7 +2,8 @@
  * The lease gate: nftables rules that silence a leased address at its deadline, without any action by the daemon.
  * docs/internals/lease-gate.md has the design.
  *
- * Never: an update opens the gate beyond its deadline, however late nft executes it; the main loop waits for nft.
+ * Never: an update opens the gate beyond its deadline, however late the kernel executes it; the main loop waits for
+ * the kernel.
  */
 
 import { randomInt } from "node:crypto";
@@ -12,24 +13,21 @@ import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult } from "../../core/protocol/host-io.js";
+import { NftablesSession } from "../system/nftables-session.js";
 import { type GateContents, GatedAddresses } from "./gated-addresses.js";
-import { NftProcess } from "./nft-process.js";
-import { addNonceCommand, disownCommands, installCommands, uninstallCommands, updateCommands } from "./rules.js";
+import { addNonceCommands, installCommands, uninstallCommands, updateCommands } from "./rules.js";
 
 /** The lifetime of the nonce in successive attempts at one update. The gate closes early by up to this much. */
 const NONCE_MS: readonly Millis[] = [14, 20, 40, 80, 160];
 const RESPONSE_TIMEOUT_MS: Millis = 200;
 /** The first transaction may have to load kernel modules. */
 const SETUP_TIMEOUT_MS: Millis = 5000;
-/** The delays before nft is restarted after successive failures. */
+/** The delays before a new session is opened after successive failures. */
 const BACKOFF_MS: readonly Millis[] = [0, 0, 100, 1000, 2000, 5000, 10_000];
 /** The backoff is reset after this long without a failure. */
 const STABLE_MS: Millis = 30_000;
 
-/** nft is replaced after this much input, to bound its memory. A renewal of one address takes about 1.5 kB. */
-const MAX_INPUT_BYTES = 8 << 20;
-
-const REMEDY = "the lease gate needs the package nftables and Linux 5.13 or later";
+const REMEDY = "the lease gate needs root, and Linux 5.13 or later with nftables";
 
 export interface LeaseGateHost {
   /** The clock of the deadlines. */
@@ -43,9 +41,11 @@ export class LeaseGate {
   private readonly gated = new GatedAddresses();
   private applied: GateContents = new Map();
   private isEnabled = false;
-  private nft: NftProcess | undefined;
+  private session: NftablesSession | undefined;
+  /** Resolves when the previous session has ended. */
+  private sessionClosed: Promise<unknown> = Promise.resolve();
   private status: "off" | "confirmed" | { readonly problem: string } = "off";
-  /** All work with nft is serialized on this promise. */
+  /** All transactions are serialized on this promise. */
   private queue: Promise<void> = Promise.resolve();
   private isUpdateQueued = false;
   /** Operations that wait for an update. Later ones must not overtake them. */
@@ -56,10 +56,7 @@ export class LeaseGate {
   private failedAt: Millis = 0;
   private nonce = randomInt(2 ** 31);
 
-  constructor(
-    private readonly host: LeaseGateHost,
-    private readonly maxInputBytes = MAX_INPUT_BYTES,
-  ) {}
+  constructor(private readonly host: LeaseGateHost) {}
 
   setEnabled(enabled: boolean): void {
     if (enabled === this.isEnabled) return;
@@ -96,7 +93,6 @@ export class LeaseGate {
   /** Addresses that outlive the daemon stay gated until their latest deadline. */
   close(): Promise<void> {
     this.isEnabled = false;
-    if (this.status !== "confirmed") this.nft?.kill();
     return this.enqueue(async () => {
       const isEmpty = this.gated.wanted(this.host.now()).size === 0;
       if (!isEmpty) await this.update();
@@ -133,23 +129,7 @@ export class LeaseGate {
     this.enqueue(async () => {
       this.isUpdateQueued = false;
       if (this.msUntilUpdate() <= 0) await this.update();
-      if (this.nft && this.nft.bytesSent > this.maxInputBytes) void this.replace(this.nft);
       this.schedule();
-    });
-  }
-
-  /** Renewals continue while the successor starts, and the old tables stay until the new ones are filled. */
-  private async replace(old: NftProcess): Promise<void> {
-    old.bytesSent = 0;
-    const next: NftProcess = new NftProcess((reason) => this.fail(next, reason));
-    const isReady = (await next.run(installCommands(next.id), SETUP_TIMEOUT_MS)) === undefined;
-    await this.enqueue(async () => {
-      if (!isReady || this.nft !== old) return next.kill();
-      this.nft = next;
-      await this.update();
-      // An exit would remove the tables too, but blocks all other transactions while it does.
-      await old.run(disownCommands(old.id), RESPONSE_TIMEOUT_MS);
-      old.kill();
     });
   }
 
@@ -159,15 +139,18 @@ export class LeaseGate {
   }
 
   private async start(): Promise<void> {
-    if (!this.isEnabled || this.nft) return;
-    const nft = new NftProcess((reason) => this.fail(nft, reason));
-    this.nft = nft;
-    const error = await nft.run(installCommands(nft.id), SETUP_TIMEOUT_MS);
-    if (error !== undefined) return this.fail(nft, `nft refused the rules: ${error}`);
+    if (!this.isEnabled || this.session) return;
+    const session = new NftablesSession(this.sessionClosed, (reason) => this.fail(session, reason));
+    this.session = session;
+    const error = await session.run(installCommands(session.id), SETUP_TIMEOUT_MS);
+    if (error !== undefined) return this.fail(session, `the kernel refused the rules: ${error}`);
     // An address may be added during an update, and must be covered before the gate is confirmed.
     do await this.update();
-    while (this.nft === nft && [...this.gated.wanted(this.host.now()).keys()].some((each) => !this.applied.has(each)));
-    if (this.nft !== nft) return;
+    while (
+      this.session === session &&
+      [...this.gated.wanted(this.host.now()).keys()].some((each) => !this.applied.has(each))
+    );
+    if (this.session !== session) return;
     this.status = "confirmed";
     this.host.report(undefined);
     this.schedule();
@@ -176,32 +159,32 @@ export class LeaseGate {
   private async stop(uninstall: boolean): Promise<void> {
     clearTimeout(this.timer);
     clearTimeout(this.restartTimer);
-    const { nft } = this;
-    this.nft = undefined;
+    const { session } = this;
+    this.session = undefined;
     this.status = "off";
-    if (uninstall) await nft?.run(uninstallCommands(nft.id), RESPONSE_TIMEOUT_MS);
-    nft?.kill();
+    if (uninstall) await session?.run(uninstallCommands(session.id), RESPONSE_TIMEOUT_MS);
+    if (session) this.sessionClosed = session.close();
   }
 
   private async update(): Promise<void> {
-    const { nft } = this;
-    if (!nft) return;
+    const { session } = this;
+    if (!session) return;
     let error: string | undefined;
     for (const [attempt, nonceMs] of NONCE_MS.entries()) {
       // One failure is usually a late update. More may mean that somebody has changed the tables.
-      if (attempt > 1) await nft.run(installCommands(nft.id), RESPONSE_TIMEOUT_MS);
-      error = await this.tryUpdate(nft, nonceMs);
+      if (attempt > 1) await session.run(installCommands(session.id), RESPONSE_TIMEOUT_MS);
+      error = await this.tryUpdate(session, nonceMs);
       if (error === undefined) return;
     }
-    this.fail(nft, `nft refused ${NONCE_MS.length} renewals in a row: ${error}`);
+    this.fail(session, `the kernel refused ${NONCE_MS.length} renewals in a row: ${error}`);
   }
 
   /**
    * Timeouts count from the moment when the kernel executes the transaction. That is before the nonce expires, and the
-   * nonce expires at most `nonceMs` after nft has confirmed it. So timeouts that count from then end by the deadline.
+   * nonce expires at most `nonceMs` after the kernel has confirmed it. So timeouts that count from then end by the deadline.
    */
-  private async tryUpdate(nft: NftProcess, nonceMs: Millis): Promise<string | undefined> {
-    const error = await this.addNonce(nft, nonceMs);
+  private async tryUpdate(session: NftablesSession, nonceMs: Millis): Promise<string | undefined> {
+    const error = await this.addNonce(session, nonceMs);
     if (error !== undefined) return error;
     const now = this.host.now();
     const wanted = this.gated.wanted(now);
@@ -209,25 +192,25 @@ export class LeaseGate {
       return { address, openMs: openUntil - (now + nonceMs), guardedMs: guardedUntil - now };
     });
     const released = [...this.applied.keys()].filter((address) => !wanted.has(address));
-    const refusal = await nft.run(updateCommands(nft.id, timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
+    const refusal = await session.run(updateCommands(session.id, timeouts, released, this.nonce), RESPONSE_TIMEOUT_MS);
     if (refusal === undefined) this.applied = wanted;
     return refusal;
   }
 
-  private async addNonce(nft: NftProcess, nonceMs: Millis): Promise<string | undefined> {
+  private async addNonce(session: NftablesSession, nonceMs: Millis): Promise<string | undefined> {
     this.nonce = (this.nonce + 1) % 2 ** 31;
-    const command = addNonceCommand(this.nonce, nonceMs);
-    if ((await nft.run([command], RESPONSE_TIMEOUT_MS)) === undefined) return undefined;
-    const error = await nft.run([...installCommands(nft.id), command], RESPONSE_TIMEOUT_MS);
+    const commands = addNonceCommands(this.nonce, nonceMs);
+    if ((await session.run(commands, RESPONSE_TIMEOUT_MS)) === undefined) return undefined;
+    const error = await session.run([...installCommands(session.id), ...commands], RESPONSE_TIMEOUT_MS);
     if (error === undefined)
       this.host.warn("restored the tables of the lease gate, which were removed, probably by a firewall reload");
     return error;
   }
 
-  private fail(nft: NftProcess, reason: string): void {
-    if (this.nft !== nft) return;
-    this.nft = undefined;
-    nft.kill();
+  private fail(session: NftablesSession, reason: string): void {
+    if (this.session !== session) return;
+    this.session = undefined;
+    this.sessionClosed = session.close();
     const problem = `${reason} (${REMEDY})`;
     const isNew = typeof this.status === "string" || this.status.problem !== problem;
     this.status = { problem };

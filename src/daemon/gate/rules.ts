@@ -1,84 +1,103 @@
 /**
  * The nftables commands of the lease gate (docs/internals/lease-gate.md). An address is silent while it is in the set
  * `guarded` and not in the set `open`. No rule names an interface, so the gate covers all present and future ones.
- *
- * resource-agents/lib/announce reads the sets too.
  */
-import { isIPv6 } from "node:net";
+import { GATE_TABLE, gateSet } from "../../agents/builtin/vip/gate.js";
 import type { Millis } from "../../core/model/duration.js";
-
-/** Survives the death of nft and of the daemon, but not `flush ruleset`. */
-const ORDINARY = "quorate-lease";
+import { AF_INET, AF_INET6, addressBytes, type Family, familyOf } from "../../linux/inet.js";
+import { type Message, uint32 } from "../../linux/netlink/message.js";
+import {
+  addElements,
+  addTable,
+  addTimeoutSet,
+  deleteElements,
+  deleteTable,
+  type FilterChain,
+  type SetElement,
+  setFilterChain,
+  type Table,
+} from "../../linux/netlink/nftables.js";
+import { ARP_SENDER, dropDifference, ipField, type Rule } from "../../linux/netlink/nftables-rules.js";
 
 /** One tick at 100 Hz. The kernel rounds a shorter timeout down to 0, which means that the element never expires. */
 const MIN_TIMEOUT_MS: Millis = 10;
 
-const IPV4 = { suffix: "4", type: "ipv4_addr", includes: (address: string) => !isIPv6(address) };
-const IPV6 = { suffix: "6", type: "ipv6_addr", includes: isIPv6 };
+const VERSIONS = [AF_INET, AF_INET6] as const;
+
+interface GateTable {
+  readonly family: Table["family"];
+  readonly versions: readonly Family[];
+  readonly chains: readonly FilterChain[];
+}
 
 /**
  * The priorities are outside connection tracking and NAT. Neighbour advertisements have the address as their source.
  * Incoming ARP passes, because only the reply matters.
  */
-const FAMILIES = [
+const TABLES: readonly GateTable[] = [
   {
     family: "inet",
-    versions: [IPV4, IPV6],
+    versions: VERSIONS,
     chains: [
-      { hook: "prerouting", priority: -500, rules: [drop("ip daddr", "4"), drop("ip6 daddr", "6")] },
-      { hook: "postrouting", priority: 500, rules: [drop("ip saddr", "4"), drop("ip6 saddr", "6")] },
+      {
+        name: "prerouting",
+        hook: "prerouting",
+        priority: -500,
+        rules: dropIp("destination"),
+      },
+      { name: "postrouting", hook: "postrouting", priority: 500, rules: dropIp("source") },
     ],
   },
-  { family: "arp", versions: [IPV4], chains: [{ hook: "output", priority: 0, rules: [drop("arp saddr ip", "4")] }] },
+  {
+    family: "arp",
+    versions: [AF_INET],
+    chains: [
+      { name: "output", hook: "arp output", priority: 0, rules: [dropDifference(ARP_SENDER, ...sets(AF_INET))] },
+    ],
+  },
 ];
 
 /**
- * The tables of the nft process `owner`. An owned table survives `flush ruleset`, but not the death of nft. Its name is
- * unique, because the kernel refuses a saved ruleset that mentions a table which another process owns.
+ * The tables of the session `owner`. An ordinary table survives the daemon, but not `flush ruleset`. An owned table
+ * survives that, but not its socket. Its name is unique, because the kernel refuses a saved ruleset that mentions a
+ * table which another process owns.
  */
 function tables(owner: string) {
-  return FAMILIES.flatMap((family) => [
-    { ...family, table: `${family.family} ${ORDINARY}`, isOwned: false },
-    { ...family, table: `${family.family} ${ORDINARY}-${owner}`, isOwned: true },
+  return TABLES.flatMap((table) => [
+    { ...table, name: GATE_TABLE, isOwned: false },
+    { ...table, name: `${GATE_TABLE}-${owner}`, isOwned: true },
   ]);
 }
 
 /** In an ordinary table, so that adding a nonce also detects a flushed ruleset. */
-const NONCES = `inet ${ORDINARY} nonces`;
+const NONCES = [{ family: "inet", name: GATE_TABLE }, "nonces"] as const;
 
-function drop(field: string, suffix: string): string {
-  return `${field} @guarded${suffix} ${field} != @open${suffix} drop`;
+function sets(version: Family): [guarded: string, open: string] {
+  return [gateSet("guarded", version), gateSet("open", version)];
+}
+
+function dropIp(direction: "source" | "destination"): Rule[] {
+  return VERSIONS.map((version) => dropDifference(ipField(version, direction), ...sets(version)));
 }
 
 /** Idempotent. Keeps the elements of a previous daemon, whose addresses may still exist. */
-export function installCommands(owner: string): readonly string[] {
-  const commands = tables(owner).flatMap(({ table, isOwned, versions, chains }) => [
-    `add table ${table}${isOwned ? " { flags owner; }" : ""}`,
-    ...versions.flatMap(({ suffix, type }) =>
-      ["guarded", "open"].map((set) => `add set ${table} ${set}${suffix} { type ${type}; flags timeout; }`),
+export function installCommands(owner: string): readonly Message[] {
+  const commands = tables(owner).flatMap((table) => [
+    addTable(table, table.isOwned),
+    ...table.versions.flatMap((version) =>
+      sets(version).map((set) => addTimeoutSet(table, set, version === AF_INET ? "ipv4_addr" : "ipv6_addr")),
     ),
-    ...chains.flatMap(({ hook, priority, rules }) => [
-      `add chain ${table} ${hook} { type filter hook ${hook} priority ${priority}; }`,
-      `flush chain ${table} ${hook}`,
-      ...rules.map((rule) => `add rule ${table} ${hook} ${rule}`),
-    ]),
+    ...table.chains.flatMap((chain) => setFilterChain(table, chain)),
   ]);
-  return [...commands, `add set ${NONCES} { type mark; flags timeout; }`];
+  return [...commands, addTimeoutSet(...NONCES, "mark")];
 }
 
-/** The owned tables go with the process. */
-export function uninstallCommands(owner: string): readonly string[] {
-  return tables(owner).flatMap(({ table, isOwned }) =>
-    isOwned ? [] : [`add table ${table}`, `delete table ${table}`],
-  );
+export function uninstallCommands(owner: string): readonly Message[] {
+  return tables(owner).flatMap(deleteTable);
 }
 
-export function disownCommands(owner: string): readonly string[] {
-  return tables(owner).flatMap(({ table, isOwned }) => (isOwned ? [`delete table ${table}`] : []));
-}
-
-export function addNonceCommand(nonce: number, timeoutMs: Millis): string {
-  return `add element ${NONCES} { ${nonce} timeout ${Math.floor(timeoutMs)}ms }`;
+export function addNonceCommands(nonce: number, timeoutMs: Millis): readonly Message[] {
+  return addElements(...NONCES, [{ key: uint32(nonce), timeoutMs }]);
 }
 
 export interface AddressTimeouts {
@@ -88,43 +107,45 @@ export interface AddressTimeouts {
   readonly guardedMs: Millis;
 }
 
-/** One transaction that fails as a whole once `nonce` has expired. Addresses must be canonical and distinct. */
+/** One transaction that fails as a whole once `nonce` has expired. Addresses must be distinct. */
 export function updateCommands(
   owner: string,
   gated: readonly AddressTimeouts[],
   released: readonly string[],
   nonce: number,
-): readonly string[] {
-  const commands = tables(owner).flatMap(({ table, isOwned, versions }) =>
-    versions.flatMap(({ suffix, includes }) => {
-      const [guarded, open] = [`${table} guarded${suffix}`, `${table} open${suffix}`];
-      const present = gated.filter(({ address }) => includes(address));
-      const kept = present.map(({ address }) => address);
-      const gone = released.filter(includes);
-      return [
-        ...remove(guarded, isOwned ? gone : [...kept, ...gone]),
-        ...add(guarded, isOwned ? kept : present.flatMap((each) => expiring(each.address, each.guardedMs))),
-        ...remove(open, [...kept, ...gone]),
-        ...add(
-          open,
-          present.flatMap((each) => expiring(each.address, each.openMs)),
-        ),
-      ];
-    }),
-  );
+): readonly Message[] {
+  const commands = VERSIONS.flatMap((version) => {
+    const present = gated.flatMap((each) =>
+      familyOf(each.address) === version ? { ...each, ...keyOf(each.address) } : [],
+    );
+    const kept = present.map(({ key }) => ({ key }));
+    const gone = released.filter((address) => familyOf(address) === version).map(keyOf);
+    const all = [...kept, ...gone];
+    const guardedFor = present.flatMap(({ key, guardedMs }) => expiring(key, guardedMs));
+    const openFor = present.flatMap(({ key, openMs }) => expiring(key, openMs));
+    const [guarded, open] = sets(version);
+    return tables(owner)
+      .filter(({ versions }) => versions.includes(version))
+      .flatMap((table) => [
+        ...remove(table, guarded, table.isOwned ? gone : all),
+        ...addElements(table, guarded, table.isOwned ? kept : guardedFor),
+        ...remove(table, open, all),
+        ...addElements(table, open, openFor),
+      ]);
+  });
   // Last, so that the kernel has started all timeouts when it checks the nonce.
-  return [...commands, `delete element ${NONCES} { ${nonce} }`];
+  return [...commands, ...deleteElements(...NONCES, [{ key: uint32(nonce) }])];
 }
 
-function expiring(address: string, timeoutMs: Millis): readonly string[] {
-  return timeoutMs < MIN_TIMEOUT_MS ? [] : [`${address} timeout ${Math.floor(timeoutMs)}ms`];
+function keyOf(address: string): SetElement {
+  return { key: addressBytes(address) };
 }
 
-function add(set: string, elements: readonly string[]): readonly string[] {
-  return elements.length > 0 ? [`add element ${set} { ${elements.join(", ")} }`] : [];
+function expiring(key: Buffer, timeoutMs: Millis): readonly SetElement[] {
+  return timeoutMs < MIN_TIMEOUT_MS ? [] : [{ key, timeoutMs }];
 }
 
 /** Adding the elements first makes the deletion succeed if they have expired. */
-function remove(set: string, keys: readonly string[]): readonly string[] {
-  return keys.length > 0 ? [...add(set, keys), `delete element ${set} { ${keys.join(", ")} }`] : [];
+function remove(table: Table, set: string, elements: readonly SetElement[]): readonly Message[] {
+  return [...addElements(table, set, elements), ...deleteElements(table, set, elements)];
 }

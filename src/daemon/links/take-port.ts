@@ -9,13 +9,15 @@ import { execFile } from "node:child_process";
 import type { EventEmitter } from "node:events";
 import { isIPv6 } from "node:net";
 import { canonicalAddress } from "../../core/model/ip-address.js";
-import { NftProcess } from "../gate/nft-process.js";
+import type { Message } from "../../linux/netlink/message.js";
+import { addTable, setFilterChain } from "../../linux/netlink/nftables.js";
+import { hasAddress, hasLocalDestination, rewritePort } from "../../linux/netlink/nftables-rules.js";
 import type { Logger } from "../log.js";
+import { NftablesSession } from "../system/nftables-session.js";
 
 /** No service is registered for these ports. */
 const SPARE_PORTS = [1002, 1003, 1004, 1005, 1006, 1007, 1009, 1011, 1012, 1013, 1014, 1015];
 const TIMEOUT_MS = 5000;
-const RETRY_MS = 1000;
 /** Hook priorities before and after those of firewalls, NAT and connection tracking. */
 const [FIRST, LAST] = [-1_000_000, 1_000_000];
 
@@ -43,7 +45,7 @@ export async function takePort<Socket extends EventEmitter & { close(): unknown 
     for (const spare of SPARE_PORTS) {
       const socket = await bind(spare).catch(() => undefined);
       if (!socket) continue;
-      const problem = await redirect(endpoint, spare, socket, logger);
+      const problem = await redirect(endpoint, spare, socket);
       if (problem === undefined) {
         const advice = `find the process with \`ss -anp sport = ${endpoint.port}\``;
         logger.warn({ ...endpoint }, `${taken}, so its traffic is redirected to port ${spare}; ${advice}`);
@@ -75,43 +77,33 @@ function hasTrustedHolder({ protocol, address, port }: Endpoint): Promise<boolea
   });
 }
 
-/** Resolves with the error, or undefined on success. The rules belong to an nft process, and are reloaded if it dies. */
-async function redirect(endpoint: Endpoint, spare: number, socket: EventEmitter, logger: Logger) {
-  let nft: NftProcess;
-  let retry: NodeJS.Timeout | undefined;
-  const load = () => {
-    nft = new NftProcess((reason) => {
-      logger.warn(`the redirection of port ${endpoint.port} has failed: ${reason}`);
-      retry = setTimeout(load, RETRY_MS);
-    });
-    return nft.run(redirectionRules(`inet quorate_port_${nft.id}`, endpoint, spare), TIMEOUT_MS);
-  };
-  socket.once("close", () => {
-    clearTimeout(retry);
-    nft.kill();
-  });
-  return load();
+/** Resolves with the error, or undefined on success. */
+function redirect(endpoint: Endpoint, spare: number, socket: EventEmitter): Promise<string | undefined> {
+  const session = new NftablesSession();
+  socket.once("close", () => void session.close());
+  return session.run(redirectionRules(`quorate_port_${session.id}`, endpoint, spare), TIMEOUT_MS);
 }
 
 /** A table with an owner survives `nft flush ruleset`, and disappears with its owner. */
-function redirectionRules(table: string, { protocol, address, port }: Endpoint, spare: number): readonly string[] {
-  const isOurs = (field: "saddr" | "daddr") =>
-    address === undefined ? "" : `${isIPv6(address) ? "ip6" : "ip"} ${field} ${withoutZone(address)}`;
-  const incoming = (from: number, to: number) =>
-    `${isOurs("daddr")} ${protocol} dport ${from} ${protocol} dport set ${to}`;
+function redirectionRules(name: string, { protocol, address, port }: Endpoint, spare: number): readonly Message[] {
+  const table = { family: "inet", name } as const;
+  const rewrite = (direction: "source" | "destination", from: number, to: number) => [
+    ...(address === undefined ? [] : hasAddress(direction, withoutZone(address))),
+    ...rewritePort(protocol, direction, from, to),
+  ];
+  const toSpare = rewrite("destination", port, spare);
   const chains = [
     // The kernel looks for a connected socket before the input hook, and must not find the other user's.
-    ["prerouting", LAST, `${address === undefined ? "fib daddr type local" : ""} ${incoming(port, spare)}`],
-    ["input", FIRST, incoming(spare, port)],
-    ["input", LAST, incoming(port, spare)],
-    ["output", FIRST, `${isOurs("saddr")} ${protocol} sport ${spare} ${protocol} sport set ${port}`],
-  ];
+    ["prerouting", LAST, address === undefined ? [...hasLocalDestination(), ...toSpare] : toSpare],
+    ["input", FIRST, rewrite("destination", spare, port)],
+    ["input", LAST, toSpare],
+    ["output", FIRST, rewrite("source", spare, port)],
+  ] as const;
   return [
-    `add table ${table} { flags owner; }`,
-    ...chains.flatMap(([hook, priority, rule], index) => [
-      `add chain ${table} step${index} { type filter hook ${hook} priority ${priority}; }`,
-      `add rule ${table} step${index} ${rule}`,
-    ]),
+    addTable(table, true),
+    ...chains.flatMap(([hook, priority, rule], index) =>
+      setFilterChain(table, { name: `step${index}`, hook, priority, rules: [rule] }),
+    ),
   ];
 }
 

@@ -9,7 +9,7 @@ import { randomUUID } from "node:crypto";
 import { link, readFile, readlink, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
-import { processStartTime } from "../system/process-start-time.js";
+import { processStartTime } from "../../linux/process-start-time.js";
 import { StateDirectoryError } from "./state-owner.js";
 
 const LOCK_FILE = "lock";

@@ -20,10 +20,8 @@ for (const agent of RESOURCE_AGENTS) {
 test("the agents pass shellcheck as POSIX sh", { skip: missing("shellcheck") }, () => {
   const lib = [
     "lib/address.sh",
-    "lib/announce",
     "lib/attribute.sh",
     "lib/configuration.sh",
-    "lib/handover.sh",
     "lib/ocf.sh",
     "lib/process.sh",
     "lib/publish-attributes",

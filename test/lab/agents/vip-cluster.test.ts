@@ -8,7 +8,6 @@ import { monotonicMs } from "../../../lab/common/monotonic.js";
 import { holdsAddress } from "../../../lab/measure/address-watch.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
 import type { StatusModel } from "../../../src/status/model.js";
-import { missing } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -16,7 +15,6 @@ import { inLab, openLabForFile } from "../support/in-lab.js";
 const ADDRESSES = ["198.18.1.101", "198.18.1.102", "198.18.1.103", "198.18.1.104"] as const;
 const [FIRST] = ADDRESSES;
 const names = ADDRESSES.map((_, index) => `vip${index + 1}`);
-const noArping = missing("arping");
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile({ bootDelayMs: 200 });
@@ -125,9 +123,7 @@ await inLab(import.meta.url, () => {
     announcements.stop();
   }
 
-  test("addresses are announced when the carrier returns, even after a very short outage", {
-    skip: noArping,
-  }, async () => {
+  test("addresses are announced when the carrier returns, even after a very short outage", async () => {
     await cluster.waitUntilSettled();
     await expectAnnouncements("the carrier is back", async () => {
       await lab().network.unplug(holder.port(1));
@@ -136,7 +132,7 @@ await inLab(import.meta.url, () => {
     });
   });
 
-  test("addresses are announced after a partition without carrier loss heals", { skip: noArping }, async () => {
+  test("addresses are announced after a partition without carrier loss heals", async () => {
     await lab().network.isolate(holder.port(1));
     await eventually("the link is down", async () => {
       const links = (await cluster.dcStatus())?.state.links ?? [];

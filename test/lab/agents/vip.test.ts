@@ -1,10 +1,11 @@
 /** The `vip` agent on one machine, with a second machine to observe its announcements. */
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { beforeEach, test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
 import { monotonicMs } from "../../../lab/common/monotonic.js";
 import type { Machine } from "../../../lab/namespaces/machine.js";
-import { missing, type Params } from "../../unit/resource-agents/agent-under-test.js";
+import { AGENTS, type Params } from "../../unit/resource-agents/agent-under-test.js";
 import { Announcements } from "../support/announcements.js";
 import { eventually } from "../support/eventually.js";
 import { inLab, openLabForFile } from "../support/in-lab.js";
@@ -16,13 +17,7 @@ interface Family {
   readonly foreignIp: string;
   readonly hostPrefix: string;
   readonly networkPrefix: string;
-  /** Why announcements cannot be tested here; false when they can. */
-  readonly announceSkipReason: string | false;
 }
-
-const HEARTBEAT_TOOLS = ["/usr/libexec/heartbeat/send_ua", "/usr/lib/heartbeat/send_ua"];
-const noSendUa =
-  HEARTBEAT_TOOLS.every((tool) => missing(tool)) && "send_ua (Debian's resource-agents) is not installed";
 
 const FAMILIES: readonly Family[] = [
   {
@@ -31,7 +26,6 @@ const FAMILIES: readonly Family[] = [
     foreignIp: "198.19.0.100",
     hostPrefix: "32",
     networkPrefix: "24",
-    announceSkipReason: missing("arping"),
   },
   {
     name: "IPv6",
@@ -39,11 +33,8 @@ const FAMILIES: readonly Family[] = [
     foreignIp: "fd00:19::100",
     hostPrefix: "128",
     networkPrefix: "64",
-    announceSkipReason: noSendUa,
   },
 ];
-
-const anySkipReason = FAMILIES.map(({ announceSkipReason }) => announceSkipReason).find(Boolean) ?? false;
 
 /** The kernel may lack VLANs and bonds, so other stacked types are tested too. All use a VLAN-style name. */
 const STACKED = {
@@ -98,13 +89,13 @@ await inLab(import.meta.url, () => {
   }
 
   const waitForAnnouncerExit = () => eventually("announcing ended", () => !node.processes().some(isAnnouncer));
-  const isAnnouncer = (each: { command: string }) => /announce|arping|send_ua/.test(each.command);
+  const isAnnouncer = (each: { command: string }) => /built-in-agent/.test(each.command);
 
   beforeEach(async () => {
     if (node) for (const { ip } of FAMILIES) await vip("stop", { ip });
   });
 
-  for (const { name, ip, foreignIp, hostPrefix, networkPrefix, announceSkipReason } of FAMILIES) {
+  for (const { name, ip, foreignIp, hostPrefix, networkPrefix } of FAMILIES) {
     test(`${name}: start and stop are idempotent`, async () => {
       const actions = ["validate-all", "monitor", "start", "monitor", "start", "monitor", "stop", "monitor", "stop"];
       assert.deepEqual(await exitCodes(actions, { ip }), [0, 7, 0, 0, 0, 0, 0, 7, 0]);
@@ -124,14 +115,14 @@ await inLab(import.meta.url, () => {
       await vip("stop", { ip: foreignIp });
     });
 
-    test(`${name}: the neighbour's cache is updated before start returns`, { skip: announceSkipReason }, async () => {
+    test(`${name}: the neighbour's cache is updated before start returns`, async () => {
       await cacheDeadNodeMac(ip);
       assert.ok(await hasDeadNodeMac(ip));
       assert.equal((await vip("start", { ip })).code, 0);
       assert.equal(await hasDeadNodeMac(ip), false);
     });
 
-    test(`${name}: announcements end when the address is stopped`, { skip: announceSkipReason }, async () => {
+    test(`${name}: announcements end when the address is stopped`, async () => {
       await vip("start", { ip });
       await vip("stop", { ip });
       await cacheDeadNodeMac(ip);
@@ -185,15 +176,14 @@ await inLab(import.meta.url, () => {
       await eventually("the carrier is back", async () => (await vip("monitor", { ip })).code === 0);
     });
 
-    test(`${name}: if ip is broken, the resource counts as stopped only if the kernel lacks the address`, async () => {
-      const withoutIp = async () => {
-        const program = (await node.runOrFail(["sh", "-c", "command -v ip"])).trim();
-        await node.runOrFail(["mount", "--bind", "/bin/false", program]);
-        return exitCodes(["monitor", "stop", "start"], { ip }).finally(() => node.runOrFail(["umount", "-l", program]));
+    test(`${name}: without privileges, start fails, and stop succeeds only if the address is absent`, async () => {
+      const unprivileged = async (action: string) => {
+        const argv = ["setpriv", "--bounding-set", "-net_admin", join(AGENTS, "vip"), action];
+        return (await node.run(argv, { env: { OCF_RESKEY_ip: ip } })).code;
       };
-      assert.deepEqual(await withoutIp(), [7, 0, 1]);
+      assert.deepEqual([await unprivileged("stop"), await unprivileged("start")], [0, 4]);
       await vip("start", { ip });
-      assert.deepEqual(await withoutIp(), [1, 1, 1]);
+      assert.deepEqual([await unprivileged("stop"), await unprivileged("monitor")], [1, 0]);
     });
 
     test(`${name}: start reports a missing interface`, async () => {
@@ -203,7 +193,7 @@ await inLab(import.meta.url, () => {
     });
   }
 
-  test("announcements are repeated for 30 s, and then end", { skip: anySkipReason }, async () => {
+  test("announcements are repeated for 30 s, and then end", async () => {
     const ips = FAMILIES.map((family) => family.ip);
     const announcements = await Announcements.listen(neighbour, ips);
     const beforeStartMs = monotonicMs();
@@ -319,6 +309,38 @@ await inLab(import.meta.url, () => {
       assert.equal((await vip("ready", { ...params, ip: "198.19.0.101" })).code, 0);
     }
     await node.runOrFail(["ip", "link", "delete", "noipv6"]);
+  });
+
+  test("IPv6: an announcement has the Router flag exactly if the interface forwards", async () => {
+    const ip = "fd00:18::103";
+    for (const forwarding of [1, 0]) {
+      await node.runOrFail(["sysctl", `net.ipv6.conf.eth0.forwarding=${forwarding}`]);
+      await cacheDeadNodeMac(ip);
+      await vip("start", { ip });
+      await eventually("the announcement arrives", async () => !(await hasDeadNodeMac(ip)));
+      assert.equal(/\brouter\b/.test(await neighbour.runOrFail(["ip", "neigh", "show", ip])), forwarding === 1);
+      await vip("stop", { ip });
+    }
+  });
+
+  test("IPv4: a label is set, and must begin with the name of the interface", async () => {
+    const ip = "198.18.0.104";
+    assert.match((await vip("start", { ip, label: "web" })).reason, /label: 'web' must begin with eth0/);
+    assert.equal((await vip("start", { ip, label: "eth0:web" })).code, 0);
+    assert.match(await node.runOrFail(["ip", "-o", "address", "show", "to", ip]), / eth0:web/);
+    assert.deepEqual(await exitCodes(["monitor", "stop", "monitor"], { ip, label: "eth0:web" }), [0, 0, 7]);
+  });
+
+  test("hundreds of addresses are added and removed, and a conflict on the last one adds none", async () => {
+    const ips = Array.from({ length: 300 }, (_, index) => `198.19.${8 + (index >> 8)}.${index & 255}`);
+    const params = { ip: ips.join(","), nic: "eth0", cidr_netmask: "20", conflict_wait: "1s" };
+    const count = async () => (await listAddresses("eth0")).match(/198\.19\.[89]\./g)?.length ?? 0;
+    await neighbour.runOrFail(["ip", "address", "add", `${ips.at(-1)}/32`, "dev", "eth0"]);
+    assert.match((await vip("start", params)).reason, new RegExp(`^${ips.at(-1)} is in use`));
+    assert.equal(await count(), 0);
+    await neighbour.runOrFail(["ip", "address", "del", `${ips.at(-1)}/32`, "dev", "eth0"]);
+    assert.deepEqual([await exitCodes(["start", "monitor"], params), await count()], [[0, 0], 300]);
+    assert.deepEqual([await exitCodes(["stop", "monitor"], params), await count()], [[0, 7], 0]);
   });
 
   test("IPv6: the address is usable at once, and is never chosen as a source address", async () => {

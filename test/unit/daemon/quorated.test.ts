@@ -12,7 +12,7 @@ import { ClusterClient } from "../../../src/client/cluster-client.js";
 import { EMPTY_CONFIGURATION } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import type { ClusterState, Request } from "../../../src/core/protocol/client-api.js";
-import { processStartTime } from "../../../src/daemon/system/process-start-time.js";
+import { processStartTime } from "../../../src/linux/process-start-time.js";
 import { freePort } from "./loopback.js";
 import { temporaryDirectory } from "./temporary-directory.js";
 

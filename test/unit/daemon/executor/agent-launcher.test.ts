@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { watchProcess } from "../../../../src/daemon/executor/agent-launcher.js";
 import { runAgent } from "../../../../src/daemon/executor/agent-process.js";
-import { processStartTime } from "../../../../src/daemon/system/process-start-time.js";
+import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { eventually } from "../../../lab/support/eventually.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 

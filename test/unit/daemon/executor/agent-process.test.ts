@@ -7,7 +7,7 @@ import { type AgentResult, runAgent } from "../../../../src/daemon/executor/agen
 import { BoundedOutput, HEAD_BYTES, TAIL_BYTES } from "../../../../src/daemon/executor/bounded-output.js";
 import { exitReason } from "../../../../src/daemon/executor/exit-reason.js";
 import { toOutcome } from "../../../../src/daemon/executor/outcome.js";
-import { processStartTime } from "../../../../src/daemon/system/process-start-time.js";
+import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { holdTimeout } from "../../../hold-timeout.js";
 import { eventually, lineWritten } from "../../../lab/support/eventually.js";
 import { agentFixture } from "../fixture.js";

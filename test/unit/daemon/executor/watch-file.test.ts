@@ -10,14 +10,15 @@ test("reads pids and addresses, and ignores malformed content and a missing file
   assert.deepEqual(readWatchFile(file), { pids: [], addresses: [] });
   writeFileSync(
     file,
-    "12 345\n7\naddress eth0.5 fd00:18::1\naddress 42 198.18.0.1 99\naddress 43 198.18.0.2 24\naddress eth1\n0 -3 1e5 x\n",
+    "12 345\n7\naddress lo FD00:18:0::1\naddress lo 198.18.0.1 99\naddress lo 198.18.0.2 24\naddress lo\n" +
+      "address lo 42\naddress missing0 198.18.0.3\n0 -3 1e5 x\n",
   );
   assert.deepEqual(readWatchFile(file), {
     pids: [12, 345, 7],
     addresses: [
-      { nic: "eth0.5", address: "fd00:18::1" },
-      { nic: "42", address: "198.18.0.1" },
-      { nic: "43", address: "198.18.0.2", prefix: 24 },
+      { nic: "lo", index: 1, address: "fd00:18::1", prefix: 128 },
+      { nic: "lo", index: 1, address: "198.18.0.1", prefix: 32 },
+      { nic: "lo", index: 1, address: "198.18.0.2", prefix: 24 },
     ],
   });
 });

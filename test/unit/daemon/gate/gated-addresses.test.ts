@@ -9,7 +9,7 @@ function leasedUntil(deadline: number, words = ["198.18.0.100"]): GatedAddresses
   return gated;
 }
 
-test("only distinct, valid addresses reach nft", () => {
+test("only distinct, valid addresses reach the kernel", () => {
   const gated = leasedUntil(100, ["FD00:0::1", "fd00::1", "fe80::1%eth0", "1.2.3.4 }; flush ruleset", ""]);
   assert.deepEqual([...gated.wanted(0).keys()], ["fd00::1"]);
 });

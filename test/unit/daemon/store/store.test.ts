@@ -9,7 +9,7 @@ import { HISTORY_LIMIT } from "../../../../src/core/cib/history.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import type { Revision } from "../../../../src/core/cib/revision.js";
 import { Store } from "../../../../src/daemon/store/store.js";
-import { processStartTime } from "../../../../src/daemon/system/process-start-time.js";
+import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { logLines } from "../log-lines.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { DrainAttributes } from "../../../../src/daemon/handover/attributes.js";
-import { temporaryDirectory } from "../temporary-directory.js";
+import { DrainAttributes } from "../../../../src/agents/builtin/vip/handover/attributes.js";
+import { temporaryDirectory } from "../../daemon/temporary-directory.js";
 
 /** Keeps each attribute in a file next to the script. */
 const ATTRD_UPDATER = `#!/bin/sh

@@ -1,10 +1,11 @@
 /** Reads and writes the node attributes of a drain, with `attrd_updater`. See core/handover/reports.ts. */
-import { FALLBACK_ATTRIBUTE, fallbackMessage } from "../../core/handover/reports.js";
-import type { Millis } from "../../core/model/duration.js";
-import type { NodeName, ResourceId } from "../../core/model/names.js";
-import { spawnCommand, tryRun } from "./commands.js";
+import { spawnSync } from "node:child_process";
+import { FALLBACK_ATTRIBUTE, fallbackMessage } from "../../../../core/handover/reports.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import type { NodeName, ResourceId } from "../../../../core/model/names.js";
 
 const EXIT_NO_SUCH_ATTRIBUTE = 105;
+const TIMEOUT_MS: Millis = 10_000;
 /** Each change of the connection count runs the scheduler. */
 const COUNT_INTERVAL_MS: Millis = 5000;
 
@@ -20,13 +21,7 @@ export class DrainAttributes {
 
   /** Returns the other nodes' flags, or undefined if the cluster cannot be queried. */
   query(): readonly string[] | undefined {
-    const { status, stdout } = spawnCommand([
-      "attrd_updater",
-      "--name",
-      `handover.${this.resource}`,
-      "--query",
-      "--all",
-    ]);
+    const { status, stdout } = attrdUpdater(`handover.${this.resource}`, "--query", "--all");
     this.ownReport = undefined;
     if (status !== 0 && status !== EXIT_NO_SUCH_ATTRIBUTE) return undefined;
     const reports = [...stdout.matchAll(/host="([^"]*)" value="([^"]*)"/g)];
@@ -54,6 +49,11 @@ export class DrainAttributes {
 
   private set(prefix: string, value: string): boolean {
     const change = value === "" ? ["--delete"] : ["--update", value];
-    return tryRun(["attrd_updater", "--name", prefix + this.resource, ...change]) !== undefined;
+    return attrdUpdater(prefix + this.resource, ...change).status === 0;
   }
+}
+
+/** Blocks, because the drain process has nothing else to do meanwhile. */
+function attrdUpdater(name: string, ...args: readonly string[]) {
+  return spawnSync("attrd_updater", ["--name", name, ...args], { encoding: "utf8", timeout: TIMEOUT_MS });
 }

@@ -12,33 +12,27 @@ import {
   type Forward,
   type Hold,
   type ListenerWait,
-} from "../../core/handover/state.js";
-import type { Millis } from "../../core/model/duration.js";
-import { run, tryRun } from "./commands.js";
+} from "../../../../core/handover/state.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { COUNTERS, deleteTable, transaction } from "../../../../linux/netlink/nftables.js";
+import { NETLINK_NETFILTER, sharedSocket } from "../../../../linux/netlink/socket.js";
 
 const PREFIX = "quorate-handover-";
 /** Forwarded packets get this TTL. It ends any loop, and lets the old holder tell them from other packets. */
 const FORWARD_TTL = 16;
 const IS_SYN = "tcp flags & (syn | ack) == syn";
 
-export function loadRules(rules: readonly string[]): void {
-  if (rules.length > 0) run(["nft", "-f", "-"], rules.join("\n"));
-}
-
-export function removeRules(id: DrainId): void {
-  tryRun(["nft", "-f", "-"], deleteTable("netdev", id) + deleteTable("inet", id));
+export function removeRules(ids: readonly DrainId[]): void {
+  const tables = ids.flatMap((id) => (["netdev", "inet"] as const).map((family) => ({ family, name: PREFIX + id })));
+  sharedSocket(NETLINK_NETFILTER).requestAtOnce(transaction(tables.flatMap(deleteTable)));
 }
 
 /** The packet counter of each hold and forward whose rules are loaded. */
 export function readCounters(): Record<DrainId, number> {
-  // `list counters` would fetch the elements of every set, which takes seconds if there are many.
-  const output = tryRun(["nft", "--terse", "--json", "list", "ruleset"]) ?? '{"nftables":[]}';
-  const { nftables } = JSON.parse(output) as { nftables: { counter?: { table: string; packets: number } }[] };
-  return Object.fromEntries(
-    nftables.flatMap(({ counter }) =>
-      counter?.table.startsWith(PREFIX) ? [[counter.table.slice(PREFIX.length), counter.packets]] : [],
-    ),
-  );
+  const own = sharedSocket(NETLINK_NETFILTER)
+    .dump(COUNTERS)
+    .filter((counter) => counter.table.startsWith(PREFIX));
+  return Object.fromEntries(own.map((counter) => [counter.table.slice(PREFIX.length), counter.packets]));
 }
 
 /**
@@ -123,13 +117,10 @@ function syntax(address: Address) {
   return { ip, type, ttl, connection, connectionType: `${type} . inet_service . ${type} . inet_service` };
 }
 
+/** Replaces the table. Adding it first makes the deletion succeed if it does not exist. */
 function table(family: string, id: DrainId, body: readonly string[]): string {
-  return `${deleteTable(family, id)}table ${family} ${PREFIX}${id} {\n${body.join("\n")}\n}\n`;
-}
-
-/** Adding the table first makes the deletion succeed if it does not exist. */
-function deleteTable(family: string, id: DrainId): string {
-  return `add table ${family} ${PREFIX}${id}\ndelete table ${family} ${PREFIX}${id}\n`;
+  const name = `${family} ${PREFIX}${id}`;
+  return `add table ${name}\ndelete table ${name}\ntable ${name} {\n${body.join("\n")}\n}\n`;
 }
 
 const chain = (name: string, rules: readonly string[]) => [`chain ${name} {`, ...rules, "}"];

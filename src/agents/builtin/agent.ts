@@ -1,0 +1,109 @@
+/**
+ * What a built-in agent sees of its caller. It gets the same environment and files as any OCF agent, and returns the same
+ * exit codes, but it runs within the caller's process: the executor, or the launcher in main.ts.
+ */
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { errorSummary } from "../../core/model/invariant.js";
+import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** One resource's instance of an agent. It lives across actions, which the caller runs one at a time. */
+export interface BuiltInAgent {
+  /** Resolves on success, and otherwise rejects with an AgentFailure. Must end soon after `call.signal` aborts. */
+  run(call: AgentCall): Promise<void>;
+  /** Ends the work that continues in the background after an action. */
+  close(): void;
+}
+
+/** Ends an action with an exit code other than success. The message, if any, is the exit reason. */
+export class AgentFailure extends Error {
+  constructor(
+    readonly rc: ExitCode,
+    reason = "",
+  ) {
+    super(reason);
+  }
+}
+
+/** The parameters are invalid on every node. */
+export function notConfigured(reason: string): AgentFailure {
+  return new AgentFailure(OcfRc.notConfigured, reason);
+}
+
+export class AgentCall {
+  /** What a program would have written to standard error. */
+  stderr = "";
+  readonly instance: string;
+  readonly stateDirectory: string;
+
+  constructor(
+    readonly type: string,
+    readonly action: string,
+    readonly environment: Environment,
+    /** Aborts when the action has timed out. */
+    readonly signal: AbortSignal,
+  ) {
+    this.instance = environment.OCF_RESOURCE_INSTANCE || "default";
+    this.stateDirectory = environment.HA_RSCTMP || "/run/quorate/agents";
+  }
+
+  /** A parameter, or a meta-attribute such as `CRM_meta_interval`. Empty if it is not set. */
+  parameter(name: string): string {
+    return this.environment[`OCF_RESKEY_${name}`] ?? "";
+  }
+
+  /** A probe is a monitor with interval 0. A cluster may also omit the interval. */
+  get isProbe(): boolean {
+    const interval = this.parameter("CRM_meta_interval");
+    const isInCluster = Boolean(this.environment.QUORATE_SOCKET || this.parameter("CRM_meta_timeout"));
+    return this.action === "monitor" && (interval === "0" || (interval === "" && isInCluster));
+  }
+
+  /** The path of a file that is kept between actions, until the next boot. */
+  stateFile(key: string): string {
+    return join(this.stateDirectory, `${this.type}-${this.instance}.${key}`);
+  }
+
+  log(text: string): void {
+    this.stderr += `${this.instance}: ${text}\n`;
+  }
+
+  /** Logs a step, if the action is traced. */
+  trace(text: string): void {
+    if (this.environment.OCF_TRACE_RA === "1") this.log(text);
+  }
+
+  /** Shown in the cluster status for a failed action, and in the journal for all actions. */
+  setExitReason(text: string): void {
+    this.stderr += `ocf_exit_reason:${text.replaceAll("\n", " ")}\n`;
+  }
+
+  /** Tells quorated what to watch between monitors. Each line is a pid or `address NIC ADDRESS PREFIX`. */
+  writeWatchFile(lines: readonly string[]): void {
+    const file = this.environment.QUORATE_WATCH;
+    const text = lines.map((line) => `${line}\n`).join("");
+    try {
+      if (file && readIfPresent(file) !== text) replaceRunFile(file, text);
+    } catch (error) {
+      this.log(`cannot write the watch file ${file}: ${errorSummary(error)}`);
+    }
+  }
+}
+
+/** Empty if the file does not exist. */
+export function readIfPresent(file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
+    throw error;
+  }
+}
+
+/** Replaces a file in one of the agents' own directories atomically. They are in memory, so nothing is synced. */
+export function replaceRunFile(file: string, text: string): void {
+  writeFileSync(`${file}.new`, text, { mode: 0o600 });
+  renameSync(`${file}.new`, file);
+}

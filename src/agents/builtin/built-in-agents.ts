@@ -1,0 +1,107 @@
+/** Runs the actions of built-in agents, with the timeout and the result of a program. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { AgentName } from "../../core/cib/configuration.js";
+import type { Millis } from "../../core/model/duration.js";
+import { errorSummary } from "../../core/model/invariant.js";
+import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import { timerDelay } from "../../core/model/timer-delay.js";
+import { OWN_PROVIDER } from "../agent-files.js";
+import { AgentCall, AgentFailure, type BuiltInAgent, type Environment, notConfigured } from "./agent.js";
+import { VipAgent } from "./vip/vip-agent.js";
+
+interface Registration {
+  readonly create: () => BuiltInAgent;
+  /** The actions that are built in. The default is all. */
+  readonly actions?: readonly string[];
+}
+
+const AGENTS: ReadonlyMap<string, Registration> = new Map([["vip", { create: () => new VipAgent() }]]);
+
+/** Shortages that say nothing about the resource. A failed stop would get the node fenced. */
+const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN"];
+const REPEATABLE_ACTIONS = ["monitor", "stop"];
+const RETRY_MS: Millis = 200;
+
+export interface BuiltInRun {
+  readonly type: string;
+  readonly action: string;
+  readonly environment: Environment;
+  readonly timeoutMs: Millis;
+}
+
+export type BuiltInResult = { readonly stdout: ""; readonly stderr: string } & (
+  | { readonly kind: "exited"; readonly rc: ExitCode }
+  | { readonly kind: "timed-out" }
+);
+
+export function isBuiltIn({ class: agentClass, provider, type }: AgentName, action: string): boolean {
+  const registration = agentClass === "ocf" && provider === OWN_PROVIDER ? AGENTS.get(type) : undefined;
+  return registration !== undefined && (registration.actions?.includes(action) ?? true);
+}
+
+export class BuiltInAgents {
+  private readonly instances = new Map<string, BuiltInAgent>();
+
+  /** Never rejects. An action that has timed out has also ended, so the next one cannot overlap with it. */
+  async run({ type, action, environment, timeoutMs }: BuiltInRun): Promise<BuiltInResult> {
+    const timeout = new AbortController();
+    // Deferred, so that a process that was paused first sees what has finished in the meantime.
+    const timer = setTimeout(() => setImmediate(() => timeout.abort()), timerDelay(timeoutMs));
+    const call = new AgentCall(type, action, environment, timeout.signal);
+    try {
+      await this.runWithRetries(call);
+      return { kind: "exited", rc: OcfRc.ok, stdout: "", stderr: call.stderr };
+    } catch (error) {
+      if (timeout.signal.aborted) return { kind: "timed-out", stdout: "", stderr: call.stderr };
+      const rc = exitCodeOf(call, error);
+      return { kind: "exited", rc, stdout: "", stderr: call.stderr };
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  close(): void {
+    for (const agent of this.instances.values()) agent.close();
+    this.instances.clear();
+  }
+
+  private async runWithRetries(call: AgentCall): Promise<void> {
+    if (call.instance.includes("/"))
+      throw notConfigured(
+        `OCF_RESOURCE_INSTANCE: '${call.instance}' must not contain '/': it becomes part of a file name`,
+      );
+    for (;;) {
+      try {
+        return await this.instanceOf(call).run(call);
+      } catch (error) {
+        const { code = "" } = error as NodeJS.ErrnoException;
+        if (!TRANSIENT_ERRORS.includes(code) || !REPEATABLE_ACTIONS.includes(call.action)) throw error;
+        call.setExitReason(errorSummary(error));
+        await delay(RETRY_MS, undefined, { signal: call.signal });
+        call.stderr = "";
+      }
+    }
+  }
+
+  private instanceOf({ type, instance }: AgentCall): BuiltInAgent {
+    const key = `${type} ${instance}`;
+    const agent = this.instances.get(key) ?? AGENTS.get(type)?.create();
+    if (!agent) throw new AgentFailure(OcfRc.notInstalled, `there is no built-in agent ${type}`);
+    this.instances.set(key, agent);
+    return agent;
+  }
+}
+
+function exitCodeOf(call: AgentCall, error: unknown): ExitCode {
+  const { rc, message } =
+    error instanceof AgentFailure
+      ? error
+      : { rc: OcfRc.error, message: `${call.action} failed: ${errorSummary(error)}` };
+  // A resource with invalid parameters cannot have started, and a failed stop would get the node fenced for a typo.
+  if (rc === OcfRc.notConfigured && call.action === "stop") {
+    call.log(`nothing to stop: ${message}`);
+    return OcfRc.ok;
+  }
+  if (message) call.setExitReason(message);
+  return rc;
+}

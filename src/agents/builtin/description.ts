@@ -1,0 +1,57 @@
+/** The metadata of a built-in agent (OCF Resource Agent API 1.1). */
+
+/** The texts go into the XML unescaped. */
+export interface AgentDescription {
+  readonly type: string;
+  readonly summary: string;
+  readonly description: string;
+  readonly parameters: readonly ParameterDescription[];
+  /** Times are in seconds. `meta-data` and `validate-all` are implied. */
+  readonly actions: readonly { readonly name: string; readonly timeout: number; readonly interval?: number }[];
+}
+
+export interface ParameterDescription {
+  readonly name: string;
+  readonly type: "string" | "integer" | "time";
+  readonly default?: string;
+  readonly flags?: readonly ("required" | "unique" | "reloadable")[];
+  readonly summary: string;
+  readonly description: string;
+}
+
+export function actionsOf({ actions }: AgentDescription): AgentDescription["actions"] {
+  return [...actions, { name: "meta-data", timeout: 5 }, { name: "validate-all", timeout: 5 }];
+}
+
+/** The output of the `meta-data` action, in the same form as that of resource-agents/lib/ocf.sh. */
+export function formatMetadata(agent: AgentDescription): string {
+  const texts = ({ summary, description }: AgentDescription | ParameterDescription) => [
+    `<longdesc lang="en">${description}</longdesc>`,
+    `<shortdesc lang="en">${summary}</shortdesc>`,
+  ];
+  return [
+    '<?xml version="1.0"?>',
+    '<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd" [',
+    "  <!-- What OCF 1.1 adds to that DTD of OCF 1.0. -->",
+    '  <!ATTLIST parameter reloadable (1|0) "0">',
+    "  <!ATTLIST action name CDATA #REQUIRED>",
+    "]>",
+    `<resource-agent name="${agent.type}" version="1.0">`,
+    "<version>1.1</version>",
+    ...texts(agent),
+    "<parameters>",
+    ...agent.parameters.flatMap((parameter) => [
+      `<parameter name="${parameter.name}"${(parameter.flags ?? []).map((flag) => ` ${flag}="1"`).join("")}>`,
+      ...texts(parameter),
+      `<content type="${parameter.type}"${parameter.default ? ` default="${parameter.default}"` : ""}/>`,
+      "</parameter>",
+    ]),
+    "</parameters>",
+    "<actions>",
+    ...actionsOf(agent).map(({ name, timeout, interval }) => {
+      return `<action name="${name}" timeout="${timeout}s"${interval ? ` interval="${interval}s" depth="0"` : ""}/>`;
+    }),
+    "</actions>",
+    "</resource-agent>\n",
+  ].join("\n");
+}

@@ -1,0 +1,10 @@
+/** Finds the metadata of built-in agents, without loading their code or koffi. */
+import type { AgentName } from "../../core/cib/configuration.js";
+import { OWN_PROVIDER } from "../agent-files.js";
+import type { AgentDescription } from "./description.js";
+import { VIP_DESCRIPTION } from "./vip/description.js";
+
+/** Undefined unless the whole agent is built in. */
+export function builtInDescription({ class: agentClass, provider, type }: AgentName): AgentDescription | undefined {
+  return agentClass === "ocf" && provider === OWN_PROVIDER && type === "vip" ? VIP_DESCRIPTION : undefined;
+}

@@ -1,0 +1,32 @@
+/** Reads parameters by the types in an agent's description, with the rules of resource-agents/lib/ocf.sh. */
+import type { Millis } from "../../core/model/duration.js";
+import { type AgentCall, notConfigured } from "./agent.js";
+import type { AgentDescription } from "./description.js";
+
+const TYPES = {
+  string: { pattern: /^/, expected: "" },
+  integer: { pattern: /^(0|[1-9]\d{0,8})$/, expected: "a whole number" },
+  time: { pattern: /^(0|[1-9]\d{0,8})(ms|(\.\d*)?s?)$/, expected: "a time in seconds, as in 5, 0.5, 5s or 500ms" },
+};
+
+/**
+ * The values by name, with defaults. Each is empty or of its type. Throws an AgentFailure otherwise, except in a stop,
+ * which must work even with an invalid parameter.
+ */
+export function readParameters(call: AgentCall, { parameters }: AgentDescription): Readonly<Record<string, string>> {
+  const entries = parameters.map(({ name, type, flags, default: byDefault = "" }) => {
+    const value = call.parameter(name) || byDefault;
+    if (value === "" && flags?.includes("required")) throw notConfigured(`parameter ${name} is required and not set`);
+    if (value === "" || TYPES[type].pattern.test(value)) return [name, value];
+    const problem = `parameter ${name}: '${value}' is not ${TYPES[type].expected}`;
+    if (call.action !== "stop") throw notConfigured(problem);
+    call.log(`${problem}; stopping as if it were not set`);
+    return [name, byDefault];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Converts a valid value of type `time`. */
+export function timeToMs(value: string): Millis {
+  return Math.round(Number.parseFloat(value) * (value.endsWith("ms") ? 1 : 1000));
+}

@@ -1,0 +1,111 @@
+/** Places, adds and removes the addresses of a vip resource. Each step handles all of them in one batch. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../../core/model/duration.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { AF_INET, AF_INET6, familyOf, hostPrefix } from "../../../linux/inet.js";
+import type { SystemError } from "../../../linux/libc.js";
+import { probeNeighbours } from "../../../linux/neighbour.js";
+import { removeAddress, setAddress } from "../../../linux/netlink/addresses.js";
+import { routes } from "../../../linux/netlink/routes.js";
+import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
+import { ensureSetting } from "../../../linux/sysctl.js";
+import { AgentFailure } from "../agent.js";
+import type { Assignment, Network, PresentAddress } from "./network.js";
+import type { VipSettings } from "./settings.js";
+
+/** A leased address expires after this many seconds, unless quorated renews it. */
+const INITIAL_LIFETIME_S = 1;
+const IPV6_ROUTE_ATTEMPTS = 100;
+
+/** Where each address belongs. The defaults come from the narrowest local network that contains it. */
+export function assign(network: Network, settings: VipSettings, addresses = settings.addresses): Assignment[] {
+  const configured = settings.nic === undefined ? undefined : network.link(settings.nic);
+  if (settings.nic !== undefined && !configured)
+    throw new AgentFailure(
+      OcfRc.notInstalled,
+      `parameter nic: no interface ${settings.nic} on this node: list the interfaces with 'ip -br link'`,
+    );
+  return addresses.map((address) => {
+    const local = configured && settings.prefix !== undefined ? undefined : network.localNetwork(address, configured);
+    const link = configured ?? local?.link;
+    if (!link)
+      throw new AgentFailure(
+        OcfRc.error,
+        `no active interface is in the network of ${address}: bring the interface up, or set nic and cidr_netmask`,
+      );
+    return { link, index: link.index, address, prefix: settings.prefix ?? local?.prefix ?? hostPrefix(address) };
+  });
+}
+
+/** Why clients cannot reach an address on its interface, or undefined if they can. */
+export function linkProblem({ address, link: { name, state } }: Assignment): string | undefined {
+  if (state === "no-carrier") return `${address} is on ${name}, which has no carrier: check its cable and switch port`;
+  return state === "down" ? `${address} is on ${name}, which is down: run 'ip link set dev ${name} up'` : undefined;
+}
+
+/** Fails if another host answers for one of the addresses within `waitMs`. */
+export async function requireNoConflict(wanted: readonly Assignment[], waitMs: Millis, signal: AbortSignal) {
+  const [conflict] = waitMs > 0 ? await probeNeighbours(wanted, waitMs, signal) : [];
+  if (!conflict) return;
+  const { address, hardwareAddress } = conflict;
+  const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host`;
+  throw new AgentFailure(OcfRc.error, reason);
+}
+
+/** When this resolves, the kernel accepts packets for the addresses. */
+export async function addAddresses(wanted: readonly Assignment[], { isLeased, label }: VipSettings): Promise<void> {
+  const options = { ...(isLeased && { lifetimeSeconds: INITIAL_LIFETIME_S }), ...(label && { label }) };
+  const mislabelled = wanted.find(({ address, link }) => familyOf(address) === AF_INET && label?.indexOf(link.name));
+  if (mislabelled)
+    throw new AgentFailure(OcfRc.error, `parameter label: '${label}' must begin with ${mislabelled.link.name}`);
+  const errors = sharedSocket(NETLINK_ROUTE).request(wanted.map((each) => setAddress(each, options)));
+  for (const [position, each] of wanted.entries()) {
+    const error = errors[position];
+    if (error) throw addFailure(each, error);
+  }
+  await waitForIpv6Routes(wanted.filter(({ address, link }) => familyOf(address) === AF_INET6 && link.state === "up"));
+}
+
+function addFailure({ address, prefix, link }: Assignment, error: SystemError): AgentFailure {
+  return error.code === "EPERM"
+    ? new AgentFailure(OcfRc.insufficientPrivileges, `not permitted to add ${address} to ${link.name}: run as root`)
+    : new AgentFailure(OcfRc.error, `cannot add ${address}/${prefix} to ${link.name}: ${error.message}`);
+}
+
+/** The kernel adds the local route of an IPv6 address a moment later. Packets that arrive before that are lost. */
+async function waitForIpv6Routes(added: readonly Assignment[]): Promise<void> {
+  for (let attempt = 0; added.length > 0 && attempt < IPV6_ROUTE_ATTEMPTS; attempt++) {
+    const local = new Set(
+      sharedSocket(NETLINK_ROUTE)
+        .dump(routes(AF_INET6, "local"))
+        .map((route) => route.destination),
+    );
+    if (added.every(({ address }) => local.has(address))) return;
+    await delay(1);
+  }
+}
+
+/**
+ * Without promote_secondaries, removing a primary IPv4 address also removes all other addresses in its network. Returns
+ * false if the setting cannot be enabled.
+ */
+export function keepSecondaries({ address, isSecondary, link }: PresentAddress): boolean {
+  if (isSecondary || familyOf(address) !== AF_INET) return true;
+  return ensureSetting(`net/ipv4/conf/${link.name}/promote_secondaries`, 1);
+}
+
+/** Succeeds only if the kernel confirms that each address is gone. */
+export function removeAddresses(present: readonly PresentAddress[], warn?: (text: string) => void): void {
+  for (const each of present.filter((holder) => !keepSecondaries(holder)))
+    warn?.(
+      `cannot set promote_secondaries: removing ${each.address} may also remove other addresses from ${each.link.name}`,
+    );
+  // Secondary addresses go first, so that none of them has to be promoted.
+  const ordered = present.toSorted((a, b) => Number(b.isSecondary) - Number(a.isSecondary));
+  const errors = sharedSocket(NETLINK_ROUTE).request(ordered.map(removeAddress));
+  for (const [position, { address, link }] of ordered.entries()) {
+    const error = errors[position];
+    if (error && !["EADDRNOTAVAIL", "ENODEV", "ENXIO"].includes(error.code))
+      throw new AgentFailure(OcfRc.error, `cannot remove ${address} from ${link.name}: ${error.message}`);
+  }
+}

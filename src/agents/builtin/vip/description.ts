@@ -1,0 +1,76 @@
+import type { AgentDescription } from "../description.js";
+
+export const VIP_DESCRIPTION: AgentDescription = {
+  type: "vip",
+  summary: "Virtual IP addresses",
+  description: `Adds IPv4 and IPv6 addresses to an existing interface of any type (including VLANs, bonds and bridges). Start
+fails if another host already uses an address. Addresses are announced with gratuitous ARP or unsolicited neighbour
+advertisements: at once, after 1, 5 and 30 seconds, and whenever the interface or the cluster network recovers. If an
+address is removed while the resource is managed and monitored, it is restored immediately.
+
+A planned move preserves connections. The new node accepts new connections, while existing ones continue on the old
+node until they close or drain_timeout expires. Both nodes need nftables and their own address in the same network;
+otherwise the address moves without this handover, and crm history shows why. The server must run on both nodes during
+the handover, so clone it or put it in the same group as the address. The node attribute held-connections.RESOURCE,
+shown by crm_mon, counts the remaining connections.
+
+When a node fails, the new holder resets that node's connections, so that clients reconnect without waiting for a
+timeout.`,
+  parameters: [
+    {
+      name: "ip",
+      type: "string",
+      flags: ["required", "unique"],
+      summary: "IP addresses",
+      description: "One or more IPv4 or IPv6 addresses without a prefix length, separated by spaces or commas.",
+    },
+    {
+      name: "cidr_netmask",
+      type: "integer",
+      summary: "Prefix length",
+      description:
+        "Defaults to the prefix length of the local network that contains the address, or else to 32 (IPv4) or 128 (IPv6).",
+    },
+    {
+      name: "nic",
+      type: "string",
+      summary: "Interface",
+      description: "Defaults to the interface whose network contains the address.",
+    },
+    {
+      name: "label",
+      type: "string",
+      summary: "Label",
+      description: "The label of the IPv4 addresses, such as eth0:web. It must begin with the interface name.",
+    },
+    {
+      name: "conflict_wait",
+      type: "time",
+      default: "10ms",
+      flags: ["reloadable"],
+      summary: "Conflict detection time",
+      description:
+        "How long to wait for another host to answer for an address before adding it. If one answers, start fails. 0 disables the check.",
+    },
+    {
+      name: "drain_timeout",
+      type: "time",
+      default: "300",
+      flags: ["reloadable"],
+      summary: "Drain timeout",
+      description:
+        "Seconds that connections may continue on the old node after a planned move. 0 disables the handover.",
+    },
+  ],
+  actions: [
+    { name: "start", timeout: 20 },
+    { name: "stop", timeout: 20 },
+    { name: "monitor", timeout: 10, interval: 5 },
+    { name: "announce", timeout: 10 },
+    { name: "ready", timeout: 10 },
+    { name: "migrate_to", timeout: 20 },
+    { name: "migrate_from", timeout: 20 },
+    { name: "reload", timeout: 5 },
+    { name: "reload-agent", timeout: 5 },
+  ],
+};

@@ -1,0 +1,117 @@
+/** Executes the effects of core/handover on this node's kernel, and keeps its state in a file. */
+import { writeFileSync } from "node:fs";
+import { hostname, uptime } from "node:os";
+import { handleFailure } from "../../../../core/handover/move.js";
+import { type Effect, type HandoverState, IDLE, type Step } from "../../../../core/handover/state.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { assertNever } from "../../../../core/model/invariant.js";
+import type { NodeName } from "../../../../core/model/names.js";
+import { type Environment, readIfPresent, replaceRunFile } from "../../agent.js";
+import { removeAddresses } from "../addresses.js";
+import { Network } from "../network.js";
+import { runNft } from "./nft.js";
+import { addRoutes, removeRoutes } from "./routes.js";
+import { forwardRules, relayRules, removeRules, waitRules } from "./rules.js";
+import { resetConnections, tickleClients } from "./sockets.js";
+
+/** Unlike the wall clock, the time since boot never jumps, and all processes share it. */
+export const now = (): Millis => Math.round(uptime() * 1000);
+
+type CleanUp = Extract<Effect, { kind: "reset-connections" | "remove-hold" | "remove-rules" }>;
+
+export class HandoverHost {
+  /** The last saved state. */
+  state: HandoverState;
+  readonly self: NodeName;
+  private readonly offerFile: string;
+
+  /** `environment` is the agent's. */
+  constructor(
+    private readonly stateFile: string,
+    private readonly environment: Environment,
+    private readonly signal?: AbortSignal,
+  ) {
+    this.state = JSON.parse(readIfPresent(stateFile) || JSON.stringify(IDLE));
+    this.self = environment.OCF_RESKEY_CRM_meta_on_node || hostname();
+    this.offerFile = environment.QUORATE_HANDOVER_DATA ?? "";
+  }
+
+  readOffer(): string {
+    return readIfPresent(this.offerFile);
+  }
+
+  /** Returns the reasons of any fallbacks. Throws if the state cannot be saved. */
+  async execute({ effects }: Step): Promise<readonly string[]> {
+    const reasons: string[] = [];
+    const cleanUps: CleanUp[] = [];
+    for (const effect of effects) {
+      try {
+        if (effect.kind === "fall-back") reasons.push(effect.reason);
+        else if (isCleanUp(effect)) cleanUps.push(effect);
+        else {
+          cleanUp(cleanUps.splice(0));
+          await this.apply(effect);
+        }
+      } catch (error) {
+        if (effect.kind === "save") throw error;
+        return [...reasons, ...(await this.execute(handleFailure(this.state, effect, (error as Error).message)))];
+      }
+    }
+    cleanUp(cleanUps);
+    return reasons;
+  }
+
+  private async apply(effect: Exclude<Effect, CleanUp | { kind: "fall-back" }>): Promise<void> {
+    switch (effect.kind) {
+      case "save":
+        replaceRunFile(this.stateFile, JSON.stringify(effect.state));
+        this.state = effect.state;
+        return;
+      case "add-routes":
+        return addRoutes(effect.holds, new Network(), now());
+      case "load-relay":
+        return this.loadRules(effect.holds.map(relayRules));
+      case "remove-addresses":
+        return removeAddresses(new Network().holders(effect.holds.map(({ address }) => address)));
+      case "load-forwards":
+        return this.loadRules([
+          ...effect.forwards.map((forward) => forwardRules(forward, now())),
+          ...effect.waits.map((wait) => waitRules(wait, now())),
+        ]);
+      case "write-offer":
+        return writeFileSync(this.offerFile, effect.text, { mode: 0o600 });
+      case "tickle":
+        return tickleClients(effect.connections);
+      default:
+        return assertNever(effect);
+    }
+  }
+
+  private async loadRules(rules: readonly string[]): Promise<void> {
+    if (rules.length > 0) await runNft(rules.join("\n"), this.environment, this.signal);
+  }
+}
+
+function isCleanUp(effect: Effect): effect is CleanUp {
+  return effect.kind === "reset-connections" || effect.kind === "remove-hold" || effect.kind === "remove-rules";
+}
+
+/** Executes consecutive clean-up effects as one batch. They never fail, and the resets come first. */
+function cleanUp(effects: readonly CleanUp[]): void {
+  const addresses = effects.flatMap((effect) => (effect.kind === "reset-connections" ? [effect.address] : []));
+  const holds = effects.flatMap((effect) => (effect.kind === "remove-hold" ? [effect.hold] : []));
+  const ids = [...holds, ...effects.flatMap((effect) => (effect.kind === "remove-rules" ? [effect] : []))].map(
+    ({ id }) => id,
+  );
+  if (addresses.length > 0) bestEffort(() => resetConnections(addresses));
+  if (holds.length > 0) bestEffort(() => removeRoutes(holds));
+  if (ids.length > 0) bestEffort(() => removeRules(ids));
+}
+
+function bestEffort(action: () => void): void {
+  try {
+    action();
+  } catch {
+    // The kernel lacks the feature, so there is nothing to clean up.
+  }
+}

@@ -1,0 +1,77 @@
+/** The agent's side of a planned move. If the handover fails, the exit reason says why, and the move is a plain one. */
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { accept, type Move, offer, release } from "../../../../core/handover/move.js";
+import { busyPorts } from "../../../../core/handover/offer.js";
+import { fallbackMessage } from "../../../../core/handover/reports.js";
+import type { Address } from "../../../../core/handover/state.js";
+import type { AgentCall } from "../../agent.js";
+import { type Assignment, Network } from "../network.js";
+import type { VipSettings } from "../settings.js";
+import { HandoverHost, now } from "./host.js";
+import { findNextHop, removeLoopbackRoutes } from "./routes.js";
+import { listBusyListeners, listListeners, listSockets, listTranslated } from "./sockets.js";
+
+/** The file exists while a handover is in progress on this node. */
+export function handoverStateFile(call: AgentCall): string {
+  return call.stateFile("handover");
+}
+
+/** Removes the addresses but keeps their connections. Resolves with false if the caller must make a plain move. */
+export async function releaseAddresses(call: AgentCall, settings: VipSettings): Promise<boolean> {
+  const isReleased = await withHost(call, async (host) => {
+    const network = new Network();
+    const present = [...new Map(network.holders(settings.addresses).map((each) => [each.address, each])).values()];
+    const virtual = new Set(settings.addresses);
+    const placements = present.map((each) => ({ ...placementOf(each), nextHop: findNextHop(each, virtual, network) }));
+    const addresses = present.map(({ address }) => address);
+    const move = { ...describeMove(host, settings, placements), busyListeners: listBusyListeners(addresses) };
+    if (reportFallback(call, await host.execute(release(host.state, move, now())))) return false;
+    const connections = [...listSockets(addresses).connections, ...listTranslated(addresses)];
+    reportFallback(call, await host.execute(offer(host.state, move, connections, now())));
+    return host.state.holds.length > 0;
+  });
+  return isReleased ?? false;
+}
+
+/** Forwards the offered connections. Resolves with undefined if the caller must make a plain start. */
+export function acceptAddresses(
+  call: AgentCall,
+  settings: VipSettings,
+  wanted: readonly Assignment[],
+): Promise<{ readonly busyPorts: readonly number[] } | undefined> {
+  return withHost(call, async (host) => {
+    const text = host.readOffer();
+    const move = describeMove(host, settings, wanted.map(placementOf));
+    const hasFailed = reportFallback(call, await host.execute(accept(host.state, move, text, now())));
+    return hasFailed ? undefined : { busyPorts: busyPorts(text) };
+  });
+}
+
+/** A release that was killed halfway may have left the routes that make this node answer ARP for the addresses. */
+export function silenceLoopback(call: AgentCall, addresses: readonly Address[]): void {
+  if (existsSync(handoverStateFile(call))) removeLoopbackRoutes(addresses);
+}
+
+async function withHost<T>(call: AgentCall, step: (host: HandoverHost) => Promise<T>): Promise<T | undefined> {
+  const result = await (async () =>
+    step(new HandoverHost(handoverStateFile(call), call.environment, call.signal)))().catch(
+    (error: Error) => void reportFallback(call, [error.message]),
+  );
+  call.signal.throwIfAborted();
+  return result;
+}
+
+function placementOf({ address, link }: Assignment) {
+  return { address, nic: link.name };
+}
+
+function describeMove({ self }: HandoverHost, { drainTimeoutMs }: VipSettings, placements: Move["placements"]): Move {
+  const listeners = listListeners(placements.map(({ address }) => address));
+  return { id: randomBytes(4).toString("hex"), self, placements, drainTimeoutMs, listeners };
+}
+
+function reportFallback(call: AgentCall, [reason]: readonly string[]): boolean {
+  if (reason !== undefined) call.setExitReason(fallbackMessage(reason));
+  return reason !== undefined;
+}

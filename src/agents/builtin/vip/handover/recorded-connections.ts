@@ -1,0 +1,60 @@
+/**
+ * Lets the next holder reset this node's connections if they are not handed over. They are written to the handover
+ * data, one `ADDRESS PORT CLIENT PORT` per line, which the daemon replicates to all nodes.
+ */
+import { rmSync, writeFileSync } from "node:fs";
+import type { Address, Connection } from "../../../../core/handover/state.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { errorSummary } from "../../../../core/model/invariant.js";
+import { type AgentCall, readIfPresent } from "../../agent.js";
+import { listSockets, tickleClients } from "./sockets.js";
+
+const INTERVAL_MS: Millis = 10_000;
+const MAX_LASTING = 2000;
+
+export class RecordedConnections {
+  private last: { readonly at: Millis; readonly seen: ReadonlySet<Connection> } | undefined;
+
+  /** Runs at most every 10 s. Records only connections that were also seen the last time, since short ones end soon. */
+  recordLasting(call: AgentCall, addresses: readonly Address[]): void {
+    const { last } = this;
+    if (last && performance.now() < last.at + INTERVAL_MS) return;
+    withDataFile(call, (file) => {
+      const { connections } = listSockets(addresses);
+      this.last = { at: performance.now(), seen: new Set(connections) };
+      write(file, connections.filter((each) => last?.seen.has(each)).slice(0, MAX_LASTING));
+    });
+  }
+
+  recordAll(call: AgentCall, addresses: readonly Address[]): void {
+    withDataFile(call, (file) => write(file, listSockets(addresses).connections));
+  }
+
+  /** Resets the connections that the previous holder has recorded. */
+  resetClients(call: AgentCall): void {
+    withDataFile(call, (file) => {
+      const text = readIfPresent(file);
+      if (text === "") return;
+      rmSync(file);
+      tickleClients(text.split("\n"));
+    });
+  }
+
+  forget(): void {
+    this.last = undefined;
+  }
+}
+
+function write(file: string, connections: readonly Connection[]): void {
+  writeFileSync(file, connections.map((each) => `${each}\n`).join(""), { mode: 0o600 });
+}
+
+/** The addresses work without this data, so an error never fails the action. */
+function withDataFile(call: AgentCall, use: (file: string) => void): void {
+  const file = call.environment.QUORATE_HANDOVER_DATA;
+  try {
+    if (file) use(file);
+  } catch (error) {
+    call.log(`cannot use the list of connections in ${file}: ${errorSummary(error)}`);
+  }
+}

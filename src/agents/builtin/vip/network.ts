@@ -1,0 +1,85 @@
+/** This node's interfaces, addresses and routes at one moment. Each is listed once, when it is first needed. */
+import { type Family, familyOf, hostPrefix, isInNetwork } from "../../../linux/inet.js";
+import { ADDRESSES, type ListedAddress } from "../../../linux/netlink/addresses.js";
+import { LINKS, type Link, LOOPBACK_INDEX } from "../../../linux/netlink/links.js";
+import { MAIN_TABLE, type Route, routes } from "../../../linux/netlink/routes.js";
+import { NETLINK_ROUTE, sharedSocket } from "../../../linux/netlink/socket.js";
+
+/** An address, with the interface that has it or should have it. */
+export interface Assignment {
+  readonly link: Link;
+  readonly index: number;
+  readonly address: string;
+  readonly prefix: number;
+}
+
+export type PresentAddress = Assignment & ListedAddress;
+
+export class Network {
+  private listedLinks: ReadonlyMap<number, Link> | undefined;
+  private listedAddresses: readonly PresentAddress[] | undefined;
+  private readonly listedRoutes = new Map<Family, readonly Route[]>();
+
+  get links(): ReadonlyMap<number, Link> {
+    this.listedLinks ??= new Map(
+      sharedSocket(NETLINK_ROUTE)
+        .dump(LINKS)
+        .map((link) => [link.index, link]),
+    );
+    return this.listedLinks;
+  }
+
+  /** Leaves out expiring addresses on `lo`, which only serve the connections of a drain. */
+  get addresses(): readonly PresentAddress[] {
+    this.listedAddresses ??= sharedSocket(NETLINK_ROUTE)
+      .dump(ADDRESSES)
+      .flatMap((each) => {
+        const link = this.links.get(each.index);
+        return link && !(each.index === LOOPBACK_INDEX && each.hasLifetime) ? [{ ...each, link }] : [];
+      });
+    return this.listedAddresses;
+  }
+
+  link(name: string): Link | undefined {
+    return [...this.links.values()].find((link) => link.name === name);
+  }
+
+  /** Every place where one of the addresses is. */
+  holders(addresses: readonly string[]): PresentAddress[] {
+    const wanted = new Set(addresses);
+    return this.addresses.filter(({ address }) => wanted.has(address));
+  }
+
+  /**
+   * The narrowest local network that contains the address, on any interface or on the given one. A local network is a
+   * route without a gateway, whether the kernel, a DHCP client or a router advertisement created it.
+   */
+  localNetwork(address: string, link?: Link): { readonly link: Link; readonly prefix: number } | undefined {
+    const matches = this.routes(address).flatMap(({ destination, prefix, nextHops: [hop, another] }) => {
+      const isNetwork = prefix > 0 && prefix < hostPrefix(address) && !another && !hop?.gateway;
+      const device = isNetwork && hop && (!link || link.index === hop.index) ? this.links.get(hop.index) : undefined;
+      return device && isInNetwork(address, destination, prefix) ? [{ link: device, prefix }] : [];
+    });
+    return matches.sort((a, b) => b.prefix - a.prefix)[0];
+  }
+
+  /** The default gateways that the interface has for the family of the address. */
+  gateways(address: string, { index }: Link): string[] {
+    const hops = this.routes(address).flatMap(({ prefix, nextHops }) => (prefix === 0 ? nextHops : []));
+    return hops.flatMap((hop) => (hop.index === index && hop.gateway ? [hop.gateway] : []));
+  }
+
+  /** Drops routes through a gateway at once, except default routes: a router may have a million of them. */
+  private routes(address: string): readonly Route[] {
+    const family = familyOf(address);
+    const { request, decode } = routes(family, "unicast");
+    const isKept = (route?: Route) =>
+      route?.table === MAIN_TABLE && (route.prefix === 0 || !route.nextHops[0]?.gateway);
+    const keep = (route?: Route) => (isKept(route) ? route : undefined);
+    const listed =
+      this.listedRoutes.get(family) ??
+      sharedSocket(NETLINK_ROUTE).dump({ request, decode: (payload) => keep(decode(payload)) });
+    this.listedRoutes.set(family, listed);
+    return listed;
+  }
+}

@@ -1,0 +1,62 @@
+/** The `ready` action: could the addresses be added on this node? It changes nothing. */
+import type { Millis } from "../../../core/model/duration.js";
+import { errorSummary } from "../../../core/model/invariant.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { AF_INET, addressBytes, familyOf } from "../../../linux/inet.js";
+import { readSetting } from "../../../linux/sysctl.js";
+import { type AgentCall, AgentFailure } from "../agent.js";
+import { assign, requireNoConflict } from "./addresses.js";
+import { runNft } from "./handover/nft.js";
+import { type Assignment, Network } from "./network.js";
+import { parseAddresses, type VipSettings } from "./settings.js";
+
+/** Unlike a start, the check of a proposed address delays nobody. */
+const PROPOSAL_WAIT_MS: Millis = 500;
+
+export async function checkReadiness(call: AgentCall, settings: VipSettings): Promise<void> {
+  const network = new Network();
+  failOnFirst(assign(network, settings).map((each) => interfaceProblem(each) ?? ipv6Problem(each)));
+  if (call.parameter("CRM_meta_proposed") === "true") await checkProposal(call, settings, network);
+}
+
+/** The addresses that are about to be configured must be unused (docs/internals/readiness.md). */
+async function checkProposal(call: AgentCall, settings: VipSettings, network: Network): Promise<void> {
+  const proposed = parseAddresses(call.parameter("CRM_meta_new_addresses"));
+  const advice = "choose an unused address, or stop the program that added it, such as keepalived";
+  failOnFirst(network.holders(proposed).map(({ address, link }) => `${address} is already on ${link.name}: ${advice}`));
+  const wanted = assign(network, settings, proposed);
+  failOnFirst(wanted.map(reservedAddressProblem));
+  await requireNoConflict(wanted, PROPOSAL_WAIT_MS, call.signal);
+  await runNft("list tables", call.environment, call.signal).catch((error) => {
+    throw new AgentFailure(OcfRc.degraded, `moves will close connections, because ${errorSummary(error)}`);
+  });
+}
+
+function failOnFirst(problems: readonly (string | undefined)[]): void {
+  const problem = problems.find((each) => each !== undefined);
+  if (problem) throw new AgentFailure(OcfRc.error, problem);
+}
+
+function interfaceProblem({ link: { name, state } }: Assignment): string | undefined {
+  if (state === "no-carrier") return `${name} has no carrier: check its cable and switch port`;
+  return state === "down" ? `${name} is down: run 'ip link set dev ${name} up'` : undefined;
+}
+
+/** The kernel removes the setting altogether from an interface whose MTU is too small for IPv6 (RFC 8200, section 5). */
+function ipv6Problem({ address, link: { name } }: Assignment): string | undefined {
+  if (familyOf(address) === AF_INET) return undefined;
+  const setting = `net/ipv6/conf/${name}/disable_ipv6`;
+  const disabled = readSetting(setting);
+  if (disabled === undefined)
+    return `${name} has no IPv6: check that its MTU is at least 1280, and that the kernel has IPv6 enabled`;
+  return disabled === 0 ? undefined : `IPv6 is disabled on ${name}: run 'sysctl ${setting}=0'`;
+}
+
+/** The first and last address of an IPv4 network are reserved, except in a /31 (RFC 3021). */
+function reservedAddressProblem({ address, prefix, link }: Assignment): string | undefined {
+  if (familyOf(address) !== AF_INET || prefix > 30) return undefined;
+  const size = 2 ** (32 - prefix);
+  const host = addressBytes(address).readUInt32BE() % size;
+  if (host !== 0 && host !== size - 1) return undefined;
+  return `${address} is the network or broadcast address of the /${prefix} on ${link.name}: choose an unused host address`;
+}

@@ -1,0 +1,241 @@
+/**
+ * ocf:quorate:vip: virtual IP addresses that are active on one node at a time.
+ *
+ * `monitor` succeeds if all addresses are on their interfaces and those are up with a carrier, reports "not running" if
+ * none is present, and fails otherwise. An address on a dead interface is a failure: it would return with the
+ * interface, so it must be removed before another node adds it. `stop` removes the addresses from every interface, even
+ * if the agent did not add them.
+ *
+ * Active addresses are listed in the watch file. quorated runs `start` when one disappears, and `announce` when the
+ * network recovers. For planned moves and the reset of a failed node's connections, see docs/internals/handover.md.
+ */
+import { mkdirSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { errorSummary } from "../../../core/model/invariant.js";
+import { OcfRc } from "../../../core/model/ocf.js";
+import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
+import { readSetting } from "../../../linux/sysctl.js";
+import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent } from "../agent.js";
+import { addAddresses, assign, keepSecondaries, linkProblem, removeAddresses, requireNoConflict } from "./addresses.js";
+import { Announcer } from "./announcer.js";
+import { DrainProcess } from "./handover/drain-process.js";
+import { acceptAddresses, releaseAddresses, silenceLoopback } from "./handover/moves.js";
+import { RecordedConnections } from "./handover/recorded-connections.js";
+import { type Assignment, Network, type PresentAddress } from "./network.js";
+import { checkReadiness } from "./readiness.js";
+import { readSettings, type VipSettings } from "./settings.js";
+
+/** The addresses that a start keeps and those that it must add. */
+interface StartPlan {
+  readonly kept: readonly Assignment[];
+  readonly missing: readonly Assignment[];
+}
+
+export class VipAgent implements BuiltInAgent {
+  private readonly announcer = new Announcer();
+  private readonly drain = new DrainProcess();
+  private readonly connections = new RecordedConnections();
+
+  async run(call: AgentCall): Promise<void> {
+    const settings = readSettings(call);
+    switch (call.action) {
+      case "start":
+        return this.withoutDrainProcess(call, () => this.start(call, settings));
+      case "stop":
+        return this.stop(call, settings);
+      case "monitor":
+        return this.monitor(call, settings);
+      case "migrate_to":
+        return this.withoutDrainProcess(call, () => this.migrateTo(call, settings));
+      case "migrate_from":
+        return this.withoutDrainProcess(call, () => this.migrateFrom(call, settings));
+      case "announce":
+        return this.announce(call, settings, new Network().holders(settings.addresses));
+      case "ready":
+        return checkReadiness(call, settings);
+      // Reloadable parameters are read each time they are used.
+      case "reload":
+      case "reload-agent":
+      case "validate-all":
+        return;
+      default:
+        throw new AgentFailure(OcfRc.unimplemented);
+    }
+  }
+
+  close(): void {
+    this.announcer.cancel();
+    this.drain.close();
+  }
+
+  private async withoutDrainProcess(call: AgentCall, action: () => Promise<void>): Promise<void> {
+    createStateDirectory(call);
+    await this.drain.pause(call);
+    await action().finally(() => this.drain.resume(call));
+  }
+
+  private async start(call: AgentCall, settings: VipSettings): Promise<void> {
+    const plan = planStart(call, settings);
+    await requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
+    await this.activate(call, settings, plan);
+    this.connections.resetClients(call);
+  }
+
+  private async migrateFrom(call: AgentCall, settings: VipSettings): Promise<void> {
+    const plan = planStart(call, settings);
+    // New connections are waiting, so the probe runs while the forwarding rules are loaded.
+    const probe = requireNoConflict(plan.missing, settings.conflictWaitMs, call.signal);
+    const [accepted, probed] = await Promise.allSettled([
+      acceptAddresses(call, settings, [...plan.kept, ...plan.missing]),
+      probe,
+    ]);
+    if (probed.status === "rejected") throw probed.reason;
+    if (accepted.status === "rejected") throw accepted.reason;
+    await this.activate(call, settings, plan, accepted.value?.busyPorts);
+    if (!accepted.value) this.connections.resetClients(call);
+  }
+
+  private async activate(call: AgentCall, settings: VipSettings, plan: StartPlan, ports?: readonly number[]) {
+    call.signal.throwIfAborted();
+    for (const { address, prefix, link } of plan.missing) call.trace(`adding ${address}/${prefix} to ${link.name}`);
+    await addAddresses(plan.missing, settings);
+    const present = [...plan.kept, ...plan.missing];
+    const [problem] = present.flatMap((each) => linkProblem(each) ?? []);
+    if (problem) throw new AgentFailure(OcfRc.error, problem);
+    // Announce first, because clients are waiting.
+    this.announce(call, settings, present, ports);
+    watch(call, present);
+  }
+
+  private announce(call: AgentCall, settings: VipSettings, present: readonly Assignment[], ports?: readonly number[]) {
+    const problem = this.announcer.begin(present, settings, ports);
+    if (problem) call.setExitReason(`cannot announce, so neighbours may use the old node for minutes: ${problem}`);
+  }
+
+  private async stop(call: AgentCall, settings: VipSettings): Promise<void> {
+    this.announcer.cancel();
+    this.connections.forget();
+    // After a partition both nodes may hold the address. The one that keeps it needs this time to announce it.
+    const delayMs = Number(call.parameter("CRM_meta_stop_delay"));
+    if (delayMs > 0) await delay(delayMs, undefined, { signal: call.signal });
+    silenceLoopback(call, settings.addresses);
+    remove(call, new Network().holders(settings.addresses));
+    this.drain.resume(call);
+  }
+
+  private async migrateTo(call: AgentCall, settings: VipSettings): Promise<void> {
+    this.announcer.cancel();
+    this.connections.forget();
+    if (await releaseAddresses(call, settings)) return;
+    this.connections.recordAll(call, settings.addresses);
+    await this.stop(call, settings);
+  }
+
+  private async monitor(call: AgentCall, settings: VipSettings): Promise<void> {
+    const network = new Network();
+    const present = network.holders(settings.addresses);
+    this.drain.resume(call);
+    if (present.length === 0) throw new AgentFailure(OcfRc.notRunning);
+    const [problem] = settings.addresses.flatMap((address) => addressProblem(address, present, settings.nic) ?? []);
+    if (problem) throw new AgentFailure(OcfRc.error, problem);
+    watch(call, present);
+    if (!call.isProbe) await yieldPrimaryAddresses(call, settings, network, present);
+    this.connections.recordLasting(call, settings.addresses);
+    checkConntrackTable();
+  }
+}
+
+/** Also removes the addresses from wrong interfaces. */
+function planStart(call: AgentCall, settings: VipSettings): StartPlan {
+  const network = new Network();
+  const wanted = assign(network, settings);
+  const indexes = new Map(wanted.map(({ address, index }) => [address, index]));
+  const present = network.holders(settings.addresses);
+  const kept = present.filter(({ address, index }) => indexes.get(address) === index);
+  remove(
+    call,
+    present.filter(({ address, index }) => indexes.get(address) !== index),
+  );
+  const keptAddresses = new Set(kept.map(({ address }) => address));
+  return { kept, missing: wanted.filter(({ address }) => !keptAddresses.has(address)) };
+}
+
+function remove(call: AgentCall, present: readonly PresentAddress[]): void {
+  for (const { address, link } of present) call.trace(`removing ${address} from ${link.name}`);
+  removeAddresses(present, (warning) => call.log(warning));
+}
+
+function watch(call: AgentCall, present: readonly Assignment[]): void {
+  call.writeWatchFile(present.map(({ link, address, prefix }) => `address ${link.name} ${address} ${prefix}`));
+}
+
+/** Without the parameter `nic`, any one interface is right. */
+function addressProblem(address: string, present: readonly Assignment[], nic: string | undefined): string | undefined {
+  const holders = present.filter((each) => each.address === address);
+  const [first] = holders;
+  if (!first) return `${address} is not on any interface`;
+  const wrong = holders.find(({ link }) => link.name !== (nic ?? first.link.name));
+  if (!wrong) return linkProblem(first);
+  return (
+    linkProblem(wrong) ?? `${address} is on the wrong interface, ${wrong.link.name}: stop the resource to remove it`
+  );
+}
+
+/**
+ * After a network restart, a virtual address may be restored before the node's own. It is then the primary address of
+ * its network, and so the source of the node's outgoing connections. Adding it again puts it behind the others.
+ */
+async function yieldPrimaryAddresses(
+  call: AgentCall,
+  settings: VipSettings,
+  network: Network,
+  present: readonly PresentAddress[],
+): Promise<void> {
+  const primaries = present.filter(
+    (each) => familyOf(each.address) === AF_INET && !each.isSecondary && each.prefix < 32,
+  );
+  const watched = primaries.length > 0 ? watchedAddresses(call) : undefined;
+  for (const primary of watched ? primaries : []) {
+    const inNetwork = ({ index, address, prefix }: PresentAddress) =>
+      index === primary.index && prefix === primary.prefix && isInNetwork(address, primary.address, prefix);
+    const own = network.addresses.findIndex((each) => inNetwork(each) && !watched?.has(each.address));
+    if (own < 0 || !keepSecondaries(primary)) continue;
+    // The kernel promotes the secondary addresses in the order of this list.
+    const ahead = network.addresses.slice(0, own).filter((each) => inNetwork(each) && present.includes(each));
+    call.log(`adding ${primary.address} again, so that it is not the primary address of ${primary.link.name}`);
+    removeAddresses(ahead);
+    await addAddresses(ahead, settings);
+  }
+}
+
+/** The addresses of all resources on this node. Undefined outside a cluster. */
+function watchedAddresses({ environment }: AgentCall): ReadonlySet<string> | undefined {
+  if (!environment.QUORATE_WATCH) return undefined;
+  const directory = dirname(environment.QUORATE_WATCH);
+  return new Set(readdirSync(directory).flatMap((file) => readIfPresent(join(directory, file)).split(/\s+/)));
+}
+
+/**
+ * A full conntrack table drops new clients but not heartbeats, so nothing else would reveal it. This is reported as
+ * degraded, because the load would follow a failover. A limit of 0 means unlimited.
+ */
+function checkConntrackTable(): void {
+  const count = readSetting("net/netfilter/nf_conntrack_count");
+  const limit = count ? readSetting("net/netfilter/nf_conntrack_max") : undefined;
+  if (!count || !limit || count < 0.95 * limit) return;
+  throw new AgentFailure(
+    OcfRc.degraded,
+    `the conntrack table is nearly full (${count} of ${limit}), so new connections may be dropped: raise net.netfilter.nf_conntrack_max`,
+  );
+}
+
+function createStateDirectory({ stateDirectory }: AgentCall): void {
+  try {
+    mkdirSync(stateDirectory, { recursive: true, mode: 0o755 });
+  } catch (error) {
+    const advice = "run as root, or set HA_RSCTMP to a writable directory";
+    const reason = `cannot create ${stateDirectory} (HA_RSCTMP): ${errorSummary(error)}: ${advice}`;
+    throw new AgentFailure(OcfRc.insufficientPrivileges, reason);
+  }
+}

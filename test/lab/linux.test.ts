@@ -1,0 +1,131 @@
+/** Tests src/linux against the real kernel, in the lab's own network namespace. `ip` and `nft` make the changes. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { connect, createServer, type Socket } from "node:net";
+import { before, describe, type TestContext, test } from "node:test";
+import { runOrFail } from "../../lab/common/command.js";
+import type { Machine } from "../../lab/namespaces/machine.js";
+import { listListeners, listSockets, listTranslated } from "../../src/agents/builtin/vip/handover/sockets.js";
+import { Network } from "../../src/agents/builtin/vip/network.js";
+import { NetworkProber } from "../../src/daemon/executor/network-probe.js";
+import { type NetworkChange, NetworkMonitor } from "../../src/linux/netlink/network-monitor.js";
+import { eventually } from "./support/eventually.js";
+import { inLab, openLabForFile } from "./support/in-lab.js";
+
+/** Blocks, so that no event is handled before all commands have run. */
+const ip = (...commands: readonly string[]) => execFileSync("ip", ["-batch", "-"], { input: commands.join("\n") });
+
+async function watchNetwork(context: TestContext) {
+  const changes: NetworkChange[] = [];
+  const monitor = new NetworkMonitor({ changed: (change) => changes.push(change), failed: assert.fail });
+  context.after(() => monitor.close());
+  await eventually("the first listing", () => changes.length > 0);
+  const removed = () => changes.flatMap((change) => change.removed.map(({ address }) => address));
+  return { monitor, changes, removed };
+}
+
+await inLab(import.meta.url, () => {
+  const lab = openLabForFile();
+  describe("the kernel layer", () => {
+    let client: Machine;
+
+    before(async () => {
+      client = await lab().startClient("client");
+      await client.runOrFail(["ip", "address", "add", "fe80::51/64", "dev", "eth0", "nodad"]);
+      ip("link set lo up", "link add front up type veth peer name back", "link set back up");
+      ip("address add 198.18.0.2/24 dev lab-switch", "address add 2001:2::2/64 dev lab-switch nodad");
+      ip("address add fe80::2/64 dev lab-switch nodad");
+    });
+
+    test("the monitor reports removals and carrier changes, but not an address that has returned", async (context) => {
+      ip("address add 198.19.0.1/32 dev front", "address add 198.19.0.2/32 dev front");
+      const { changes, removed } = await watchNetwork(context);
+      ip(
+        "address del 198.19.0.1/32 dev front",
+        "address add 198.19.0.1/32 dev front",
+        "address del 198.19.0.2/32 dev front",
+      );
+      await eventually("the removal", () => removed().length > 0);
+      assert.deepEqual(removed(), ["198.19.0.2"]);
+      const states = () => changes.flatMap(({ carriers }) => carriers.filter(({ name }) => name === "front"));
+      for (const [count, state] of ["down", "up"].entries()) {
+        ip(`link set back ${state}`);
+        await eventually(`the carrier is ${state}`, () => states().length > count);
+      }
+      assert.deepEqual(
+        states().map(({ state }) => state),
+        ["no-carrier", "up"],
+      );
+    });
+
+    test("the monitor finds a removal whose event was lost in an overflow", async (context) => {
+      ip("address add 198.19.0.3/32 dev front", "address add 198.19.0.4/32 dev front");
+      const { removed } = await watchNetwork(context);
+      const flood = Array<string>(30_000).fill("address replace 198.19.0.1/32 dev front");
+      ip(...flood, "address del 198.19.0.3/32 dev front");
+      await eventually("the lost removal", () => removed().includes("198.19.0.3"));
+      ip("address del 198.19.0.4/32 dev front");
+      await eventually("a later removal", () => removed().includes("198.19.0.4"));
+    });
+
+    test("an address belongs to the narrowest network without a gateway", () => {
+      ip(
+        "route add 198.18.0.0/15 dev front",
+        "route add 198.18.0.96/28 via 198.18.0.51",
+        "route add 198.18.0.100 dev back",
+      );
+      const network = new Network();
+      const find = (address: string, nic?: string) => {
+        const found = network.localNetwork(address, nic ? network.link(nic) : undefined);
+        return found && `${found.link.name} ${found.prefix}`;
+      };
+      assert.deepEqual(
+        [find("198.18.0.100"), find("198.18.0.100", "front"), find("198.18.0.100", "back"), find("2001:2::100")],
+        ["lab-switch 24", "front 15", undefined, "lab-switch 64"],
+      );
+      ip("route del 198.18.0.0/15", "route del 198.18.0.96/28", "route del 198.18.0.100");
+    });
+
+    test("every next hop of the default route is pinged, and a route that has gone is remembered", async () => {
+      const prober = new NetworkProber();
+      const probe = (address: string, waitMs = 10_000) =>
+        prober.probe({ kind: "gateway", resource: "vip", addresses: [address], gateways: [], nic: "", waitMs });
+      assert.deepEqual(await probe("198.18.0.100"), {});
+      ip(`route add default via ${client.address}`);
+      assert.deepEqual(await probe("198.18.0.100"), { responded: true });
+      ip(
+        "route replace default via 198.18.0.99",
+        "route add ::/0 nexthop via 2001:2::99 nexthop via fe80::51 dev lab-switch",
+      );
+      assert.deepEqual(await probe("198.18.0.100", 100), { responded: false });
+      await eventually("the second next hop answers", async () => (await probe("2001:2::100", 500)).responded === true);
+      ip("route del default");
+      assert.deepEqual(await probe("198.18.0.100", 100), { responded: false });
+    });
+
+    test("listeners and connections are listed by address, also for a dual-stack server and through NAT", async (context) => {
+      const accepted: Socket[] = [];
+      const servers = [8001, 8002].map((port) =>
+        createServer((socket) => accepted.push(socket)).listen({ port, host: "::", ipv6Only: port === 8002 }),
+      );
+      await Promise.all(servers.map((server) => once(server, "listening")));
+      const rule = "ip daddr 198.18.0.2 tcp dport 80 dnat to :8001";
+      await runOrFail(["nft", `table ip nat { chain out { type nat hook output priority 0; ${rule}; }; }`]);
+      const options = { host: "198.18.0.2", localAddress: "127.0.0.2" };
+      const clients = [8001, 80].map((port, index) => connect({ ...options, port, localPort: 4001 + index }));
+      context.after(() => {
+        for (const socket of [...clients, ...accepted]) socket.on("error", () => undefined).destroy();
+        for (const server of servers) server.close();
+      });
+      await eventually("both are connected", () => accepted.length === 2);
+      const listeners = listListeners(["198.18.0.2", "2001:2::2"]).filter((each) => / 800.$/.test(each));
+      assert.deepEqual(listeners.toSorted(), ["198.18.0.2 8001", "2001:2::2 8001", "2001:2::2 8002"]);
+      assert.deepEqual(listSockets(["198.18.0.2"]).connections.toSorted(), [
+        "198.18.0.2 8001 127.0.0.2 4001",
+        "198.18.0.2 8001 127.0.0.2 4002",
+      ]);
+      assert.deepEqual(listTranslated(["198.18.0.2"]), ["198.18.0.2 80 127.0.0.2 4002"]);
+    });
+  });
+});
