@@ -74,7 +74,7 @@ function openScreen(): blessed.Widgets.Screen {
   const has256Colours = /256color|direct/.test(process.env.TERM ?? "");
   const screen = blessed.screen({ smartCSR: true, title: "crm_mon", ...(has256Colours && { terminal: "xterm" }) });
   if (has256Colours) Reflect.set(screen.tput, "colors", 256);
-  // The rows are in UTF-8 or ASCII already. Not every terminal has the alternate character set that it claims.
+  // The rows are in UTF-8 or ASCII already. Not every terminal has the alternate character set that it lists.
   Reflect.set(screen.tput, "brokenACS", true);
   return screen;
 }

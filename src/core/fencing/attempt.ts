@@ -295,7 +295,7 @@ export function handleAgentResult(
     : handleActionFailure(state, attempt, command, result, env, now);
 }
 
-/** True if the device claims to have fenced this node, which is evidently still running. Nothing was recovered yet. */
+/** True if the device reports having fenced this node, which is evidently still running. Nothing was recovered yet. */
 function isFalseSuccess(
   { request }: FencingAttempt,
   command: DeviceCommand,

@@ -8,7 +8,7 @@
  * Whatever else users leave in these directories stays there until the next boot. To remove it, root would have to walk
  * a tree that its owner can change meanwhile.
  *
- * A client without a proof is still served, because a full disk must not lock out administrators. Its claimed name is
+ * A client without a proof is still served, because a full disk must not lock out administrators. Its stated name is
  * marked as unverified.
  */
 import { lstatSync, rmdirSync } from "node:fs";

@@ -26,7 +26,7 @@ export function limitsFor(readOnly: boolean, caller: Caller | undefined): Limits
   return isRoot(caller) ? ROOT : ADMINISTRATOR;
 }
 
-/** Clients that cannot prove their name share one quota per socket, whatever name they claim. */
+/** Clients that cannot prove their name share one quota per socket, whatever name they state. */
 export function quotaKey(readOnly: boolean, caller: Caller | undefined): string {
   const user = !caller ? "new" : caller.isAuthenticated ? `user ${caller.name}` : "anonymous";
   return `${readOnly ? "ro" : "rw"} ${user}`;

@@ -66,11 +66,11 @@ function recordFalseSuccess(context: StepContext, node: NodeName): void {
   const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
   const source = record.device === "" ? record.origin : record.device;
-  const claim = source === WATCHDOG ? "its watchdog should have reset it" : `${source} reported it as off`;
+  const evidence = source === WATCHDOG ? "its watchdog should have reset it" : `${source} reported it as off`;
   const corrected: FencingRecord = {
     ...record,
     state: "failed",
-    reason: traceCause(context, cause("target-alive", [source], `${node} is still running, although ${claim}`)),
+    reason: traceCause(context, cause("target-alive", [source], `${node} is still running, although ${evidence}`)),
   };
   journalFencing(context, corrected);
   changeStatus(context, [{ kind: "fencing", record: corrected }], { kind: "nothing" });
