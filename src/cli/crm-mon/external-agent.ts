@@ -6,7 +6,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AlertEvent, alertRuns } from "../../core/alerts/alert-runs.js";
 import type { Alert } from "../../core/cib/configuration.js";
-import type { OperationRecord } from "../../core/cib/status.js";
+import { isLastFailureKey, type OperationRecord } from "../../core/cib/status.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 
 export interface AgentOptions {
@@ -47,8 +47,7 @@ function eventsBetween(before: ClusterState, after: ClusterState): readonly Aler
   const operations = Object.entries(after.status.nodes).flatMap(([node, { operations }]) =>
     Object.entries(operations)
       .filter(
-        ([key, record]) =>
-          isNewResult(before.status.nodes[node]?.operations[key], record) && !key.endsWith("_last_failure_0"),
+        ([key, record]) => isNewResult(before.status.nodes[node]?.operations[key], record) && !isLastFailureKey(key),
       )
       .map(([, record]) => ({ kind: "resource" as const, node, record })),
   );
