@@ -368,7 +368,9 @@ export class Invariants {
 
 function marksIn(configuration: Configuration): ReadonlySet<string> {
   const attributes = Object.values(configuration.nodes).map((node) => effectiveValues(node.attributes));
-  const utilizations = configuration.resources.flatMap(primitivesOf).map(({ utilization }) => utilization ?? {});
+  const utilizations = configuration.resources
+    .flatMap(primitivesOf)
+    .map(({ utilization }) => effectiveValues(utilization ?? []));
   return new Set([...attributes, ...utilizations].flatMap(Object.keys).filter((name) => name.startsWith(MARK_PREFIX)));
 }
 
