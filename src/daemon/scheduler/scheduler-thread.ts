@@ -1,13 +1,16 @@
 /** The scheduler thread (see scheduler-worker.ts). Replies to each job with a result or an exception. */
 import { parentPort } from "node:worker_threads";
 import { runSchedulerJob, type SchedulerJob, type SchedulerResult } from "../../core/planner/scheduler-job.js";
-import { WARM_UP_JOB } from "./warm-up.js";
+import { WARM_UP_JOBS } from "./warm-up.js";
 
 export type Reply = { readonly result: SchedulerResult } | { readonly error: unknown };
 
+/** V8 starts to optimize property accesses only after several calls of a function. */
+const WARM_UP_ROUNDS = 4;
+
 /** The entry point in bin/command.js. The thread keeps running after it returns. */
 export function runSchedulerThread(): number {
-  runSchedulerJob(WARM_UP_JOB);
+  for (let round = 0; round < WARM_UP_ROUNDS; round++) for (const job of WARM_UP_JOBS) runSchedulerJob(job);
 
   parentPort?.on("message", (job: SchedulerJob) => {
     try {

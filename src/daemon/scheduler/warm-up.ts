@@ -1,53 +1,67 @@
 /**
- * A small failover for the scheduler thread to solve when it starts.
+ * Small failovers for the scheduler thread to solve when it starts.
  *
  * V8 compiles a function on its first call, which makes the first scheduler run several times slower than the next. On
  * a node that has never been the DC, that run would be the one that clients are waiting for.
  */
-import { EMPTY_CONFIGURATION, type Primitive } from "../../core/cib/configuration.js";
+import { type Configuration, EMPTY_CONFIGURATION, type Primitive } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { NEW_NODE_STATUS, type NodeStatus, type OperationRecord, operationKey } from "../../core/cib/status.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { INFINITY } from "../../core/model/score.js";
 import type { SchedulerJob } from "../../core/planner/scheduler-job.js";
+import type { ScheduleInput } from "../../core/scheduler/input.js";
+import { countFailure } from "../../core/transition/fail-counts.js";
 
+const NOW = 1000;
 const MONITOR_MS = 10_000;
 const PROXY = primitive("proxy", "quorum");
 const ADDRESS = primitive("vip", "lease");
 
-/** Node a has been lost with the address, and its lease has expired. */
-export const WARM_UP_JOB: SchedulerJob = {
-  kind: "decide",
-  input: {
-    configuration: {
-      ...EMPTY_CONFIGURATION,
-      resources: [{ kind: "clone", id: "proxies", child: PROXY, meta: [] }, ADDRESS],
-      constraints: [
-        { kind: "colocation", id: "together", score: INFINITY, resource: "vip", with: "proxies" },
-        {
-          kind: "order",
-          id: "proxy-first",
-          orderKind: "Mandatory",
-          first: "proxies",
-          firstAction: "start",
-          then: "vip",
-          thenAction: "start",
-          symmetrical: true,
-        },
-      ],
+const CONFIGURATION: Configuration = {
+  ...EMPTY_CONFIGURATION,
+  resources: [{ kind: "clone", id: "proxies", child: PROXY, meta: [] }, ADDRESS],
+  constraints: [
+    { kind: "colocation", id: "together", score: INFINITY, resource: "vip", with: "proxies" },
+    {
+      kind: "order",
+      id: "proxy-first",
+      orderKind: "Mandatory",
+      first: "proxies",
+      firstAction: "start",
+      then: "vip",
+      thenAction: "start",
+      symmetrical: true,
     },
-    status: {
-      nodes: { a: node("lost", [PROXY, ADDRESS]), b: node("member", [PROXY]), c: node("member", [PROXY]) },
-      fencing: [],
-      oneShotRequests: [],
-    },
+  ],
+};
+
+const HOLDER = node([PROXY, ADDRESS]);
+const CRASH = { ...record(PROXY, "monitor", MONITOR_MS), callId: 9, rc: OcfRc.notRunning };
+
+/** The holder of the address is lost and its lease has expired; its proxy has crashed; it enters standby. */
+export const WARM_UP_JOBS: readonly SchedulerJob[] = [
+  job({ ...HOLDER, state: "lost" }),
+  job({
+    ...HOLDER,
+    attributes: countFailure(CONFIGURATION, {}, CRASH, 0, NOW),
+    operations: { ...HOLDER.operations, [operationKey(PROXY.id, "monitor", MONITOR_MS)]: CRASH },
+  }),
+  job({ ...HOLDER, attributes: { standby: "on" } }),
+];
+
+function job(holder: NodeStatus): SchedulerJob {
+  const input: ScheduleInput = {
+    configuration: CONFIGURATION,
+    status: { nodes: { a: holder, b: node([PROXY]), c: node([PROXY]) }, fencing: [], oneShotRequests: [] },
     nodeIds: { a: 1, b: 2, c: 3 },
     quorate: true,
     leases: "over",
     dc: "b",
-    now: 0,
-  },
-};
+    now: NOW,
+  };
+  return { kind: "decide", input };
+}
 
 function primitive(id: string, requires: string): Primitive {
   const agent = { class: "ocf", provider: "quorate", type: id } as const;
@@ -55,7 +69,7 @@ function primitive(id: string, requires: string): Primitive {
   return { kind: "primitive", id, agent, params: [], meta: optionsOf({ requires }), operations };
 }
 
-function node(state: NodeStatus["state"], running: readonly Primitive[]): NodeStatus {
+function node(running: readonly Primitive[]): NodeStatus {
   const records = [PROXY, ADDRESS].flatMap((resource) =>
     running.includes(resource)
       ? [record(resource, "start", 0), record(resource, "monitor", MONITOR_MS)]
@@ -64,7 +78,7 @@ function node(state: NodeStatus["state"], running: readonly Primitive[]): NodeSt
   const entries = records.map((each, callId) => {
     return [operationKey(each.resource, each.operation, each.interval), { ...each, callId }];
   });
-  return { ...NEW_NODE_STATUS, state, wasQuorate: true, operations: Object.fromEntries(entries) };
+  return { ...NEW_NODE_STATUS, state: "member", wasQuorate: true, operations: Object.fromEntries(entries) };
 }
 
 function record({ id, agent }: Primitive, operation: string, interval: number): OperationRecord {
