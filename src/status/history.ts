@@ -1,6 +1,6 @@
 /** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
 
-import type { Values } from "../core/cib/configuration.js";
+import type { NodeConditions } from "../core/cib/conditions.js";
 import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import { preventsStart, readinessProblem } from "../core/cib/readiness.js";
@@ -79,7 +79,7 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
   const failed = sortedKeys(nodes).flatMap((node) =>
     finishedRecords(nodes[node]?.operations ?? {})
       .filter((record) => isFailedOperation(record) || isDegraded(record))
-      .filter((record) => !record.notReady || isStillUnready(record, nodes[node]?.attributes ?? {}))
+      .filter((record) => !record.notReady || isStillUnready(record, nodes[node]?.conditions))
       .map((record) => ({ node, record })),
   );
   const shown = failed.filter(
@@ -89,8 +89,8 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
 }
 
 /** A missing precondition needs no cleanup, so its failures are shown only while the same problem lasts. */
-function isStillUnready({ resource, lastRcChange }: OperationRecord, attributes: Values): boolean {
-  const problem = readinessProblem(attributes, primitiveId(resource));
+function isStillUnready({ resource, lastRcChange }: OperationRecord, conditions: NodeConditions | undefined): boolean {
+  const problem = readinessProblem(conditions, primitiveId(resource));
   return preventsStart(problem) && problem.since * 1000 <= lastRcChange;
 }
 

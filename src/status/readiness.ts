@@ -1,11 +1,6 @@
 /** The problems that the nodes' readiness checks have found (core/cib/readiness.ts). */
-import {
-  type ReadinessProblem,
-  readinessAttributeResource,
-  readinessProblem,
-  WHOLE_NODE,
-} from "../core/cib/readiness.js";
-import { type NodeName, type ResourceId, sortedKeys } from "../core/model/names.js";
+import { type ReadinessProblem, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "../core/cib/readiness.js";
+import type { NodeName, ResourceId } from "../core/model/names.js";
 import type { ClusterView } from "../core/scheduler/current.js";
 
 export interface TakeoverProblem extends ReadinessProblem {
@@ -18,10 +13,10 @@ export interface TakeoverProblem extends ReadinessProblem {
 /** The problems of the online nodes, sorted by node and resource. */
 export function takeoverProblems({ nodes, settings }: Pick<ClusterView, "nodes" | "settings">): TakeoverProblem[] {
   return nodes.flatMap(({ name: node, online }) => {
-    const attributes = (online && settings.nodesByName.get(node)?.attributes) || {};
-    return [...new Set(sortedKeys(attributes).map(readinessAttributeResource))].flatMap((resource) => {
-      const problem = resource === undefined ? undefined : readinessProblem(attributes, resource);
-      if (resource === undefined || !problem) return [];
+    const conditions = online ? settings.nodesByName.get(node)?.conditions : undefined;
+    return resourcesWithProblems(conditions).flatMap((resource) => {
+      const problem = readinessProblem(conditions, resource);
+      if (!problem) return [];
       if (resource === WHOLE_NODE) return { ...problem, node, resource, service: resource };
       const primitive = settings.resourcesById.get(resource);
       if (primitive?.kind !== "primitive") return [];

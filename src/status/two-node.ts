@@ -1,5 +1,7 @@
 /** Status and health warnings for clusters of two nodes. */
-import { claimAttribute, gatewayAttribute, isAvailabilityMode } from "../core/cib/two-node.js";
+
+import { isAvailabilityMode } from "../core/cib/two-node.js";
+import { getOwn } from "../core/model/records.js";
 import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
 import type { StatusModel } from "./model.js";
 
@@ -37,10 +39,12 @@ function quorumWarnings({ state: { membership: config, status }, view }: StatusM
 
 function availabilityWarnings(model: StatusModel): string[] {
   const members = Object.entries(model.state.status.nodes).filter(([, { state }]) => state === "member");
-  const findings = members.flatMap(([node, { attributes }]) =>
+  const findings = members.flatMap(([node, { conditions }]) =>
     model.view.settings.primitives.flatMap(({ id }) => [
-      ...(attributes[gatewayAttribute(id)] === "unreachable" ? [`${node} cannot ping the gateway of ${id}`] : []),
-      ...(attributes[claimAttribute(id)] === "in-use" ? [`${node} sees another host answer for ${id}`] : []),
+      ...(getOwn(conditions?.addresses, id)?.gateway === "unreachable"
+        ? [`${node} cannot ping the gateway of ${id}`]
+        : []),
+      ...(getOwn(conditions?.addresses, id)?.use === "in-use" ? [`${node} sees another host answer for ${id}`] : []),
     ]),
   );
   return [...findings, CAVEAT];

@@ -21,8 +21,8 @@ await inLab(import.meta.url, () => {
     const { network } = lab();
     const holds = async (name: string) =>
       (await cluster.node(name).machine.runOrFail(["ip", "addr", "show", "to", SITE_ADDRESS])) !== "";
-    const attribute = async (name: string, key: string) =>
-      (await cluster.node(name).state())?.status.nodes[name]?.attributes[key];
+    const findings = async (name: string) =>
+      (await cluster.node(name).state())?.status.nodes[name]?.conditions?.addresses.vip;
     await cluster.waitFor("both are members", (model) => isMember(model, "lb1") && isMember(model, "lb2"));
     for (const { machine } of cluster.nodes)
       await machine.runOrFail(["ip", "route", "replace", "default", "via", gateway.address]);
@@ -33,13 +33,13 @@ await inLab(import.meta.url, () => {
     assert.match(stdout, /both nodes may hold an address .* crm cluster init qdevice/);
 
     cluster.node(first).signalDaemon("SIGSTOP");
-    await eventually("the frozen peer answers", async () => (await attribute(second, "#claim-vip")) === "in-use");
+    await eventually("the frozen peer answers", async () => (await findings(second))?.use === "in-use");
     assert.deepEqual([await holds(first), await holds(second)], [true, false]);
 
     await network.isolate(first);
     await eventually("the address is taken over", () => holds(second));
     cluster.node(first).signalDaemon("SIGCONT");
-    await eventually("the gateway is missed", async () => (await attribute(first, "#gateway-vip")) === "unreachable");
+    await eventually("the gateway is missed", async () => (await findings(first))?.gateway === "unreachable");
     assert.ok(await holds(first), "a node that hears nobody keeps the address");
 
     await network.heal();

@@ -1,6 +1,8 @@
 /** Refuses planned work that would hand a running service to a node that is not ready for it. */
 
-import { formatReadiness, preventsStart, readinessAttribute } from "../../core/cib/readiness.js";
+import { NO_CONDITIONS } from "../../core/cib/conditions.js";
+import type { Values } from "../../core/cib/configuration.js";
+import { preventsStart } from "../../core/cib/readiness.js";
 import type { OneShotRequest } from "../../core/cib/status.js";
 import type { NodeName } from "../../core/model/names.js";
 import { mapValues } from "../../core/model/records.js";
@@ -34,17 +36,14 @@ export async function stateWithFreshReadiness(session: Session): Promise<Cluster
 export async function requireReadyTargets(session: Session, work: PlannedWork): Promise<void> {
   if (session.options.force || !session.isLive) return;
   const state = await stateWithFreshReadiness(session);
-  if (!Object.values(state.status.nodes).some(({ attributes }) => hasProblem(attributes))) return;
+  if (!Object.values(state.status.nodes).some(({ conditions }) => Object.keys(conditions?.readiness ?? {}).length > 0))
+    return;
   const obstacles = await findObstacles(state, work);
   if (obstacles.length === 0) return;
   throw new CommandError(
     ExitCode.unsafe,
     `${obstacles.join("; ")}. Repair that, or run the command with \`crm --force\``,
   );
-}
-
-function hasProblem(attributes: object): boolean {
-  return Object.keys(attributes).some((name) => name.startsWith(readinessAttribute("")));
 }
 
 async function findObstacles(state: ClusterState, work: PlannedWork): Promise<string[]> {
@@ -72,9 +71,11 @@ function withWork(input: ScheduleInput, { move, evacuate }: PlannedWork, problem
   const nodes = mapValues(input.status.nodes, (status, name) => {
     const unblocked = problems
       .filter(({ node }) => node === name)
-      .map((problem) => [readinessAttribute(problem.resource), formatReadiness({ ...problem, state: "unready" })]);
-    const standby = evacuate?.includes(name) ? { standby: "on" } : {};
-    return { ...status, attributes: { ...status.attributes, ...Object.fromEntries(unblocked), ...standby } };
+      .map(({ resource, since, reason }) => [resource, { state: "unready", since, reason }] as const);
+    const standby: Values = evacuate?.includes(name) ? { standby: "on" } : {};
+    const { conditions = NO_CONDITIONS } = status;
+    const readiness = { ...conditions.readiness, ...Object.fromEntries(unblocked) };
+    return { ...status, attributes: { ...status.attributes, ...standby }, conditions: { ...conditions, readiness } };
   });
   return withStatus(input, { nodes, oneShotRequests: [...input.status.oneShotRequests, ...(move ? [move] : [])] });
 }

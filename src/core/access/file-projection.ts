@@ -1,10 +1,9 @@
 /** Managed files for readers who may not see everything (projection.ts): their states, but no content and no hash. */
 
-import { allResources, type Configuration, type Values } from "../cib/configuration.js";
-import { FILE_REPORT_ATTRIBUTE, type FileReport, fileReport, INSTALL_ATTRIBUTE } from "../cib/file-status.js";
+import type { FileReport } from "../cib/conditions.js";
+import { allResources, type Configuration } from "../cib/configuration.js";
 import type { ManagedFile, ManagedFiles } from "../cib/managed-files.js";
-import type { Name } from "../model/names.js";
-import { assumePublic, type Public, type PublicText, publicText } from "../model/public-text.js";
+import { type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
 
 /** Filters text that can quote a validator, and so a file. */
@@ -32,17 +31,10 @@ export function projectFiles(files: ManagedFiles, visible: Configuration, output
   };
 }
 
-/** The attributes of a node that describe its files. */
-export function projectFileAttributes(attributes: Values, output: OutputFilter): Public<Values> {
-  const report = fileReport(attributes);
-  const installing: Name | undefined = attributes[INSTALL_ATTRIBUTE];
-  return {
-    ...(report && { [FILE_REPORT_ATTRIBUTE]: assumePublic(JSON.stringify(projectReport(report, output))) }),
-    ...(installing !== undefined && { [INSTALL_ATTRIBUTE]: publicText`${installing}` }),
-  };
-}
-
-function projectReport({ installed, drift, error, rollout }: FileReport, output: OutputFilter): Public<FileReport> {
+export function projectFileReport(
+  { installed, drift, error, rollout }: FileReport,
+  output: OutputFilter,
+): Public<FileReport> {
   return {
     installed,
     drift: mapValues(drift, (difference) => output(difference)),

@@ -7,10 +7,11 @@
  * would let a reader test guesses offline, are in no projection.
  */
 
+import type { NodeConditions } from "../cib/conditions.js";
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import { OBSCURED } from "../cib/passwords.js";
-import { formatReadiness, readinessAttributeResource, readinessProblem } from "../cib/readiness.js";
+import type { ReadinessProblem } from "../cib/readiness.js";
 import type { Revision } from "../cib/revision.js";
 import type { ClusterStatus, FencingRecord, NodeStatus, OperationRecord } from "../cib/status.js";
 import type { TicketStatus } from "../cib/tickets.js";
@@ -18,12 +19,12 @@ import type { JournalEntry } from "../journal/entry.js";
 import type { CommandSummary, JournalEvent } from "../journal/event.js";
 import type { FaultReport } from "../membership/faults.js";
 import type { Name } from "../model/names.js";
-import { assumePublic, type Public, type PublicText, publicText } from "../model/public-text.js";
+import { type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
 import type { SummaryLine } from "../scheduler/graph.js";
-import { projectFileAttributes, projectFiles } from "./file-projection.js";
+import { projectFileReport, projectFiles } from "./file-projection.js";
 import { publicAttributes, publicConfiguration } from "./public-configuration.js";
 
 /** Filters for the fields that can contain parameter values. Each class of readers has its own projection. */
@@ -162,25 +163,24 @@ function projectNode(node: NodeStatus, configuration: Configuration, projection:
   const attributes = Object.entries(node.attributes).filter(([name]) => !name.startsWith("#digests-"));
   return {
     ...pick(node, "state", "incarnation", "epoch", "wasQuorate", "awaited", "restartTimeoutMs", "watchdogMs"),
-    attributes: {
-      ...projection.attributes(Object.fromEntries(attributes), configuration),
-      ...projectFileAttributes(node.attributes, projection.output),
-      ...projectReadiness(node.attributes, projection),
-    },
+    attributes: projection.attributes(Object.fromEntries(attributes), configuration),
+    ...(node.conditions && { conditions: projectConditions(node.conditions, projection) }),
     operations: mapValues(node.operations, (record) => projectOperation(record, projection)),
   };
 }
 
-/** Readiness affects placement and health, so every reader needs it. Only the reason is an agent's output. */
-function projectReadiness(attributes: Values, { output }: Projection): Public<Values> {
-  const entries = Object.keys(attributes).flatMap((name) => {
-    const resource = readinessAttributeResource(name);
-    const problem = resource === undefined ? undefined : readinessProblem(attributes, resource);
-    return problem
-      ? [[name, assumePublic(formatReadiness({ ...problem, reason: output(problem.reason) }))] as const]
-      : [];
+/** Conditions affect placement and health, so every reader needs them. Only their reasons are an agent's output. */
+function projectConditions(conditions: NodeConditions, { output }: Projection): Public<NodeConditions> {
+  const projectProblem = (problem: ReadinessProblem) => ({
+    ...pick(problem, "state", "since"),
+    reason: output(problem.reason),
   });
-  return Object.fromEntries(entries);
+  return {
+    ...pick(conditions, "addresses", "installing"),
+    readiness: mapValues(conditions.readiness, projectProblem),
+    outdated: mapValues(conditions.outdated, projectProblem),
+    ...(conditions.files && { files: projectFileReport(conditions.files, output) }),
+  };
 }
 
 const RESULT_FIELDS = [

@@ -1,7 +1,7 @@
 /** Removes resources that the reader may not see from the status. They would otherwise be displayed as orphans. */
 
+import type { NodeConditions } from "../cib/conditions.js";
 import { failureAttributeResource } from "../cib/failure-attributes.js";
-import { readinessAttributeResource } from "../cib/readiness.js";
 import type { ClusterStatus, NodeStatus } from "../cib/status.js";
 import { primitiveId, type ResourceId } from "../model/names.js";
 
@@ -22,12 +22,16 @@ function visibleNode(node: NodeStatus, hidden: ReadonlySet<ResourceId>): NodeSta
   const attributes = Object.entries(node.attributes);
   return {
     ...node,
+    ...(node.conditions && { conditions: visibleConditions(node.conditions, hidden) }),
     // Strip the instance number of a clone instance.
     operations: Object.fromEntries(operations.filter(([, { resource }]) => !hidden.has(primitiveId(resource)))),
-    attributes: Object.fromEntries(
-      attributes.filter(
-        ([name]) => !hidden.has(failureAttributeResource(name) ?? readinessAttributeResource(name) ?? ""),
-      ),
-    ),
+    attributes: Object.fromEntries(attributes.filter(([name]) => !hidden.has(failureAttributeResource(name) ?? ""))),
   };
+}
+
+function visibleConditions(conditions: NodeConditions, hidden: ReadonlySet<ResourceId>): NodeConditions {
+  const visible = <T>(byResource: Readonly<Record<ResourceId, T>>) =>
+    Object.fromEntries(Object.entries(byResource).filter(([resource]) => !hidden.has(resource)));
+  const { readiness, outdated, addresses } = conditions;
+  return { ...conditions, readiness: visible(readiness), outdated: visible(outdated), addresses: visible(addresses) };
 }

@@ -1,50 +1,11 @@
-/**
- * The state of the managed files on each node, which is kept in transient node attributes:
- *
- *   - `#files`: the node's `FileReport`, as JSON. Absent until the node has examined its disk.
- *   - `#files-install`: the id of the rollout whose files the DC has told the node to install.
- */
+/** The state of the managed files on each node, derived from its conditions. */
 
 import type { NodeName } from "../model/names.js";
-import { type Name, sortedKeys } from "../model/names.js";
+import { sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
-import type { Values } from "./configuration.js";
+import type { FileReport } from "./conditions.js";
 import { findFile, type ManagedFile, type ManagedFiles, type RolloutResult } from "./managed-files.js";
 import type { ClusterStatus } from "./status.js";
-
-export const FILE_REPORT_ATTRIBUTE = "#files";
-export const INSTALL_ATTRIBUTE = "#files-install";
-
-export interface FileReport {
-  /** By path, the `rollout` of the version that the node has installed and loaded. */
-  readonly installed: Readonly<Record<string, Name>>;
-  /** By path, how the file has been changed since. */
-  readonly drift: Values;
-  /** Why the last attempt to install the files, or to reload a resource after that, failed. */
-  readonly error?: string;
-  /** The node's verdict on a rollout. */
-  readonly rollout?: RolloutVerdict;
-}
-
-export interface RolloutVerdict {
-  readonly id: Name;
-  /** `valid`: validation passed. `invalid`: it failed. `failed`: the installation, reload or health check failed. */
-  readonly state: "valid" | "invalid" | "failed";
-  readonly reason: string;
-}
-
-/** Undefined if the node has not reported, or the attribute is malformed. */
-export function fileReport(attributes: Values | undefined): FileReport | undefined {
-  const text = attributes?.[FILE_REPORT_ATTRIBUTE];
-  if (text === undefined) return undefined;
-  try {
-    const report = JSON.parse(text) as FileReport;
-    const texts = [report.installed, report.drift, report.rollout ?? {}].flatMap(Object.values);
-    return [...texts, report.error ?? ""].every((each) => typeof each === "string") ? report : undefined;
-  } catch {
-    return undefined;
-  }
-}
 
 function hasInstalled(report: FileReport | undefined, { path, rollout }: ManagedFile): boolean {
   return getOwn(report?.installed ?? {}, path) === rollout;
@@ -67,7 +28,7 @@ export interface FileState {
 export function fileState(files: ManagedFiles, file: ManagedFile, status: ClusterStatus, node: NodeName): FileState {
   const nodeStatus = getOwn(status.nodes, node);
   if (nodeStatus?.state !== "member") return { state: "offline", detail: "" };
-  const report = fileReport(nodeStatus.attributes);
+  const report = nodeStatus.conditions?.files;
   const candidate = findFile(files.rollout?.files ?? [], file.path);
   if (candidate && hasInstalled(report, candidate)) return { state: "candidate", detail: "" };
   if (!hasInstalled(report, file)) return { state: "outdated", detail: report?.error ?? "" };
@@ -89,15 +50,15 @@ export type RolloutProgress =
 /** Undefined if the revision does not know the rollout. */
 export function rolloutProgress(files: ManagedFiles, status: ClusterStatus, id: string): RolloutProgress | undefined {
   const members = sortedKeys(status.nodes).filter((node) => status.nodes[node]?.state === "member");
-  const attributesOf = (node: NodeName) => status.nodes[node]?.attributes ?? {};
-  const reportOf = (node: NodeName) => fileReport(attributesOf(node));
+  const conditionsOf = (node: NodeName) => status.nodes[node]?.conditions;
+  const reportOf = (node: NodeName) => conditionsOf(node)?.files;
   const { rollout } = files;
   if (rollout?.id === id) {
     const done = members.filter((node) => rollout.files.every((file) => hasInstalled(reportOf(node), file)));
     const others = members.filter((node) => !done.includes(node));
     const validating = others.filter((node) => reportOf(node)?.rollout?.id !== id);
     if (validating.length > 0) return { phase: "validating", nodes: validating, done };
-    return { phase: "installing", nodes: others.filter((node) => attributesOf(node)[INSTALL_ATTRIBUTE] === id), done };
+    return { phase: "installing", nodes: others.filter((node) => conditionsOf(node)?.installing === id), done };
   }
   const result = files.results.find((each) => each.id === id);
   if (!result) return undefined;

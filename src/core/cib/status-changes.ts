@@ -8,6 +8,8 @@
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
+import type { NodeConditions } from "./conditions.js";
+import { NO_CONDITIONS } from "./conditions.js";
 import type { Values } from "./configuration.js";
 import { applyReload, isReload } from "./reload-digests.js";
 import {
@@ -48,6 +50,8 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
         ...node,
         attributes: withAttributes(node.attributes, change.set, change.remove),
       }));
+    case "conditions":
+      return changeNode(status, change.node, (node) => ({ ...node, conditions: change.conditions }));
     case "node":
       return changeNode(status, change.node, () => change.status);
     case "fencing":
@@ -123,6 +127,7 @@ export type StatusChange =
   | { readonly kind: "operation"; readonly node: NodeName; readonly key: string; readonly record: OperationRecord }
   | { readonly kind: "clear-operations"; readonly node: NodeName; readonly keys: readonly string[] }
   | { readonly kind: "attributes"; readonly node: NodeName; readonly set: Values; readonly remove: readonly string[] }
+  | { readonly kind: "conditions"; readonly node: NodeName; readonly conditions: NodeConditions }
   | { readonly kind: "node"; readonly node: NodeName; readonly status: NodeStatus }
   | { readonly kind: "fencing"; readonly record: FencingRecord }
   | { readonly kind: "request-applied"; readonly id: string; readonly node?: NodeName }
@@ -132,6 +137,17 @@ export type StatusChange =
   | { readonly kind: "leases"; readonly status?: LeaseStatus }
   | { readonly kind: "ticket"; readonly name: string; readonly status?: TicketStatus }
   | { readonly kind: "watchdog"; readonly node: NodeName; readonly watchdogMs: Millis };
+
+/** The change that replaces some of a node's conditions. An optional one is removed by `undefined`. */
+export function conditionsChange(
+  status: ClusterStatus,
+  node: NodeName,
+  changes: Partial<NodeConditions>,
+): StatusChange {
+  const { files, installing, ...others } = { ...(status.nodes[node]?.conditions ?? NO_CONDITIONS), ...changes };
+  const conditions = { ...others, ...(files && { files }), ...(installing !== undefined && { installing }) };
+  return { kind: "conditions", node, conditions };
+}
 
 /** The changes that remove these attributes and operation records from a node's status. */
 export function clearingChanges(node: NodeName, { attributes, operations }: RecordsToClear): readonly StatusChange[] {

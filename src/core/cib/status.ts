@@ -11,6 +11,7 @@ import type { Name, NodeName, ResourceId } from "../model/names.js";
 import { type ExitCode, OcfRc } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { ViewId } from "../model/view-id.js";
+import type { NodeConditions } from "./conditions.js";
 import type { AgentName, Values } from "./configuration.js";
 import type { ImportedCluster, ImportedNode, ImportedOperation } from "./imported-status.js";
 import type { Tickets } from "./tickets.js";
@@ -86,6 +87,8 @@ export interface NodeStatus {
   readonly watchdogMs?: Millis;
   /** Attributes that last until the node restarts: `fail-count-RSC#OP_INTERVAL`, `shutdown`... */
   readonly attributes: Values;
+  /** Absent if nothing has been reported since the node started. */
+  readonly conditions?: NodeConditions;
   /**
    * The last operation of each kind, by `operationKey`. A failed one is also kept under `lastFailureKey` until it is
    * cleaned up, so that it can be shown after the recovery replaced it.

@@ -4,6 +4,7 @@ import type { Revision } from "../cib/revision.js";
 import type { View } from "../membership/view.js";
 import type { Now } from "../model/step.js";
 import type { DiskState, NodeSettings } from "../protocol/host-io.js";
+import { AVAILABILITY } from "./availability/subsystem.js";
 import { CONFIG } from "./config/subsystem.js";
 import type { SharedDcState, SharedState } from "./context/state.js";
 import { initialSharedState } from "./context/state.js";
@@ -40,6 +41,7 @@ const SUBSYSTEMS = [
   FENCER,
   CONTROLLER,
   TICKETS,
+  AVAILABILITY,
   READINESS,
   CONFIG,
   FILES,

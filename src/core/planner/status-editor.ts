@@ -78,7 +78,8 @@ export class StatusEditor {
     node.status = { ...status, state, ...details, ...(state === "member" && { wasQuorate: true }) };
     if (!isDown(node.status)) return;
     const keepsLocks = state === "left" || this.input.status.imported;
-    node.status = { ...node.status, attributes: keepsLocks ? lockAttributes(status.attributes) : {} };
+    const { conditions: _conditions, ...kept } = node.status;
+    node.status = { ...kept, attributes: keepsLocks ? lockAttributes(status.attributes) : {} };
     node.histories.clear();
   }
 

@@ -5,7 +5,7 @@
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
-import type { Values } from "../cib/configuration.js";
+import type { FileReport, NodeConditions } from "../cib/conditions.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -36,8 +36,14 @@ export type PeerMessage =
   | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
 
   // Readiness.
-  /** All readiness attributes of the sender, for the DC. `round` answers a `check-readiness`, or is 0. */
-  | { readonly kind: "readiness"; readonly view: ViewId; readonly attributes: Values; readonly round: number }
+  /** The conditions that the sender finds itself, for the DC. `round` answers a `check-readiness`, or is 0. */
+  | {
+      readonly kind: "readiness";
+      readonly view: ViewId;
+      readonly problems: NodeConditions["readiness"];
+      readonly addresses: NodeConditions["addresses"];
+      readonly round: number;
+    }
   | { readonly kind: "check-readiness"; readonly view: ViewId; readonly round: number }
   /** The DC relays a `check-resource` request, which `node` received as `id`, to the member that it names. */
   | {
@@ -56,8 +62,8 @@ export type PeerMessage =
     }
 
   // Managed files and reloads.
-  /** The sender's `#files` attribute (cib/file-status.ts), for the DC. Empty to remove it. */
-  | { readonly kind: "file-report"; readonly view: ViewId; readonly report: string }
+  /** The state of the sender's managed files, for the DC. Without `report`, it withdraws the last one. */
+  | { readonly kind: "file-report"; readonly view: ViewId; readonly report?: FileReport }
   /** Reloads and monitors the receiver's instances of a primitive. Answered by `reloaded`; `error` is empty on success. */
   | { readonly kind: "reload"; readonly view: ViewId; readonly id: number; readonly resource: ResourceId }
   | { readonly kind: "reloaded"; readonly view: ViewId; readonly id: number; readonly error: string }

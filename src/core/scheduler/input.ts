@@ -31,6 +31,8 @@ export interface ScheduleInput {
   readonly leases?: LeaseExpiry;
   /** Whether the quorum option `two_node` is on, without which `two-node-mode` has no effect. */
   readonly twoNode?: boolean;
+  /** `dc` may not take an address before it has probed it. Only a live DC sets this, so simulations see a takeover. */
+  readonly awaitsAddressProbes?: boolean;
   /** Milliseconds since the epoch. */
   readonly now: number;
 }

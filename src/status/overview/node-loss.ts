@@ -76,7 +76,7 @@ function placeWithout(lost: NodeName, quorate: boolean, { state, now }: StatusMo
 
 /** The scheduler uses an unready node as a last resort, but the start is expected to fail. */
 function unreadyReason(node: NodeName, id: ResourceId, { view }: StatusModel): string | undefined {
-  const problem = readinessProblem(view.settings.nodesByName.get(node)?.attributes ?? {}, id);
+  const problem = readinessProblem(view.settings.nodesByName.get(node)?.conditions, id);
   return preventsStart(problem) ? problem.reason : undefined;
 }
 

@@ -38,13 +38,17 @@ import { etcdOptions, witnessOptions } from "./membership-config.js";
 import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
 import {
+  addressFindings,
   clusterStatus,
   fencingRecord,
+  fileReport,
   leaseStatus,
+  nodeConditions,
   nodeStatus,
   oneShotRequest,
   operationRecord,
   quorumStatus,
+  readinessProblems,
   ticketStatus,
 } from "./status.js";
 
@@ -71,6 +75,7 @@ const statusChange = union<StatusChange>({
   operation: { node: text, key: text, record: operationRecord },
   "clear-operations": { node: text, keys: list(text) },
   attributes: { node: text, set: stringMap, remove: list(text) },
+  conditions: { node: text, conditions: nodeConditions },
   node: { node: text, status: nodeStatus },
   fencing: { record: fencingRecord },
   "request-applied": { id: text, node: optional(text) },
@@ -110,11 +115,11 @@ const sentMessage = union<SentMessage>({
   "notify-revision": { revision },
   "notify-fenced": { incarnation: count },
   "handover-data": { resource: name, text },
-  readiness: { view: viewId, attributes: stringMap, round: count },
+  readiness: { view: viewId, problems: readinessProblems, addresses: addressFindings, round: count },
   "check-readiness": { view: viewId, round: count },
   "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
   "resource-checked": { view: viewId, node: name, id: count, response },
-  "file-report": { view: viewId, report: text },
+  "file-report": { view: viewId, report: optional(fileReport) },
   reload: { view: viewId, id: count, resource: name },
   reloaded: { view: viewId, id: count, error: text },
   "watchdog-armed": { view: viewId, watchdogMs: number },

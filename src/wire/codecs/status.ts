@@ -1,6 +1,8 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 
 import * as enums from "#enums";
+import type { FileReport, NodeConditions, RolloutVerdict } from "../../core/cib/conditions.js";
+import type { ReadinessProblem } from "../../core/cib/readiness.js";
 import type {
   ClusterStatus,
   FencingRecord,
@@ -12,6 +14,7 @@ import type {
   RestartGrace,
 } from "../../core/cib/status.js";
 import type { TicketArbitration, TicketStatus } from "../../core/cib/tickets.js";
+import type { AddressFindings } from "../../core/cib/two-node.js";
 import {
   type Codec,
   count,
@@ -56,6 +59,42 @@ export const operationRecord: Codec<OperationRecord> = record<Live<OperationReco
   notReady: optional(flag),
 });
 
+export const readinessProblems = dictionary(
+  record<ReadinessProblem>({
+    state: enumeration(enums.ReadinessState, ["warning", "unready", "blocked"]),
+    since: number,
+    reason: text,
+  }),
+);
+
+export const addressFindings = dictionary(
+  record<AddressFindings>({
+    use: optional(enumeration(enums.AddressUse, ["free", "in-use", "yielding"])),
+    gateway: optional(enumeration(enums.GatewayState, ["reachable", "unreachable"])),
+  }),
+);
+
+export const fileReport = record<FileReport>({
+  installed: stringMap,
+  drift: stringMap,
+  error: optional(text),
+  rollout: optional(
+    record<RolloutVerdict>({
+      id: text,
+      state: enumeration(enums.VerdictState, ["valid", "invalid", "failed"]),
+      reason: text,
+    }),
+  ),
+});
+
+export const nodeConditions = record<NodeConditions>({
+  readiness: readinessProblems,
+  outdated: readinessProblems,
+  addresses: addressFindings,
+  files: optional(fileReport),
+  installing: optional(text),
+});
+
 export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({
   state: enumeration(enums.NodeState, ["unseen", "member", "lost", "fenced", "left"]),
   incarnation: count,
@@ -66,6 +105,7 @@ export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({
   watchdogMs: optional(number),
   restartTimeoutMs: optional(number),
   attributes: stringMap,
+  conditions: optional(nodeConditions),
   operations: dictionary(operationRecord),
 });
 

@@ -8,6 +8,9 @@ import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { parse, stringify } from "yaml";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
+import type { NodeConditions } from "../../../src/core/cib/conditions.js";
+import { NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
+import type { Values } from "../../../src/core/cib/configuration.js";
 import { NO_FILES } from "../../../src/core/cib/managed-files.js";
 import { publicText } from "../../../src/core/model/public-text.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
@@ -31,8 +34,12 @@ function scrape(state: ClusterState | undefined): Promise<string> {
   return renderMetrics(state && buildStatusModel(projectState(state, PUBLIC_PROJECTION), NOW));
 }
 
-/** A healthy cluster with a managed certificate, and extra attributes on lb2. */
-function site(attributes = {}, validMs = 90 * DAY_MS, overrides: Partial<ClusterState> = {}): ClusterState {
+/** A healthy cluster with a managed certificate, and extra attributes and conditions on lb2. */
+function site(
+  { attributes = {}, ...conditions }: Partial<NodeConditions> & { attributes?: Values } = {},
+  validMs = 90 * DAY_MS,
+  overrides: Partial<ClusterState> = {},
+): ClusterState {
   const { revision, status, ...state } = clusterState({ state: overrides });
   const settings = { owner: "root", group: "root", mode: 0o600, secret: true, resources: ["haproxy"] };
   const file = {
@@ -46,10 +53,12 @@ function site(attributes = {}, validMs = 90 * DAY_MS, overrides: Partial<Cluster
     author: "",
     time: 0,
   };
-  const report = { "#files": JSON.stringify({ installed: { [PATH]: "r" }, drift: {} }) };
+  const healthy = { ...NO_CONDITIONS, files: { installed: { [PATH]: "r" }, drift: {} } };
   const nodes = Object.entries(status.nodes).map(([name, node]) => [
     name,
-    { ...node, attributes: { ...report, ...(name === "lb2" && attributes) } },
+    name === "lb2"
+      ? { ...node, attributes, conditions: { ...healthy, ...conditions } }
+      : { ...node, attributes: {}, conditions: healthy },
   ]);
   return {
     ...state,
@@ -59,7 +68,7 @@ function site(attributes = {}, validMs = 90 * DAY_MS, overrides: Partial<Cluster
 }
 
 const LINK = { peer: "lb2", link: 1, address: "198.18.1.2", up: false, since: NOW };
-const DRIFT = JSON.stringify({ installed: { [PATH]: "r" }, drift: { [PATH]: "modified" } });
+const DRIFT = { installed: { [PATH]: "r" }, drift: { [PATH]: "modified" } };
 
 /** Each state, with the alerts that must fire. No other may, except the summary of warnings. */
 const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
@@ -67,14 +76,14 @@ const CASES: readonly (readonly [ClusterState | undefined, string])[] = [
   [undefined, "DaemonDown"],
   [site({}, undefined, { quorate: false }), "NoQuorum Critical"],
   [FAILING_CLUSTER, "Critical NodeOffline NodeUnclean ResourceFailed"],
-  [site({ "#readiness-vip": "unready 1 no carrier" }), "StandbyNotReady Warning"],
+  [site({ readiness: { vip: { state: "unready", since: 1, reason: "no carrier" } } }), "StandbyNotReady Warning"],
   [site({}, undefined, { links: [{ ...LINK, link: 0, up: true }, LINK] }), "LinkDown Warning"],
   [
     site({}, undefined, { mismatches: [{ node: "lb2", setting: "key", message: publicText`x` }] }),
     "NodeMismatch Warning",
   ],
-  [site({ "servers.haproxy.app": "app a,ready,up,1 b,ready,down,1" }), "BackendServerDown"],
-  [site({ "#files": DRIFT }), "FileDiffers"],
+  [site({ attributes: { "servers.haproxy.app": "app a,ready,up,1 b,ready,down,1" } }), "BackendServerDown"],
+  [site({ files: DRIFT }), "FileDiffers"],
   [site({}, 10 * DAY_MS), "CertificateExpiring"],
   [site({}, DAY_MS), "CertificateExpiring CertificateExpiryImminent"],
 ];

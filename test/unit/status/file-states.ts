@@ -1,5 +1,5 @@
 /** A cluster state with a certificate and its key as a managed file. */
-import { FILE_REPORT_ATTRIBUTE, type FileReport } from "../../../src/core/cib/file-status.js";
+import { type FileReport, NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
 import type { ManagedFile } from "../../../src/core/cib/managed-files.js";
 import type { ClusterState } from "../../../src/core/protocol/client-api.js";
 import { CONFIGURATION, clusterState } from "./cluster-states.js";
@@ -16,7 +16,7 @@ export function stateWithFile(reports: Readonly<Record<string, Partial<FileRepor
   const nodes = Object.fromEntries(
     Object.entries(state.status.nodes).map(([name, node]) => {
       const report = { installed: { [SITE_PEM.path]: SITE_PEM.rollout }, drift: {}, ...reports[name] };
-      return [name, { ...node, attributes: { ...node.attributes, [FILE_REPORT_ATTRIBUTE]: JSON.stringify(report) } }];
+      return [name, { ...node, conditions: { ...NO_CONDITIONS, files: report } }];
     }),
   );
   const result = { id: "third", paths: [SITE_PEM.path], outcome: "rejected", reason: "quoted line", time: 0 } as const;

@@ -1,6 +1,8 @@
 /** The overview's verdict and its prediction of a node's loss. */
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { NO_CONDITIONS } from "../../../src/core/cib/conditions.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../src/core/cib/options/attribute-sets.js";
 import { INFINITY } from "../../../src/core/model/score.js";
@@ -44,7 +46,9 @@ const BANS: Configuration["constraints"] = ["lb2", "lb3"].map((node) => ({
   score: -INFINITY,
 }));
 const IDLE = stopped(FENCE, VIP, HAPROXY, API);
-const UNREADY = member(IDLE, { attributes: { "#readiness-vip": "unready 1 eth0 has no carrier" } });
+const UNREADY = member(IDLE, {
+  conditions: { ...NO_CONDITIONS, readiness: { vip: { state: "unready", since: 1, reason: "eth0 has no carrier" } } },
+});
 const STANDBY = { attributes: { standby: "on" } };
 
 const OBSTACLES: readonly (readonly [StateOverrides, RegExp])[] = [

@@ -1,6 +1,7 @@
 /** Generators of every wire type, for the round-trip tests. Each union has one generator per kind. */
 
 import fc from "fast-check";
+import type { FileReport, NodeConditions } from "../../../src/core/cib/conditions.js";
 import type {
   Condition,
   Configuration,
@@ -15,6 +16,7 @@ import type { Credentials } from "../../../src/core/cib/credentials.js";
 import type { Edit } from "../../../src/core/cib/editing/edits.js";
 import type { MembershipConfig, TieBreaker } from "../../../src/core/cib/membership-config.js";
 import type { OperationSpec } from "../../../src/core/cib/operation-spec.js";
+import type { ReadinessProblem } from "../../../src/core/cib/readiness.js";
 import type { Revision } from "../../../src/core/cib/revision.js";
 import type {
   ClusterStatus,
@@ -26,6 +28,7 @@ import type {
   QuorumStatus,
 } from "../../../src/core/cib/status.js";
 import type { StatusChange } from "../../../src/core/cib/status-changes.js";
+import type { AddressFindings } from "../../../src/core/cib/two-node.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../../../src/core/fencing/agent-call.js";
 import type { JournalEntry, JournalNote } from "../../../src/core/journal/entry.js";
 import type { JournalEvent } from "../../../src/core/journal/event.js";
@@ -338,6 +341,27 @@ const operationRecord: fc.Arbitrary<OperationRecord> = fc.record({
   notReady: fc.boolean(),
 });
 
+const readinessProblems = dictionary<ReadinessProblem>(
+  fc.record({ state: fc.constantFrom("warning", "unready", "blocked"), since: number, reason: text }),
+);
+
+const addressFindings = dictionary<AddressFindings>(
+  withOptional(
+    {},
+    { use: fc.constantFrom("free", "in-use", "yielding"), gateway: fc.constantFrom("reachable", "unreachable") },
+  ),
+);
+
+const fileReport: fc.Arbitrary<FileReport> = withOptional(
+  { installed: values, drift: values },
+  { error: text, rollout: fc.record({ id: text, state: fc.constantFrom("valid", "invalid", "failed"), reason: text }) },
+);
+
+const conditions: fc.Arbitrary<NodeConditions> = withOptional(
+  { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings },
+  { files: fileReport, installing: text },
+);
+
 const nodeStatus: fc.Arbitrary<NodeStatus> = withOptional(
   {
     state: fc.constantFrom<NodeState[]>("unseen", "member", "lost", "fenced", "left"),
@@ -346,7 +370,12 @@ const nodeStatus: fc.Arbitrary<NodeStatus> = withOptional(
     attributes: values,
     operations: dictionary(operationRecord),
   },
-  { wasQuorate: fc.boolean(), requestIds: fc.array(text, few), awaited: fc.record({ since: number, until: number }) },
+  {
+    wasQuorate: fc.boolean(),
+    requestIds: fc.array(text, few),
+    awaited: fc.record({ since: number, until: number }),
+    conditions,
+  },
 );
 
 const fencingRecord: fc.Arbitrary<FencingRecord> = withOptional(
@@ -678,6 +707,7 @@ const statusChange = oneOf<StatusChange>({
   operation: fc.record({ node: text, key: text, record: operationRecord }),
   "clear-operations": fc.record({ node: text, keys: fc.array(text, few) }),
   attributes: fc.record({ node: text, ...changes }),
+  conditions: fc.record({ node: text, conditions }),
   node: fc.record({ node: text, status: nodeStatus }),
   fencing: fc.record({ record: fencingRecord }),
   "request-applied": withOptional({ id: text }, { node: text }),
@@ -715,11 +745,11 @@ export const peerMessage = oneOf<SentMessage>({
   "notify-revision": fc.record({ revision }),
   "notify-fenced": fc.record({ incarnation: count }),
   "handover-data": fc.record({ resource: name, text }),
-  readiness: fc.record({ view: viewId, attributes: values, round: count }),
+  readiness: fc.record({ view: viewId, problems: readinessProblems, addresses: addressFindings, round: count }),
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "resource-checked": fc.record({ view: viewId, node: name, id: count, response }),
-  "file-report": fc.record({ view: viewId, report: text }),
+  "file-report": withOptional({ view: viewId }, { report: fileReport }),
   reload: fc.record({ view: viewId, id: count, resource: name }),
   reloaded: fc.record({ view: viewId, id: count, error: text }),
   "watchdog-armed": fc.record({ view: viewId, watchdogMs: number }),

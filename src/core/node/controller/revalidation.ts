@@ -1,5 +1,5 @@
 /**
- * Avoids needless aborts when node attributes change.
+ * Avoids needless aborts when node attributes or conditions change.
  *
  * Agents update attributes often (load, connectivity), and most updates affect no placement. So the transition
  * continues while the scheduler runs again on the original input with the new attribute values. The transition is
@@ -46,9 +46,10 @@ export function startRevalidation(context: StepContext): void {
 
 function withCurrentAttributes(input: ScheduleInput, { nodes }: ClusterStatus): ScheduleInput {
   const entries = Object.entries(input.status.nodes).map(([name, nodeStatus]) => {
-    return [name, { ...nodeStatus, attributes: nodes[name]?.attributes ?? nodeStatus.attributes }];
+    const { attributes, conditions } = nodes[name] ?? nodeStatus;
+    return [name, { ...nodeStatus, attributes, conditions }];
   });
-  return { ...input, status: { ...input.status, nodes: Object.fromEntries(entries) } };
+  return { ...input, awaitsAddressProbes: false, status: { ...input.status, nodes: Object.fromEntries(entries) } };
 }
 
 /** Returns false if the job was not a revalidation. `plan` is undefined if the scheduler failed. */

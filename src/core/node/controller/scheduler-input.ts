@@ -3,7 +3,7 @@
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
-import { DEFAULT_CLAIM_ATTRIBUTE, isAvailabilityMode } from "../../cib/two-node.js";
+import { isAvailabilityMode } from "../../cib/two-node.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate } from "../context/queries.js";
@@ -14,13 +14,15 @@ import type { StepContext } from "./context.js";
 const INACTIVE_CODES: readonly ExitCode[] = [OcfRc.notRunning, OcfRc.notInstalled];
 
 export function currentSchedulerInput(context: StepContext): ScheduleInput {
+  const { revision } = context.dc.replication;
   return {
-    configuration: withSecretValues(context.dc.replication.revision),
-    status: withDefaultClaim(context, withImpliedStandby(context)),
+    configuration: withSecretValues(revision),
+    status: withImpliedStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
     ...leaseInput(context.state.status, context.state.membershipConfig),
     dc: context.self,
+    ...(isAvailabilityMode(revision.configuration, context.state.membershipConfig) && { awaitsAddressProbes: true }),
     now: context.now.wall,
   };
 }
@@ -46,12 +48,4 @@ function withImpliedStandby(context: StepContext): ClusterStatus {
 /** True if the node's only records are probes that found nothing. */
 function runsNothing({ operations }: NodeStatus): boolean {
   return Object.values(operations).every((record) => isProbe(record) && INACTIVE_CODES.includes(record.rc));
-}
-
-/** A lone node takes no address before its first probe has ended. */
-function withDefaultClaim({ state, self, dc }: StepContext, status: ClusterStatus): ClusterStatus {
-  const own = status.nodes[self];
-  if (!own || !isAvailabilityMode(dc.replication.revision.configuration, state.membershipConfig)) return status;
-  const attributes = { ...own.attributes, [DEFAULT_CLAIM_ATTRIBUTE]: "probing" };
-  return { ...status, nodes: { ...status.nodes, [self]: { ...own, attributes } } };
 }

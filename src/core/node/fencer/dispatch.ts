@@ -190,6 +190,7 @@ export function markFenced(context: StepContext, node: NodeName, incarnation: nu
       awaited: _awaited,
       restartTimeoutMs: _restart,
       watchdogMs: _watchdog,
+      conditions: _conditions,
       ...previous
     } = nodeStatus ?? NEW_NODE_STATUS;
     const status: NodeStatus = { ...previous, state: "fenced", attributes: {}, operations: {} };

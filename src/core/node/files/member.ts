@@ -2,7 +2,7 @@
  * Keeps this node's managed files at the wanted versions: the current ones, plus the candidates of a rollout while the
  * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
-import { INSTALL_ATTRIBUTE, type RolloutVerdict } from "../../cib/file-status.js";
+import type { RolloutVerdict } from "../../cib/conditions.js";
 import {
   type ManagedFile,
   type ManagedFiles,
@@ -21,8 +21,8 @@ import { getOwn } from "../../model/records.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
+import { computePlan } from "../executor/takeover-plan.js";
 import { recheck } from "../readiness/checks.js";
-import { computePlan } from "../readiness/plan.js";
 import type { StepContext } from "./context.js";
 import { planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
@@ -57,7 +57,7 @@ export function inspectFilesNow(context: StepContext): void {
 function startNextJob(context: StepContext, files: ManagedFiles): void {
   const { record, inspectAt, verdict, failure } = context.state.files;
   const { rollout } = files;
-  const release = context.state.status.nodes[context.self]?.attributes[INSTALL_ATTRIBUTE];
+  const release = context.state.status.nodes[context.self]?.conditions?.installing;
   const isReleased = rollout?.id === release && verdict?.id === release && verdict?.state === "valid";
   const candidates = isReleased ? rollout : undefined;
   const wanted = candidates ? withFiles(files.current, candidates.files) : files.current;
@@ -74,7 +74,7 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
   if (verdict && verdict.id !== rollout?.id) setFilesState(context, { verdict: undefined, installedAt: undefined });
   if (rollout && !context.state.files.verdict && !isInspectionDue) validate(context, rollout);
   const report = buildReport(context.state, wanted);
-  if (report !== context.state.files.report) setFilesState(context, { report });
+  if (!deepEqual(report, context.state.files.report)) setFilesState(context, { report });
 }
 
 function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {
@@ -219,7 +219,7 @@ function setVerdict(context: StepContext, verdict: RolloutVerdict): void {
   const { verdict: previous, report } = context.state.files;
   if (previous?.id === verdict.id && previous.state !== "valid") return;
   if (verdict.state !== "valid") traceCause(context, cause(verdict.state, [context.self], verdict.reason));
-  setFilesState(context, { verdict, report: report && JSON.stringify({ ...JSON.parse(report), rollout: verdict }) });
+  setFilesState(context, { verdict, report: report && { ...report, rollout: verdict } });
 }
 
 function recordTask(record: Installation["record"]): Extract<FileTask, { kind: "write" }> {

@@ -1,13 +1,13 @@
 /**
- * Keeps resources away from members that lack the cluster's version of their files, with the attributes
- * `#outdated-RESOURCE` (cib/readiness.ts). A member that has not reported yet counts as outdated.
+ * Keeps resources away from members that lack the cluster's version of their files, with the condition
+ * `outdated` (cib/conditions.ts). A member that has not reported yet counts as outdated.
  *
- * Never: the scheduler runs on a status in which these attributes are older than the revision or the reports.
+ * Never: the scheduler runs on a status in which this condition is older than the revision or the reports.
  */
+
 import { fileState } from "../../cib/file-status.js";
 import { type ManagedFiles, NO_FILES } from "../../cib/managed-files.js";
-import { formatReadiness, isOutdatedAttribute, outdatedAttribute, parseReadiness } from "../../cib/readiness.js";
-import { clearingChanges } from "../../cib/status-changes.js";
+import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
@@ -31,33 +31,30 @@ function updateNode(context: StepContext, files: ManagedFiles, node: NodeName): 
   const status = context.state.status.nodes[node];
   if (!status) return;
   const reasons = outdatedReasons(context, files, node);
-  const remove = Object.keys(status.attributes).filter((name) => isOutdatedAttribute(name) && !reasons.has(name));
+  const before = status.conditions?.outdated ?? {};
+  const changed = [...reasons].filter(([resource, reason]) => getOwn(before, resource)?.reason !== reason);
+  const kept = Object.entries(before).filter(([resource]) => reasons.has(resource));
+  if (changed.length === 0 && kept.length === Object.keys(before).length) return;
   const since = Math.max(0, Math.floor(context.now.wall / 1000));
-  const changed = [...reasons].filter(
-    ([name, reason]) => parseReadiness(getOwn(status.attributes, name))?.reason !== reason,
-  );
-  if (changed.length + remove.length === 0) return;
-  const set = Object.fromEntries(
-    changed.map(([name, reason]) => [name, formatReadiness({ state: "blocked", since, reason })]),
-  );
-  const lifted = Object.entries(status.attributes).filter(([name]) => remove.includes(name));
-  const operations = obsoleteProbes({ ...status, attributes: Object.fromEntries(lifted) }, {});
+  const added = changed.map(([resource, reason]) => [resource, { state: "blocked", since, reason }] as const);
+  const outdated = Object.fromEntries([...kept, ...added]);
+  const operations = obsoleteProbes(status, before, outdated);
   const reprobes = clearingChanges(node, { attributes: [], operations });
-  changeStatus(context, [{ kind: "attributes", node, set, remove }, ...reprobes], { kind: "nothing" });
+  changeStatus(context, [conditionsChange(context.state.status, node, { outdated }), ...reprobes], { kind: "nothing" });
   const reason = cause("files", [node], `${node} ${reasons.size > 0 ? "lacks" : "has"} the current managed files`);
   // A revalidation would let the transition continue meanwhile, and start a resource with outdated files.
   if (changed.length + operations.length > 0) context.abortTransition(reason);
   else requestRevalidation(context, reason);
 }
 
-/** By attribute name. */
+/** By resource. */
 function outdatedReasons(context: StepContext, files: ManagedFiles, node: NodeName): ReadonlyMap<string, string> {
   const reasons = new Map<string, string>();
   for (const file of files.current) {
     const { state, detail } = fileState(files, file, context.state.status, node);
     if (state !== "outdated") continue;
     const reason = `version ${file.version} of ${file.path} is not installed${detail ? `: ${detail}` : " yet"}`;
-    for (const resource of file.resources) reasons.set(outdatedAttribute(resource), reason);
+    for (const resource of file.resources) reasons.set(resource, reason);
   }
   return reasons;
 }

@@ -14,7 +14,7 @@ import type { OperationResult } from "../../protocol/host-io.js";
 import { newestRevision } from "../context/queries.js";
 import { configuredTimeoutMs } from "../executor/forced-operations.js";
 import { ACTIVE_CODES, CANCELS_MONITORS } from "../executor/operations.js";
-import { computePlan } from "../readiness/plan.js";
+import { computePlan } from "../executor/takeover-plan.js";
 import type { NodeState, StepContext } from "./context.js";
 import type { Reload } from "./state.js";
 import { setFilesState } from "./writer.js";

@@ -1,7 +1,9 @@
-/** A member's report on its managed files, which the DC stores as the attribute `#files`. */
-import type { Values } from "../../cib/configuration.js";
-import { FILE_REPORT_ATTRIBUTE, type FileReport } from "../../cib/file-status.js";
+/** A member's report on its managed files, which the DC stores in the node's conditions. */
+
+import type { FileReport } from "../../cib/conditions.js";
 import { findFile, type ManagedFile } from "../../cib/managed-files.js";
+import { conditionsChange } from "../../cib/status-changes.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { NodeName } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import { sameViewId } from "../../model/view-id.js";
@@ -12,8 +14,8 @@ import { installedVersions } from "./record.js";
 import { activeInstances } from "./reload.js";
 import { setFilesState } from "./writer.js";
 
-/** Returns JSON. `wanted` are the versions that the node should have. */
-export function buildReport(state: NodeState, wanted: readonly ManagedFile[]): string {
+/** `wanted` are the versions that the node should have. */
+export function buildReport(state: NodeState, wanted: readonly ManagedFile[]): FileReport {
   const { record = {}, inspected, drift: differences, failure, staleResource, verdict } = state.files;
   const recorded = installedVersions(record);
   const installed: Record<string, string> = {};
@@ -28,8 +30,7 @@ export function buildReport(state: NodeState, wanted: readonly ManagedFile[]): s
   }
   const isStale = staleResource?.specs.some((spec) => activeInstances(state, staleResource.resource).includes(spec));
   const error = failure?.error ?? (isStale ? staleResource?.error : undefined);
-  const report: FileReport = { installed, drift, ...(error && { error }), ...(verdict && { rollout: verdict }) };
-  return JSON.stringify(report);
+  return { installed, drift, ...(error && { error }), ...(verdict && { rollout: verdict }) };
 }
 
 /** Sends the report if the status shows another one. */
@@ -39,17 +40,15 @@ export function sendReport(context: StepContext): void {
   const view = currentQuorum(context.state)?.view;
   if (!view) return;
   const { report, sent } = files;
-  const stored = status.nodes[context.self]?.attributes[FILE_REPORT_ATTRIBUTE] ?? "";
-  const inFlight = sent && sameViewId(sent.view, view) ? sent.report : undefined;
-  if (report !== (inFlight ?? stored)) {
+  const stored = status.nodes[context.self]?.conditions?.files;
+  const isInFlight = sent !== undefined && sameViewId(sent.view, view);
+  if (!deepEqual(report, isInFlight ? sent.report : stored)) {
     setFilesState(context, { sent: { report, view } });
-    context.send([view.node], { kind: "file-report", view, report });
-  } else if (sent && stored === report) setFilesState(context, { sent: undefined });
+    context.send([view.node], { kind: "file-report", view, ...(report && { report }) });
+  } else if (sent && deepEqual(stored, report)) setFilesState(context, { sent: undefined });
 }
 
-export function handleFileReport(context: StepContext, node: NodeName, report: string): void {
+export function handleFileReport(context: StepContext, node: NodeName, files: FileReport | undefined): void {
   if (context.dc.phase === "gathering") return;
-  const set: Values = report ? { [FILE_REPORT_ATTRIBUTE]: report } : {};
-  const remove = report ? [] : [FILE_REPORT_ATTRIBUTE];
-  changeStatus(context, [{ kind: "attributes", node, set, remove }], { kind: "nothing" });
+  changeStatus(context, [conditionsChange(context.state.status, node, { files })], { kind: "nothing" });
 }

@@ -5,9 +5,11 @@
  * Never: a node installs before every member has validated; two nodes are told to install at once; a rollout is
  * committed while a member lacks its files.
  */
+
 import { endRollout } from "../../cib/file-changes.js";
-import { fileReport, INSTALL_ATTRIBUTE, rolloutProgress } from "../../cib/file-status.js";
+import { rolloutProgress } from "../../cib/file-status.js";
 import { type ManagedFiles, type Rollout, type RolloutResult, resourcesOf } from "../../cib/managed-files.js";
+import { conditionsChange } from "../../cib/status-changes.js";
 import { describeRolloutEvent, type RolloutEvent } from "../../journal/rollout-text.js";
 import { memberNames } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -58,7 +60,7 @@ function findFailure(context: StepContext, { id }: Rollout): Ending | undefined 
   const { view } = context.dc;
   if (wait?.id === id && wait.failure) return wait.failure;
   for (const node of memberNames(view)) {
-    const verdict = fileReport(context.state.status.nodes[node]?.attributes)?.rollout;
+    const verdict = context.state.status.nodes[node]?.conditions?.files?.rollout;
     if (verdict?.id !== id || verdict.state === "valid") continue;
     const step = verdict.state === "invalid" ? "validation failed: " : "";
     return fail(context, id, [verdict.state, node], `on ${node}, ${step}${verdict.reason}`, verdict.state === "failed");
@@ -69,7 +71,7 @@ function findFailure(context: StepContext, { id }: Rollout): Ending | undefined 
 /** Remembers the failure, because the node that reported it may leave before it is written. */
 function fail(context: StepContext, id: string, code: readonly string[], text: string, isLate = false): Ending {
   const hasInstalled =
-    isLate || Object.values(context.state.status.nodes).some(({ attributes }) => attributes[INSTALL_ATTRIBUTE] === id);
+    isLate || Object.values(context.state.status.nodes).some(({ conditions }) => conditions?.installing === id);
   const reason = traceCause(context, cause("rollout-failed", code, text));
   const failure = { outcome: hasInstalled ? "rolled-back" : "rejected", reason } as const;
   setFilesDcState(context, { rolloutWait: { id, step: "", since: context.now.mono, failure } });
@@ -119,16 +121,14 @@ function measureWait(context: StepContext, id: string, step: string): Millis {
 }
 
 function instructNode(context: StepContext, { id, files }: Rollout, node: NodeName): void {
-  changeStatus(context, [{ kind: "attributes", node, set: { [INSTALL_ATTRIBUTE]: id }, remove: [] }], {
-    kind: "nothing",
-  });
+  changeStatus(context, [conditionsChange(context.state.status, node, { installing: id })], { kind: "nothing" });
   journalStep(context, { id, step: "installing", paths: files.map(({ path }) => path), node, reason: "" });
 }
 
 function withdrawInstructions(context: StepContext): void {
   const changes = memberNames(context.dc.view)
-    .filter((node) => context.state.status.nodes[node]?.attributes[INSTALL_ATTRIBUTE] !== undefined)
-    .map((node) => ({ kind: "attributes", node, set: {}, remove: [INSTALL_ATTRIBUTE] }) as const);
+    .filter((node) => context.state.status.nodes[node]?.conditions?.installing !== undefined)
+    .map((node) => conditionsChange(context.state.status, node, { installing: undefined }));
   changeStatus(context, changes, { kind: "nothing" });
 }
 

@@ -1,6 +1,7 @@
 /** State of the managed files on this node, of reloads, and of the rollout that the DC drives. */
+
+import type { FileReport, RolloutVerdict } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
-import type { RolloutVerdict } from "../../cib/file-status.js";
 import type { ManagedFile, ManagedFiles, RolloutResult } from "../../cib/managed-files.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
 import type { Revision } from "../../cib/revision.js";
@@ -27,9 +28,9 @@ export interface FilesSlice {
   readonly verdict: RolloutVerdict | undefined;
   /** When the files of the rollout in progress were written, in milliseconds since 1970. */
   readonly installedAt: number | undefined;
-  /** The `FileReport` as JSON, or "". It stays as it is during a job, so that a rollout never blocks a failover. */
-  readonly report: string;
-  readonly sent: { readonly report: string; readonly view: ViewId } | undefined;
+  /** The report stays as it is during a job, so that a rollout never blocks a failover. */
+  readonly report: FileReport | undefined;
+  readonly sent: { readonly report: FileReport | undefined; readonly view: ViewId } | undefined;
   /** The first is in progress. */
   readonly reloads: readonly Reload[];
 }
@@ -67,7 +68,7 @@ export interface Reload {
 }
 
 export interface FilesDcSlice {
-  /** The input from which the `#outdated` attributes were last computed. */
+  /** The input from which the `outdated` conditions were last computed. */
   readonly markedFor: { readonly revision: Revision; readonly nodes: ClusterStatus["nodes"] } | undefined;
   /** What the rollout is waiting for, and since when (monotonic). */
   readonly rolloutWait: RolloutWait | undefined;
@@ -102,7 +103,7 @@ export const INITIAL_FILES_STATE: FilesSlice = {
   staleResource: undefined,
   verdict: undefined,
   installedAt: undefined,
-  report: "",
+  report: undefined,
   sent: undefined,
   reloads: [],
 };

@@ -28,6 +28,7 @@ import { mergeTickets, type Tickets } from "../../cib/tickets.js";
 import { memberNames } from "../../membership/view.js";
 import { invariant } from "../../model/invariant.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { pick } from "../../model/records.js";
 import { storedText } from "../../model/trace.js";
 import { compareViewIds, type ViewId, viewKey } from "../../model/view-id.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
@@ -179,11 +180,11 @@ function mergeNodeStatuses(context: StepContext, replicas: readonly ClusterStatu
   );
 }
 
-/** Transient attributes, such as promotion scores, survive an announced restart. Their loss would move resources. */
+/** Conditions and transient attributes survive an announced restart. Their loss would move resources. */
 function statusOfMember(reported: NodeStatus, lastKnown: NodeStatus | undefined): NodeStatus {
   if (!lastKnown?.restartTimeoutMs || lastKnown.incarnation === reported.incarnation) return reported;
   const { shutdown: _shutdown, ...kept } = lastKnown.attributes;
-  return { ...reported, attributes: { ...kept, ...reported.attributes } };
+  return { ...pick(lastKnown, "conditions"), ...reported, attributes: { ...kept, ...reported.attributes } };
 }
 
 /**

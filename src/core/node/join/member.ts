@@ -4,6 +4,7 @@ import { incomingMigrations } from "../../cib/migrations.js";
 import { NEW_NODE_STATUS, type NodeStatus } from "../../cib/status.js";
 import { revokedGrants } from "../../cib/tickets.js";
 import type { View } from "../../membership/view.js";
+import { pick } from "../../model/records.js";
 import type { MemberReport } from "../../protocol/peer-messages.js";
 import { newestRevision } from "../context/queries.js";
 import { highestCallId, ownOperations } from "../executor/operations.js";
@@ -48,6 +49,7 @@ function ownStatus(context: StepContext, view: View): NodeStatus {
     wasQuorate: context.state.replication.statusView !== undefined,
     ...watchdogReport(context.state),
     attributes: previousStatus.attributes,
+    ...pick(previousStatus, "conditions"),
     ...(previousStatus.requestIds && { requestIds: previousStatus.requestIds }),
     operations: dropExpiredAddresses(context, ownOperations(context)),
   };

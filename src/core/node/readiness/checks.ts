@@ -4,7 +4,7 @@
  * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
  * request. Checks run beside the resource's operations, so they never delay one.
  */
-import { formatReadiness, type ReadinessProblem, readinessAttribute, WHOLE_NODE } from "../../cib/readiness.js";
+import { type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
@@ -27,22 +27,14 @@ const NETWORK_SETTLE_MS: Millis = 50;
 type Checks = Readonly<Record<ResourceId, Check>>;
 
 /** Replaces all checks, and updates what is derived from them. */
-export function setChecks(context: StepContext, readinessChecks: Checks): void {
-  const entries = Object.entries(readinessChecks);
+export function setChecks(context: StepContext, checks: Checks): void {
+  const entries = Object.entries(checks);
   const waiting = entries.filter(([, { running }]) => running === undefined);
   const isFull = entries.length - waiting.length >= MAX_CONCURRENT_CHECKS;
-  const readinessDue = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
-  setReadinessState(context, { checks: readinessChecks, due: readinessDue });
-  publishReadiness(context);
-}
-
-/** Updates the attributes that this node reports to the DC. */
-export function publishReadiness(context: StepContext): void {
-  const problems = Object.entries(context.state.readiness.checks).flatMap(([id, { problem }]) =>
-    problem ? [[readinessAttribute(id), formatReadiness(problem)]] : [],
-  );
-  const readiness = { ...Object.fromEntries(problems), ...context.state.readiness.twoNodeAttributes };
-  if (!deepEqual(readiness, context.state.readiness.problems)) setReadinessState(context, { problems: readiness });
+  const due = isFull ? Infinity : Math.min(...waiting.map(([, { due }]) => due));
+  setReadinessState(context, { checks, due });
+  const problems = Object.fromEntries(entries.flatMap(([id, { problem }]) => (problem ? [[id, problem]] : [])));
+  if (!deepEqual(problems, context.state.readiness.problems)) setReadinessState(context, { problems });
 }
 
 export function getCheck({ state }: StepContext, resource: ResourceId): Check | undefined {

@@ -1,21 +1,19 @@
 /** The DC's side of the readiness protocol: replicates the members' reports, and asks for fresh ones. */
 
-import type { Values } from "../../cib/configuration.js";
+import type { NodeConditions } from "../../cib/conditions.js";
+import { NO_CONDITIONS } from "../../cib/conditions.js";
 import { isProbe } from "../../cib/operation-result.js";
-import {
-  preventsStart,
-  readinessAttributeResource,
-  readinessAttributes,
-  readinessProblem,
-} from "../../cib/readiness.js";
+import type { ReadinessProblems } from "../../cib/readiness.js";
+import { preventsStart, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
 import type { NodeStatus } from "../../cib/status.js";
-import { clearingChanges } from "../../cib/status-changes.js";
-import { twoNodeAttributeResource } from "../../cib/two-node.js";
-import { attributeError } from "../../cib/validation/limits.js";
+import { clearingChanges, conditionsChange } from "../../cib/status-changes.js";
+import { estimateBytes, LIMITS } from "../../cib/validation/limits.js";
 import { memberNames } from "../../membership/view.js";
+import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, primitiveId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
+import { getOwn } from "../../model/records.js";
 import { cause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 import type { PeerMessage } from "../../protocol/peer-messages.js";
@@ -30,41 +28,61 @@ const REQUEST_TIMEOUT_MS: Millis = 5000;
 export function handleReadinessReport(
   context: StepContext,
   node: NodeName,
-  { attributes, round }: Extract<PeerMessage, { kind: "readiness" }>,
+  { problems, addresses, round }: Extract<PeerMessage, { kind: "readiness" }>,
 ): void {
   const status = context.state.status.nodes[node];
   if (context.dc.phase === "gathering" || !status) return;
-  storeReport(context, node, status, readinessAttributes(attributes));
-  const readinessRequests = context.dc.readiness.requests.map((request) =>
+  storeReport(context, node, status, { readiness: problems, addresses });
+  const requests = context.dc.readiness.requests.map((request) =>
     request.round <= round ? { ...request, waitingFor: request.waitingFor.filter((each) => each !== node) } : request,
   );
-  setReadinessDcState(context, { requests: readinessRequests });
+  setReadinessDcState(context, { requests });
   answerReadinessRequests(context);
 }
 
-function storeReport(context: StepContext, node: NodeName, status: NodeStatus, reported: Values): void {
-  const stored = readinessAttributes(status.attributes);
-  const remove = Object.keys(stored).filter((name) => !Object.hasOwn(reported, name));
-  const changed = Object.fromEntries(Object.entries(reported).filter(([name, value]) => stored[name] !== value));
-  const set = attributeError(status.attributes, changed, []) ? {} : changed;
-  const names = [...Object.keys(set), ...remove];
-  if (names.length === 0) return;
-  const operations = obsoleteProbes({ ...status, attributes: stored }, reported);
+function storeReport(
+  context: StepContext,
+  node: NodeName,
+  status: NodeStatus,
+  reported: Pick<NodeConditions, "readiness" | "addresses">,
+): void {
+  const stored = status.conditions ?? NO_CONDITIONS;
+  const readiness = boundProblems(stored.readiness, reported.readiness);
+  const { addresses } = reported;
+  const changed = new Set([...changedKeys(stored.readiness, readiness), ...changedKeys(stored.addresses, addresses)]);
+  if (changed.size === 0) return;
+  const operations = obsoleteProbes(status, stored.readiness, reported.readiness);
   const reprobes = clearingChanges(node, { attributes: [], operations });
-  changeStatus(context, [{ kind: "attributes", node, set, remove }, ...reprobes], { kind: "nothing" });
-  const resources = names.flatMap((name) => readinessAttributeResource(name) || twoNodeAttributeResource(name) || []);
+  changeStatus(context, [conditionsChange(context.state.status, node, { readiness, addresses }), ...reprobes], {
+    kind: "nothing",
+  });
+  const resources = [...changed].filter((resource) => resource !== WHOLE_NODE);
   if (resources.length === 0 || context.dc.phase !== "ready") return;
   const reason = cause("readiness", [node], `the readiness of ${node} for ${resources.join(", ")} changed`);
   if (operations.length > 0) context.abortTransition(reason);
   else requestRevalidation(context, reason);
 }
 
+/** The status must fit into one message, so an oversized report can only remove problems. */
+function boundProblems(stored: ReadinessProblems, reported: ReadinessProblems): ReadinessProblems {
+  if (estimateBytes(reported) <= LIMITS.attributeBytes) return reported;
+  return Object.fromEntries(Object.entries(stored).filter(([resource]) => Object.hasOwn(reported, resource)));
+}
+
+function changedKeys<T>(before: Readonly<Record<string, T>>, after: Readonly<Record<string, T>>): readonly string[] {
+  return Object.keys({ ...after, ...before }).filter((key) => !deepEqual(getOwn(before, key), getOwn(after, key)));
+}
+
 /** A probe that reports "not installed" bans the node. It is repeated when the node has become ready. */
-export function obsoleteProbes({ attributes, operations }: NodeStatus, reported: Values): string[] {
+export function obsoleteProbes(
+  { operations }: NodeStatus,
+  before: ReadinessProblems,
+  after: ReadinessProblems,
+): string[] {
   return Object.entries(operations).flatMap(([key, record]) => {
     if (!isProbe(record) || record.outcome === "pending" || record.rc !== OcfRc.notInstalled) return [];
-    const wasUnready = (values: Values) => preventsStart(readinessProblem(values, primitiveId(record.resource)));
-    return wasUnready(attributes) && !wasUnready(reported) ? key : [];
+    const isUnready = (problems: ReadinessProblems) => preventsStart(getOwn(problems, primitiveId(record.resource)));
+    return isUnready(before) && !isUnready(after) ? key : [];
   });
 }
 
@@ -83,7 +101,7 @@ export function checkReadiness(context: StepContext, client: RequestOrigin): voi
 /** An administrator who cleans up has probably repaired something. */
 export function recheckUnreadyNodes(context: StepContext): void {
   const hasProblem = (node: NodeName) =>
-    Object.keys(context.state.status.nodes[node]?.attributes ?? {}).some(readinessAttributeResource);
+    resourcesWithProblems(context.state.status.nodes[node]?.conditions).some((resource) => resource !== WHOLE_NODE);
   const nodes = memberNames(context.dc.view).filter(hasProblem);
   if (nodes.length > 0) requestChecks(context, nodes);
 }
@@ -96,12 +114,10 @@ function requestChecks(context: StepContext, nodes: readonly NodeName[]): number
 }
 
 export function answerReadinessRequests(context: StepContext): void {
-  const { requests: readinessRequests } = context.dc.readiness;
-  const done = readinessRequests.filter(
-    ({ waitingFor, until }) => waitingFor.length === 0 || until <= context.now.mono,
-  );
+  const { requests } = context.dc.readiness;
+  const done = requests.filter(({ waitingFor, until }) => waitingFor.length === 0 || until <= context.now.mono);
   if (done.length === 0) return;
-  setReadinessDcState(context, { requests: readinessRequests.filter((each) => !done.includes(each)) });
+  setReadinessDcState(context, { requests: requests.filter((each) => !done.includes(each)) });
   for (const { client, waitingFor } of done) {
     const message = waitingFor.length === 0 ? "" : `the readiness checks of ${waitingFor.join(", ")} have not finished`;
     changeStatus(context, [], { kind: "reply", to: client, message });

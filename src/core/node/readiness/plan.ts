@@ -1,19 +1,16 @@
 /** Keeps the list of checks in line with the configuration and with this node's attributes, which rules can use. */
+
 import { clusterProperty } from "../../cib/options/registry.js";
 import { WHOLE_NODE } from "../../cib/readiness.js";
-import { withSecretValues } from "../../cib/secret-values.js";
-import { NEW_NODE_STATUS } from "../../cib/status.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
-import { planTakeover, type TakeoverPlan, type TakeoverScope } from "../../scheduler/takeover.js";
 import { newestRevision } from "../context/queries.js";
+import { computePlan, NOTHING_TO_CHECK } from "../executor/takeover-plan.js";
 import { getCheck, setChecks } from "./checks.js";
 import type { StepContext } from "./context.js";
 import type { Check, CheckPlan } from "./state.js";
 import { setReadinessState } from "./writer.js";
-
-const NOTHING_TO_CHECK: TakeoverPlan = { targets: {}, expiresAt: Infinity };
 
 /** After a change, this many checks start at once. Further ones, like periodic ones, average one per second. */
 const BURST = 10;
@@ -34,7 +31,7 @@ export function updatePlan(context: StepContext): void {
   const intervalMs = Math.max(configuredMs, (ids.length - BURST) * CHECK_SPACING_MS);
   const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
   const plan = { targets, expiresAt, revision, attributes, intervalMs, keepUntil };
-  setReadinessState(context, { plan: plan });
+  setReadinessState(context, { plan });
   const checks = ids.map((id, index) => {
     const due = now.mono + Math.max(0, index - BURST) * CHECK_SPACING_MS;
     return [id, carryOver(getCheck(context, id), due, id, previous, plan)];
@@ -52,22 +49,4 @@ function carryOver(
 ): Check {
   if (!check || !deepEqual(previous?.targets[id]?.spec, plan.targets[id]?.spec)) return { due };
   return previous?.revision === plan.revision ? check : { ...check, due: Math.min(check.due, due) };
-}
-
-export function computePlan({ state, self, now }: StepContext, scope?: TakeoverScope): TakeoverPlan {
-  const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
-  const snapshot = {
-    configuration: withSecretValues(newestRevision(state)),
-    status: { nodes: { [self]: own }, fencing: [], oneShotRequests: [] },
-    nodeIds: state.nodeIds,
-    quorate: true,
-    twoNode: state.membershipConfig.quorum.twoNode,
-    now: now.wall,
-  };
-  try {
-    return planTakeover(snapshot, self, scope);
-  } catch {
-    // The DC's scheduler run hits the same error and reports it.
-    return NOTHING_TO_CHECK;
-  }
 }

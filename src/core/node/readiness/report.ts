@@ -1,5 +1,5 @@
 /** A member's side of the readiness protocol: reports its problems to the DC, and repeats its checks on request. */
-import { readinessAttributes } from "../../cib/readiness.js";
+import { NO_CONDITIONS } from "../../cib/conditions.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { sameViewId, type ViewId } from "../../model/view-id.js";
@@ -12,26 +12,32 @@ const RESEND_MS: Millis = 10_000;
 /** A request repeats every check that has found a problem, but only this many others. */
 const MAX_REQUESTED_CHECKS = 50;
 
-/** Sends this node's problems if the status shows others, or if the DC waits for checks that have now finished. */
+/**
+ * Sends this node's problems and the findings of availability/ if the status shows others, or if the DC waits for
+ * checks that have now finished.
+ */
 export function reportReadiness(context: StepContext): void {
   const { state, now, self } = context;
   // The quorum result arrives with the join's snapshot, which would overwrite an earlier report.
   const view = currentQuorum(state)?.view;
   if (!view) return;
-  const { problems: attributes, sent } = state.readiness;
+  const { problems, sent } = state.readiness;
+  const { findings: addresses } = state.availability;
   const round = takeFinishedRound(context, view);
-  const isSent = sent?.attributes === attributes && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
+  const isSame = sent?.problems === problems && sent.addresses === addresses;
+  const isSent = isSame && sameViewId(sent.view, view) && now.mono < sent.at + RESEND_MS;
   if (round === undefined) {
     // While a different report is in flight, the status is about to change.
-    const isSuperseding = sent !== undefined && sent.attributes !== attributes;
-    if (!isSuperseding && deepEqual(readinessAttributes(state.status.nodes[self]?.attributes ?? {}), attributes)) {
+    const isSuperseding = sent !== undefined && !isSame;
+    const stored = state.status.nodes[self]?.conditions ?? NO_CONDITIONS;
+    if (!isSuperseding && deepEqual(stored.readiness, problems) && deepEqual(stored.addresses, addresses)) {
       if (sent) setReadinessState(context, { sent: undefined });
       return;
     }
     if (isSent) return;
   }
-  setReadinessState(context, { sent: { attributes, view, at: now.mono } });
-  context.send([view.node], { kind: "readiness", view, attributes, round: round ?? 0 });
+  setReadinessState(context, { sent: { problems, addresses, view, at: now.mono } });
+  context.send([view.node], { kind: "readiness", view, problems, addresses, round: round ?? 0 });
 }
 
 export function handleCheckRequest(context: StepContext, view: ViewId, number: number): void {
@@ -41,10 +47,9 @@ export function handleCheckRequest(context: StepContext, view: ViewId, number: n
 }
 
 function takeFinishedRound(context: StepContext, view: ViewId): number | undefined {
-  const { round, checks: readinessChecks } = context.state.readiness;
+  const { round, checks } = context.state.readiness;
   if (!round) return undefined;
-  if (Object.values(readinessChecks).some(({ running, due }) => running !== undefined || due <= round.since))
-    return undefined;
+  if (Object.values(checks).some(({ running, due }) => running !== undefined || due <= round.since)) return undefined;
   setReadinessState(context, { round: undefined });
   return sameViewId(round.view, view) ? round.number : undefined;
 }

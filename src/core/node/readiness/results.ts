@@ -13,6 +13,7 @@ import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
+import { recordLostRace } from "../availability/addresses.js";
 import { handleOperationFinished } from "../executor/operations.js";
 import type { Call } from "../executor/state.js";
 import { getCheck, nextDue, recheck, startCheck, updateCheck } from "./checks.js";
@@ -20,7 +21,6 @@ import type { StepContext } from "./context.js";
 import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
 import type { Check, HeldFailure } from "./state.js";
-import { recordLostRace } from "./two-node.js";
 import { activeResources, interpretResult, isAddress, isSelfContained } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 

@@ -1,14 +1,14 @@
 /** State of the readiness checks. All times are monotonic. */
 
+import type { NodeConditions } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
-import type { ReadinessProblem } from "../../cib/readiness.js";
+import type { ReadinessProblem, ReadinessProblems } from "../../cib/readiness.js";
 import type { Revision } from "../../cib/revision.js";
-import type { Claim, GatewayState } from "../../cib/two-node.js";
 import type { Millis } from "../../model/duration.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
-import type { OperationResult, ProbeTarget, ReadinessResult } from "../../protocol/host-io.js";
+import type { OperationResult, ReadinessResult } from "../../protocol/host-io.js";
 import type { TakeoverPlan } from "../../scheduler/takeover.js";
 
 export interface ReadinessSlice {
@@ -17,10 +17,17 @@ export interface ReadinessSlice {
   readonly checks: Readonly<Record<ResourceId, Check>>;
   /** When the next check can start. */
   readonly due: number;
-  /** The problems that the checks have found, as node attributes (cib/readiness.ts). */
-  readonly problems: Values;
+  /** The problems that the checks have found. */
+  readonly problems: ReadinessProblems;
   /** The last report to the DC, until the status shows it. */
-  readonly sent: { readonly attributes: Values; readonly view: ViewId; readonly at: number } | undefined;
+  readonly sent:
+    | {
+        readonly problems: ReadinessProblems;
+        readonly addresses: NodeConditions["addresses"];
+        readonly view: ViewId;
+        readonly at: number;
+      }
+    | undefined;
   /** Set while the DC waits for fresh results. */
   readonly round: { readonly view: ViewId; readonly number: number; readonly since: number } | undefined;
   readonly heldFailures: readonly HeldFailure[];
@@ -30,47 +37,6 @@ export interface ReadinessSlice {
     readonly view: ViewId;
     readonly client: RequestOrigin;
   }[];
-  /** Present in `two-node-mode=availability`. */
-  readonly twoNode: TwoNodeState | undefined;
-  /** The part of `problems` that is derived from `twoNode`. */
-  readonly twoNodeAttributes: Values;
-}
-
-export interface TwoNodeState {
-  readonly addresses: Readonly<Record<ResourceId, AddressWatch>>;
-  /** The inputs from which the addresses were computed. `expiresAt` is wall-clock time. */
-  readonly revision: Revision;
-  readonly nodeAttributes: Values | undefined;
-  readonly expiresAt: number;
-  /** Whether the peer is a member, and holds an address that this node holds too. */
-  readonly phase: "alone" | "duplicate" | "peer-stopping" | "single";
-}
-
-export interface AddressWatch {
-  readonly target: ProbeTarget;
-  readonly gateway: GatewayTracker;
-  /** See `ClaimInput.hadGateway`. */
-  readonly hadGateway: boolean;
-  /** While this node is the only holder without its peer: the gateway's state, whose recovery is announced. */
-  readonly announced?: GatewayState | "unknown" | undefined;
-  /** Present while the peer is absent. */
-  readonly claim?: ClaimTracker | undefined;
-}
-
-interface ProbeTracker {
-  /** The number of consecutive answered probes, or minus that of unanswered ones. */
-  readonly streak: number;
-  /** Infinity while a probe runs. */
-  readonly due: number;
-  readonly running?: { readonly correlationId: number; readonly since: number };
-}
-
-export interface GatewayTracker extends ProbeTracker {
-  readonly state?: GatewayState;
-}
-
-export interface ClaimTracker extends ProbeTracker {
-  readonly claim: Claim;
 }
 
 /** This node's checks, and the inputs from which they were computed. */
@@ -125,8 +91,6 @@ export const INITIAL_READINESS_STATE: ReadinessSlice = {
   round: undefined,
   heldFailures: [],
   resourceChecks: [],
-  twoNode: undefined,
-  twoNodeAttributes: {},
 };
 
 export const INITIAL_READINESS_DC_STATE: ReadinessDcSlice = { requests: [] };

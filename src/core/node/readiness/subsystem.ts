@@ -10,7 +10,6 @@ import { startResourceCheck } from "./proposals.js";
 import { handleCheckRequest, reportReadiness } from "./report.js";
 import { dropDiscardedFailures, finishOperation, handleCheckResult, releaseOverdueFailures } from "./results.js";
 import { INITIAL_READINESS_DC_STATE, INITIAL_READINESS_STATE } from "./state.js";
-import { handleProbeResult, twoNodeDeadline, updateTwoNode } from "./two-node.js";
 
 export const READINESS = {
   name: "readiness",
@@ -21,7 +20,6 @@ export const READINESS = {
     "network-changed": handleNetworkChange,
     "readiness-checked": (context, { correlationId, result }) => handleCheckResult(context, correlationId, result),
     "process-exited": dropDiscardedFailures,
-    "network-probed": handleProbeResult,
     "operation-finished": (context, { correlationId, result }) => finishOperation(context, correlationId, result),
   },
   messagesFromDc: {
@@ -36,14 +34,12 @@ export const READINESS = {
     updatePlan(context);
     runDueChecks(context);
     releaseOverdueFailures(context);
-    updateTwoNode(context);
     reportReadiness(context);
     if (context.state.dc) answerReadinessRequests(context);
   },
   // Replanning and resending are not urgent, and wait for the next heartbeat.
   deadline: (state) =>
     Math.min(
-      twoNodeDeadline(state),
       state.readiness.due,
       state.readiness.heldFailures[0]?.until ?? Infinity,
       state.dc?.readiness.requests[0]?.until ?? Infinity,

@@ -147,7 +147,7 @@ function grantShutdown(context: StepContext, node: NodeName): void {
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
   );
   if (granted || !currentStatus || currentStatus.state === "left") return;
-  const { restartTimeoutMs: _restart, ...previous } = currentStatus;
+  const { restartTimeoutMs: _restart, conditions: _conditions, ...previous } = currentStatus;
   const status: NodeStatus = {
     ...previous,
     state: "left",

@@ -7,15 +7,10 @@
  * Never: a check stops or moves a healthy instance.
  */
 
-import type { Values } from "../../cib/configuration.js";
-import {
-  outdatedAttribute,
-  parseReadiness,
-  preventsStart,
-  readinessAttributeResource,
-  readinessProblem,
-} from "../../cib/readiness.js";
+import type { NodeConditions } from "../../cib/conditions.js";
+import { preventsStart, readinessProblem, resourcesWithProblems, WHOLE_NODE } from "../../cib/readiness.js";
 import { append, at } from "../../model/collections.js";
+import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { NodeSettings } from "../resolve/settings.js";
@@ -33,7 +28,9 @@ export function withReadiness(
   instances: readonly CompiledInstance[],
   relations: readonly Relation<Source>[],
 ): readonly CompiledInstance[] {
-  const nodes = settings.nodes.filter(({ attributes }) => Object.keys(attributes).some(readinessAttributeResource));
+  const nodes = settings.nodes.filter(({ conditions }) =>
+    resourcesWithProblems(conditions).some((id) => id !== WHOLE_NODE),
+  );
   if (nodes.length === 0) return instances;
   const partners = colocatedPartners(relations);
   const outdated = new Map(nodes.map((node) => [node.index, tiedToOutdated(instances, partners, node)]));
@@ -41,11 +38,11 @@ export function withReadiness(
     const { observed } = instance;
     const preferences = [...instance.preferences];
     const penalties = new Map<number, Term>();
-    for (const { index: node, attributes } of nodes) {
+    for (const { index: node, conditions } of nodes) {
       const reason = outdated.get(node)?.get(observed.index);
       if (reason !== undefined) preferences.push(ban({ kind: "not-ready", reason }, (each) => each === node));
-      preferences.push(...outdatedPromotionBan(observed, node, attributes));
-      const problem = readinessProblem(attributes, observed.resource.id);
+      preferences.push(...outdatedPromotionBan(observed, node, conditions));
+      const problem = readinessProblem(conditions, observed.resource.id);
       if (!preventsStart(problem) || isHealthyOn(observed, node)) continue;
       const source: Source = { kind: "not-ready", reason: problem.reason };
       if (problem.state === "blocked") preferences.push(ban(source, (each) => each === node));
@@ -63,11 +60,11 @@ export function withReadiness(
 function tiedToOutdated(
   instances: readonly CompiledInstance[],
   partners: ReadonlyMap<number, readonly number[]>,
-  { index: node, attributes }: NodeSettings,
+  { index: node, conditions }: NodeSettings,
 ): ReadonlyMap<number, string> {
   const reasons = new Map<number, string>();
   for (const { observed } of instances) {
-    const problem = parseReadiness(attributes[outdatedAttribute(observed.resource.id)]);
+    const problem = getOwn(conditions.outdated, observed.resource.id);
     if (!problem || !isHealthyOn(observed, node)) continue;
     for (const index of colocatedSet(partners, observed.index)) {
       const partner = at(instances, index).observed;
@@ -78,8 +75,12 @@ function tiedToOutdated(
   return reasons;
 }
 
-function outdatedPromotionBan({ resource, active }: ObservedInstance, node: number, attributes: Values): Preference[] {
-  const problem = parseReadiness(attributes[outdatedAttribute(resource.id)]);
+function outdatedPromotionBan(
+  { resource, active }: ObservedInstance,
+  node: number,
+  conditions: NodeConditions,
+): Preference[] {
+  const problem = getOwn(conditions.outdated, resource.id);
   if (!problem || !active.some((each) => each.node === node && each.role === "Unpromoted")) return [];
   return [{ ...ban({ kind: "not-ready", reason: problem.reason }, (each) => each === node), promotion: true }];
 }

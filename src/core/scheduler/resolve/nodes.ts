@@ -1,5 +1,6 @@
 /** Node attributes, capacities and health scores. */
 
+import { NO_CONDITIONS } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
 import { addScores, INFINITY, type Score } from "../../model/score.js";
 import { clusterNodes, type ScheduleInput } from "../input.js";
@@ -26,6 +27,8 @@ export function resolveNodes(input: ScheduleInput, options: ClusterOptions): rea
       name,
       id,
       attributes,
+      conditions: state?.conditions ?? NO_CONDITIONS,
+      awaitsAddressProbes: name === dc && input.awaitsAddressProbes === true,
       capacity: readUtilization({ ...capacity, ...state?.imported?.utilization }),
       health: healthScore(attributes, options),
       attributeScore: (attribute) =>

@@ -4,6 +4,7 @@
  * Later stages read typed values from here and never parse an option themselves. Constraints are not part of the
  * settings: the compile stage reads them from the configuration and evaluates their rules with rules.ts.
  */
+import type { NodeConditions } from "../../cib/conditions.js";
 import type { AgentName, Values } from "../../cib/configuration.js";
 import type { OptionValue } from "../../cib/options/option.js";
 import type { CLUSTER_PROPERTIES, PropertyName } from "../../cib/options/registry.js";
@@ -57,6 +58,9 @@ export interface NodeSettings {
   readonly id: string;
   /** Permanent, transient and built-in (`#uname`...) attributes. The object has no prototype. */
   readonly attributes: Values;
+  readonly conditions: NodeConditions;
+  /** See `ScheduleInput.awaitsAddressProbes`. */
+  readonly awaitsAddressProbes: boolean;
   readonly capacity: Utilization;
   /** The location score that `node-health-strategy` gives every resource on this node. */
   readonly health: Score;

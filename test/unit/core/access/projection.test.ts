@@ -4,6 +4,7 @@ import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/
 import { reportProjection } from "../../../../src/core/access/redaction.js";
 import { RefusalBudget } from "../../../../src/core/access/refusal-budget.js";
 import { maskExitReason } from "../../../../src/core/access/secret-masking.js";
+import { NO_CONDITIONS } from "../../../../src/core/cib/conditions.js";
 import type { Configuration } from "../../../../src/core/cib/configuration.js";
 import { optionsOf } from "../../../../src/core/cib/options/attribute-sets.js";
 import { DENIED_LIMITS } from "../../../../src/core/journal/truncation.js";
@@ -59,7 +60,18 @@ const baseState = clusterState({
   configuration,
   nodes: {
     lb1: member([failedStart], {
-      attributes: { ...secretValues, "#digests-all": "LEAK", "#readiness-db": "unready 1 LEAK" },
+      attributes: { ...secretValues, "#digests-all": "LEAK" },
+      conditions: {
+        readiness: { db: { state: "unready", since: 1, reason: "LEAK" } },
+        outdated: { db: { state: "blocked", since: 1, reason: "LEAK" } },
+        addresses: {},
+        files: {
+          installed: {},
+          drift: { "/etc/db.conf": "LEAK" },
+          error: "LEAK",
+          rollout: { id: "r", state: "failed", reason: "LEAK" },
+        },
+      },
     }),
   },
 });
@@ -84,7 +96,9 @@ test("the public view and reports contain only allow-listed values and fields", 
 
 test("the public view gives the same metrics as the full state", async () => {
   const mismatches = [{ node: "lb2", setting: "token", message: publicText`lb2 has another token` }] as const;
-  const unready = member([], { attributes: { "#readiness-vip": "unready 1 details hidden" } });
+  const unready = member([], {
+    conditions: { ...NO_CONDITIONS, readiness: { vip: { state: "unready", since: 1, reason: "details hidden" } } },
+  });
   for (const fullState of [
     clusterState(),
     FAILING_CLUSTER,

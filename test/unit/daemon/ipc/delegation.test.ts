@@ -168,7 +168,7 @@ test("a rule cannot publish a node attribute that is hidden from its author", ()
 test("node attributes that the cluster acts on, or that switch or probe a setting, are privileged", () => {
   const alice = withRole("write nodeattr", "write status");
   const switches = ["disk", "licence", "version-w", "site-name", "room", "pdu"];
-  for (const name of ["master-db", "terminate", "#node-unfenced", "#claim", "#uname", ...switches])
+  for (const name of ["master-db", "terminate", "#node-unfenced", "#uname", ...switches])
     assert.deepEqual([alice.attribute(name), alice.transient(name)], ["write cib", "write cib"], name);
   assert.equal(alice.attribute("fail-count-db#start_0"), "write cib");
   assert.equal(alice.transient("maintenance"), "write cib");

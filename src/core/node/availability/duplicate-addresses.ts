@@ -15,7 +15,7 @@ const STOP_DELAY_MS: Millis = 300;
 
 /** Asks the agent to delay the stop of an address that the peer holds too. */
 export function withStopDelay(state: NodeState, spec: OperationSpec): OperationSpec {
-  const isAddressStop = spec.operation === "stop" && state.readiness.twoNode?.addresses[spec.resource] !== undefined;
+  const isAddressStop = spec.operation === "stop" && state.availability.twoNode?.addresses[spec.resource] !== undefined;
   if (!isAddressStop || holding(peerStatus(state), spec.resource) !== "holds") return spec;
   if (holding(state.status.nodes[state.settings.self], spec.resource) !== "stopping") return spec;
   return { ...spec, params: { ...spec.params, CRM_meta_stop_delay: String(STOP_DELAY_MS) } };

@@ -5,7 +5,7 @@
  */
 import type { GatewayState } from "../../cib/two-node.js";
 import type { Millis } from "../../model/duration.js";
-import type { ClaimTracker } from "./state.js";
+import type { UseTracker } from "./state.js";
 
 /** The first probe is part of every outage. Later ones wait longer, because a holder is known to exist. */
 const FIRST_WAIT_MS: Millis = 30;
@@ -20,7 +20,7 @@ const ANSWERS_PER_RANK = 6;
 /** How long a node that has yielded leaves the address to its peer. */
 const YIELD_MS: Millis = 2000;
 
-export interface ClaimInput {
+export interface UseInput {
   readonly isHeld: boolean;
   /** Another host has answered for the address. */
   readonly isAnswered: boolean;
@@ -32,24 +32,24 @@ export interface ClaimInput {
   readonly hasLowerId: boolean;
 }
 
-export function probeWaitMs({ claim }: ClaimTracker): Millis {
-  return claim === "probing" ? FIRST_WAIT_MS : WAIT_MS;
+export function probeWaitMs({ use }: UseTracker): Millis {
+  return use === "probing" ? FIRST_WAIT_MS : WAIT_MS;
 }
 
 /** `now` is monotonic time. */
-export function trackClaim(previous: ClaimTracker, input: ClaimInput, now: number): ClaimTracker {
+export function trackUse(previous: UseTracker, input: UseInput, now: number): UseTracker {
   const streak = input.isAnswered ? Math.max(previous.streak, 0) + 1 : Math.min(previous.streak, 0) - 1;
-  if (input.isHeld && mustYield(input, streak)) return { claim: "yielding", streak: 0, due: now + YIELD_MS };
-  if (input.isAnswered) return { claim: "in-use", streak, due: now + CONTESTED_PAUSE_MS };
-  if (previous.claim === "in-use" && streak > -MISSES_TO_FREE) return { claim: "in-use", streak, due: now };
-  return { claim: "free", streak, due: now + QUIET_PAUSE_MS };
+  if (input.isHeld && mustYield(input, streak)) return { use: "yielding", streak: 0, due: now + YIELD_MS };
+  if (input.isAnswered) return { use: "in-use", streak, due: now + CONTESTED_PAUSE_MS };
+  if (previous.use === "in-use" && streak > -MISSES_TO_FREE) return { use: "in-use", streak, due: now };
+  return { use: "free", streak, due: now + QUIET_PAUSE_MS };
 }
 
 /**
  * A holder that has lost its gateway offers the address to the peer once. Of two holders, the one without a gateway
  * yields first, and then the one with the higher id.
  */
-function mustYield({ isPeerPresent, gateway, hadGateway, hasLowerId }: ClaimInput, answers: number): boolean {
+function mustYield({ isPeerPresent, gateway, hadGateway, hasLowerId }: UseInput, answers: number): boolean {
   if (!isPeerPresent) return false;
   if (gateway === "unreachable" && hadGateway) return true;
   if (gateway === "unreachable") return answers > (hasLowerId ? 1 + ANSWERS_PER_RANK : 1);

@@ -1,9 +1,11 @@
 /**
- * Watches the network of each leased address in `two-node-mode=availability`, and reports the findings as node
- * attributes (cib/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
+ * Watches the network of each leased address in `two-node-mode=availability`, and records the findings
+ * (cib/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
  */
+
 import { clusterProperty } from "../../cib/options/registry.js";
-import { claimAttribute, gatewayAttribute, isAvailabilityMode } from "../../cib/two-node.js";
+import type { AddressFindings } from "../../cib/two-node.js";
+import { isAvailabilityMode } from "../../cib/two-node.js";
 import { actingView } from "../../membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";
@@ -11,28 +13,27 @@ import { getOwn } from "../../model/records.js";
 import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/host-io.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import type { Call } from "../executor/state.js";
-import { publishReadiness } from "./checks.js";
-import { probeWaitMs, trackClaim } from "./claim.js";
+import { computePlan } from "../executor/takeover-plan.js";
+import { probeWaitMs, trackUse } from "./address-use.js";
 import type { NodeState, StepContext } from "./context.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
 import { GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
-import { computePlan } from "./plan.js";
 import type { AddressWatch, TwoNodeState } from "./state.js";
-import { setReadinessState } from "./writer.js";
+import { setAvailabilityState } from "./writer.js";
 
 /** The exit reason of the vip agent's own conflict check. */
 const CONFLICT = /is in use by another host/;
 
 export function updateTwoNode(context: StepContext): void {
   updateAddresses(context);
-  const { twoNode } = context.state.readiness;
+  const { twoNode } = context.state.availability;
   const { membership } = context.state;
   if (!twoNode) return;
   const view = actingView(membership);
   for (const [resource, watch] of Object.entries(twoNode.addresses)) {
-    if (view && (view.members.length === 1) !== (watch.claim !== undefined)) {
-      const claim = watch.claim ? undefined : ({ claim: "probing", streak: 0, due: context.now.mono } as const);
-      updateWatch(context, resource, { claim });
+    if (view && (view.members.length === 1) !== (watch.usage !== undefined)) {
+      const usage = watch.usage ? undefined : ({ use: "probing", streak: 0, due: context.now.mono } as const);
+      updateWatch(context, resource, { usage });
     }
     startDueProbes(context, resource);
     announceIfSoleHolder(context, resource);
@@ -41,16 +42,16 @@ export function updateTwoNode(context: StepContext): void {
 }
 
 /** Monotonic time at which the next probe is due. */
-export function twoNodeDeadline({ readiness: { twoNode } }: NodeState): number {
+export function twoNodeDeadline({ availability: { twoNode } }: NodeState): number {
   if (!twoNode) return Infinity;
-  const dueTimes = Object.values(twoNode.addresses).flatMap(({ gateway, claim }) => [gateway.due, claim?.due]);
+  const dueTimes = Object.values(twoNode.addresses).flatMap(({ gateway, usage }) => [gateway.due, usage?.due]);
   return Math.min(...dueTimes.map((due) => due ?? Infinity));
 }
 
 function updateAddresses(context: StepContext): void {
   const { state, now, self } = context;
   const revision = newestRevision(state);
-  const previous = state.readiness.twoNode;
+  const previous = state.availability.twoNode;
   if (!isAvailabilityMode(revision.configuration, state.membershipConfig)) {
     if (previous) setTwoNode(context, undefined);
     return;
@@ -76,9 +77,9 @@ function splitAddresses(text = ""): string[] {
 }
 
 function startDueProbes(context: StepContext, resource: ResourceId): void {
-  const watch = context.state.readiness.twoNode?.addresses[resource];
+  const watch = context.state.availability.twoNode?.addresses[resource];
   if (!watch) return;
-  const { target, gateway, claim } = watch;
+  const { target, gateway, usage } = watch;
   const start = (probe: NetworkProbe) => {
     const correlationId = context.allocateCorrelationId();
     context.emit({ kind: "probe-network", correlationId, probe });
@@ -88,10 +89,10 @@ function startDueProbes(context: StepContext, resource: ResourceId): void {
     const started = start({ kind: "gateway", ...target, waitMs: GATEWAY_TIMEOUT_MS });
     updateWatch(context, resource, { gateway: { ...gateway, ...started } });
   }
-  if (claim && claim.due <= context.now.mono) {
+  if (usage && usage.due <= context.now.mono) {
     const peer = context.state.executor.execution.active[resource] ? (absentPeer(context)?.addresses ?? []) : [];
-    const started = start({ kind: "address", ...target, peer, waitMs: probeWaitMs(claim) });
-    updateWatch(context, resource, { claim: { ...claim, ...started } });
+    const started = start({ kind: "address", ...target, peer, waitMs: probeWaitMs(usage) });
+    updateWatch(context, resource, { usage: { ...usage, ...started } });
   }
 }
 
@@ -103,11 +104,11 @@ function absentPeer({ state, self }: StepContext) {
 
 export function handleProbeResult(context: StepContext, input: Extract<NodeInput, { kind: "network-probed" }>): void {
   const { correlationId, result } = input;
-  for (const [resource, watch] of Object.entries(context.state.readiness.twoNode?.addresses ?? {})) {
+  for (const [resource, watch] of Object.entries(context.state.availability.twoNode?.addresses ?? {})) {
     if (watch.gateway.running?.correlationId === correlationId)
       recordGateway(context, watch, result.responded, watch.gateway.running.since);
-    if (watch.claim?.running?.correlationId === correlationId)
-      recordClaim(context, resource, result.responded ?? false, result.peerResponded ?? false);
+    if (watch.usage?.running?.correlationId === correlationId)
+      recordUse(context, resource, result.responded ?? false, result.peerResponded ?? false);
   }
 }
 
@@ -121,24 +122,24 @@ function recordGateway(context: StepContext, watch: AddressWatch, responded: boo
     context.trace("warn", "operation.gateway-lost", { resource }, `${resource}: the gateway does not answer pings`);
 }
 
-function recordClaim(context: StepContext, resource: ResourceId, isAnswered: boolean, isPeerPresent: boolean): void {
+function recordUse(context: StepContext, resource: ResourceId, isAnswered: boolean, isPeerPresent: boolean): void {
   const { state, now, self } = context;
-  const watch = state.readiness.twoNode?.addresses[resource];
-  if (!watch?.claim) return;
+  const watch = state.availability.twoNode?.addresses[resource];
+  if (!watch?.usage) return;
   const isHeld = state.executor.execution.active[resource] !== undefined;
   const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
   const { hadGateway, gateway } = watch;
   const input = { isHeld, isAnswered, isPeerPresent, gateway: gateway.state, hadGateway, hasLowerId };
-  const claim = trackClaim(watch.claim, input, now.mono);
-  updateWatch(context, resource, { claim, hadGateway: hadGateway && claim.claim !== "yielding" });
+  const usage = trackUse(watch.usage, input, now.mono);
+  updateWatch(context, resource, { usage, hadGateway: hadGateway && usage.use !== "yielding" });
   // The other holder has gone, and the neighbours may still use its MAC address.
-  if (isHeld && !isAnswered && watch.claim.streak > 0) context.emit({ kind: "network-healed" });
-  if (claim.claim === watch.claim.claim) return;
-  const text = `${resource}: ${CLAIM_TEXTS[claim.claim]}`;
-  context.trace(claim.claim === "free" ? "info" : "warn", "operation.claim", { resource, claim: claim.claim }, text);
+  if (isHeld && !isAnswered && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
+  if (usage.use === watch.usage.use) return;
+  const text = `${resource}: ${USE_TEXTS[usage.use]}`;
+  context.trace(usage.use === "free" ? "info" : "warn", "operation.claim", { resource, claim: usage.use }, text);
 }
 
-const CLAIM_TEXTS = {
+const USE_TEXTS = {
   probing: "probing the address",
   free: "no other host answers for the address",
   "in-use": "the peer is absent, but another host answers for the address",
@@ -147,17 +148,17 @@ const CLAIM_TEXTS = {
 
 /** True if a start has only lost the race for an address to the absent peer. That is not a failure of this node. */
 export function recordLostRace(context: StepContext, { spec }: Call, { exitReason }: OperationResult): boolean {
-  const watch = getOwn(context.state.readiness.twoNode?.addresses ?? {}, spec.resource);
-  if (!watch?.claim || spec.operation !== "start" || !CONFLICT.test(exitReason)) return false;
-  updateWatch(context, spec.resource, { claim: { claim: "in-use", streak: 0, due: context.now.mono } });
+  const watch = getOwn(context.state.availability.twoNode?.addresses ?? {}, spec.resource);
+  if (!watch?.usage || spec.operation !== "start" || !CONFLICT.test(exitReason)) return false;
+  updateWatch(context, spec.resource, { usage: { use: "in-use", streak: 0, due: context.now.mono } });
   return true;
 }
 
 /** While this node was cut off or its daemon was down, the peer may have announced the address and then failed. */
 function announceIfSoleHolder(context: StepContext, resource: ResourceId): void {
-  const watch = context.state.readiness.twoNode?.addresses[resource];
+  const watch = context.state.availability.twoNode?.addresses[resource];
   if (!watch) return;
-  const isSoleHolder = watch.claim?.claim === "free" && context.state.executor.execution.active[resource] !== undefined;
+  const isSoleHolder = watch.usage?.use === "free" && context.state.executor.execution.active[resource] !== undefined;
   const announced = isSoleHolder ? (watch.gateway.state ?? "unknown") : undefined;
   if (announced === watch.announced) return;
   updateWatch(context, resource, { announced });
@@ -166,7 +167,7 @@ function announceIfSoleHolder(context: StepContext, resource: ResourceId): void 
 
 /** Replaces the announcement of peers/reconnect.ts, which would also come from the node that is about to stop. */
 function announceAfterHeal(context: StepContext): void {
-  const { twoNode } = context.state.readiness;
+  const { twoNode } = context.state.availability;
   if (!twoNode || !currentQuorum(context.state)) return;
   const phase = healPhase(context, Object.keys(twoNode.addresses));
   if (phase === twoNode.phase) return;
@@ -183,22 +184,26 @@ function healPhase({ state, self }: StepContext, resources: readonly ResourceId[
 }
 
 function updateWatch(context: StepContext, resource: ResourceId, changes: Partial<AddressWatch>): void {
-  const { twoNode } = context.state.readiness;
+  const { twoNode } = context.state.availability;
   const watch = twoNode?.addresses[resource];
   if (!twoNode || !watch) return;
   setTwoNode(context, { ...twoNode, addresses: { ...twoNode.addresses, [resource]: { ...watch, ...changes } } });
 }
 
 function setTwoNode(context: StepContext, twoNode: TwoNodeState | undefined): void {
-  const attributes = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, { gateway, claim }]) => [
-    ...(gateway.state ? [[gatewayAttribute(resource), gateway.state]] : []),
-    ...(claim && claim.claim !== "probing" ? [[claimAttribute(resource), claim.claim]] : []),
-  ]);
-  setReadinessState(context, { twoNode, twoNodeAttributes: Object.fromEntries(attributes) });
-  publishReadiness(context);
+  const entries = Object.entries(twoNode?.addresses ?? {}).flatMap(([resource, { gateway, usage }]) => {
+    const found: AddressFindings = {
+      ...(gateway.state && { gateway: gateway.state }),
+      ...(usage && usage.use !== "probing" && { use: usage.use }),
+    };
+    return found.gateway || found.use ? [[resource, found] as const] : [];
+  });
+  const findings = Object.fromEntries(entries);
+  const isSame = deepEqual(findings, context.state.availability.findings);
+  setAvailabilityState(context, isSame ? { twoNode } : { twoNode, findings });
 }
 
 /** Whether both nodes may hold an address. It is then announced only once it is known which of them keeps it. */
-export function mayHoldDuplicate({ readiness: { twoNode } }: NodeState): boolean {
+export function mayHoldDuplicate({ availability: { twoNode } }: NodeState): boolean {
   return twoNode !== undefined && twoNode.phase !== "single";
 }

@@ -1,0 +1,42 @@
+/**
+ * The conditions of a node: what its subsystems have found, as the scheduler and the status need it. They last as long
+ * as transient attributes do, but only the cluster can change them, and rules cannot refer to them.
+ */
+
+import type { Name, ResourceId } from "../model/names.js";
+import type { Values } from "./configuration.js";
+import type { ReadinessProblems } from "./readiness.js";
+import type { AddressFindings } from "./two-node.js";
+
+export interface NodeConditions {
+  /** The problems that the node's readiness checks have found. */
+  readonly readiness: ReadinessProblems;
+  /** Set by the DC: the resources whose managed files the node lacks. Each is `blocked`. */
+  readonly outdated: ReadinessProblems;
+  /** In `two-node-mode=availability`: what the node has found on the network of each leased address. */
+  readonly addresses: Readonly<Record<ResourceId, AddressFindings>>;
+  /** Absent until the node has examined its managed files. */
+  readonly files?: FileReport;
+  /** Set by the DC: the id of the rollout whose files the node is to install. */
+  readonly installing?: Name;
+}
+
+export const NO_CONDITIONS: NodeConditions = { readiness: {}, outdated: {}, addresses: {} };
+
+export interface FileReport {
+  /** By path, the `rollout` of the version that the node has installed and loaded. */
+  readonly installed: Readonly<Record<string, Name>>;
+  /** By path, how the file has been changed since. */
+  readonly drift: Values;
+  /** Why the last attempt to install the files, or to reload a resource after that, failed. */
+  readonly error?: string;
+  /** The node's verdict on a rollout. */
+  readonly rollout?: RolloutVerdict;
+}
+
+export interface RolloutVerdict {
+  readonly id: Name;
+  /** `valid`: validation passed. `invalid`: it failed. `failed`: the installation, reload or health check failed. */
+  readonly state: "valid" | "invalid" | "failed";
+  readonly reason: string;
+}

@@ -1,0 +1,54 @@
+/** State of `two-node-mode=availability`. All times are monotonic. */
+
+import type { NodeConditions } from "../../cib/conditions.js";
+import type { Values } from "../../cib/configuration.js";
+import type { Revision } from "../../cib/revision.js";
+import type { AddressUse, GatewayState } from "../../cib/two-node.js";
+import type { ResourceId } from "../../model/names.js";
+import type { ProbeTarget } from "../../protocol/host-io.js";
+
+export interface AvailabilitySlice {
+  /** Present while the mode applies. */
+  readonly twoNode: TwoNodeState | undefined;
+  /** Derived from `twoNode`. The readiness report carries them to the DC. */
+  readonly findings: NodeConditions["addresses"];
+}
+
+export const INITIAL_AVAILABILITY_STATE: AvailabilitySlice = { twoNode: undefined, findings: {} };
+
+export interface TwoNodeState {
+  readonly addresses: Readonly<Record<ResourceId, AddressWatch>>;
+  /** The inputs from which the addresses were computed. `expiresAt` is wall-clock time. */
+  readonly revision: Revision;
+  readonly nodeAttributes: Values | undefined;
+  readonly expiresAt: number;
+  /** Whether the peer is a member, and holds an address that this node holds too. */
+  readonly phase: "alone" | "duplicate" | "peer-stopping" | "single";
+}
+
+export interface AddressWatch {
+  readonly target: ProbeTarget;
+  readonly gateway: GatewayTracker;
+  /** See `UseInput.hadGateway`. */
+  readonly hadGateway: boolean;
+  /** While this node is the only holder without its peer: the gateway's state, whose recovery is announced. */
+  readonly announced?: GatewayState | "unknown" | undefined;
+  /** Present while the peer is absent. */
+  readonly usage?: UseTracker | undefined;
+}
+
+interface ProbeTracker {
+  /** The number of consecutive answered probes, or minus that of unanswered ones. */
+  readonly streak: number;
+  /** Infinity while a probe runs. */
+  readonly due: number;
+  readonly running?: { readonly correlationId: number; readonly since: number };
+}
+
+export interface GatewayTracker extends ProbeTracker {
+  readonly state?: GatewayState;
+}
+
+export interface UseTracker extends ProbeTracker {
+  readonly use: AddressUse;
+}

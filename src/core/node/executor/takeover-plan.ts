@@ -1,0 +1,28 @@
+/** The operations with which this node would take over each resource. */
+
+import { withSecretValues } from "../../cib/secret-values.js";
+import { NEW_NODE_STATUS } from "../../cib/status.js";
+import type { TakeoverPlan, TakeoverScope } from "../../scheduler/takeover.js";
+import { planTakeover } from "../../scheduler/takeover.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "./context.js";
+
+export const NOTHING_TO_CHECK: TakeoverPlan = { targets: {}, expiresAt: Infinity };
+
+export function computePlan({ state, self, now }: StepContext, scope?: TakeoverScope): TakeoverPlan {
+  const own = { ...NEW_NODE_STATUS, state: "member", attributes: state.status.nodes[self]?.attributes ?? {} } as const;
+  const snapshot = {
+    configuration: withSecretValues(newestRevision(state)),
+    status: { nodes: { [self]: own }, fencing: [], oneShotRequests: [] },
+    nodeIds: state.nodeIds,
+    quorate: true,
+    twoNode: state.membershipConfig.quorum.twoNode,
+    now: now.wall,
+  };
+  try {
+    return planTakeover(snapshot, self, scope);
+  } catch {
+    // The DC's scheduler run hits the same error and reports it.
+    return NOTHING_TO_CHECK;
+  }
+}
