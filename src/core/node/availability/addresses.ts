@@ -136,7 +136,7 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   if (isHeld && !isAnswered && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
   if (usage.use === watch.usage.use) return;
   const text = `${resource}: ${USE_TEXTS[usage.use]}`;
-  context.trace(usage.use === "free" ? "info" : "warn", "operation.claim", { resource, claim: usage.use }, text);
+  context.trace(usage.use === "free" ? "info" : "warn", "operation.address-use", { resource, use: usage.use }, text);
 }
 
 const USE_TEXTS = {
