@@ -49,7 +49,7 @@ function withCurrentAttributes(input: ScheduleInput, { nodes }: ClusterStatus): 
     const { attributes, conditions } = nodes[name] ?? nodeStatus;
     return [name, { ...nodeStatus, attributes, conditions }];
   });
-  return { ...input, awaitsAddressProbes: false, status: { ...input.status, nodes: Object.fromEntries(entries) } };
+  return { ...input, status: { ...input.status, nodes: Object.fromEntries(entries) } };
 }
 
 /** Returns false if the job was not a revalidation. `plan` is undefined if the scheduler failed. */
