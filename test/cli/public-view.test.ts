@@ -37,7 +37,7 @@ group web vip proxy
 clone apis api
 location web-first web 10: lb1
 location db-first db 10: lb1
-location db-checked db rule 5: defined #readiness-proxy or #private-token ne 0 or defined token
+location db-checked db rule 5: #private-token ne 0 or defined token
 location db-same db rule 5: login eq param{planted}
 alert mail /bin/true to root
 property readiness-check-interval=24h failure-retry-max-delay=0`;
