@@ -49,6 +49,7 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     instances,
     problem: { nodeCount: settings.nodes.length, variables: candidates.variables(), relations, strategy },
     orders,
+    served,
     recheckAt,
     serializations: ordering.serializations,
     clones: clones.map((clone) => cloneScope(context, clone)),

@@ -6,8 +6,8 @@
 import type { OrderAction } from "../../cib/configuration.js";
 import type { ResourceId } from "../../model/names.js";
 import type { ScheduleInput } from "../input.js";
-import type { Observation } from "../observe/observation.js";
-import type { Settings } from "../resolve/settings.js";
+import type { Observation, ObservedInstance } from "../observe/observation.js";
+import type { CloneSettings, Settings } from "../resolve/settings.js";
 import type { Problem } from "../solve/problem.js";
 import type { Source, Term } from "./source.js";
 
@@ -23,6 +23,7 @@ export interface Model {
   readonly orders: readonly InstanceOrder[];
   readonly serializations: readonly Serialization[];
   readonly clones: readonly CloneScope[];
+  readonly served: readonly ServedAddress[];
   /** The earliest wall-clock time (ms) at which a score expires. */
   readonly recheckAt: number | undefined;
   /** The instances of a primitive, group or clone. Empty for an unknown id. */
@@ -47,6 +48,15 @@ export interface InstancePolicy {
   readonly restart: "requested" | "multiple-active" | undefined;
   /** The nodes on which `resource-discovery` forbids a probe. */
   readonly undiscovered: ReadonlySet<number>;
+}
+
+/** An address that is colocated with an anonymous clone (served-addresses.ts). */
+export interface ServedAddress {
+  readonly address: ObservedInstance;
+  readonly clone: CloneSettings;
+  /** The instances that the colocation names, one per node. For a cloned group, those of one member. */
+  readonly servers: readonly ObservedInstance[];
+  readonly mandatory: boolean;
 }
 
 export interface OrderSide {

@@ -17,9 +17,8 @@ import {
   resourcesNamed,
   trailingPrimitives,
 } from "./context.js";
-import type { InstanceOrder, Serialization } from "./model.js";
+import type { InstanceOrder, Serialization, ServedAddress } from "./model.js";
 import { type OrderLink, type OrderLinkSide, orderLinks } from "./order-links.js";
-import type { ServedAddress } from "./served-addresses.js";
 import type { Source } from "./source.js";
 
 /** At least `needed` of these instances must have performed the first action. */

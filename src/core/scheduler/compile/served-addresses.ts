@@ -13,11 +13,10 @@ import { at } from "../../model/collections.js";
 import type { Millis } from "../../model/duration.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
-import type { CloneSettings } from "../resolve/settings.js";
 import type { Colocation, Relation } from "../solve/problem.js";
 import { type CompileContext, instancesIn, isActiveOn } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
-import type { InstanceOrder } from "./model.js";
+import type { InstanceOrder, ServedAddress } from "./model.js";
 import { termsOn } from "./preference.js";
 import type { ReplicaProblem, Source } from "./source.js";
 
@@ -26,14 +25,6 @@ const PENALTY = -10 * INFINITY;
 /** The hold-down time after a replica's first failure. It doubles with the fail count. */
 const FIRST_HOLD_DOWN_MS: Millis = 30_000;
 const MAX_HOLD_DOWN_MS: Millis = 600_000;
-
-export interface ServedAddress {
-  readonly address: ObservedInstance;
-  readonly clone: CloneSettings;
-  /** The instances that the colocation names, one per node. For a cloned group, those of one member. */
-  readonly servers: readonly ObservedInstance[];
-  readonly mandatory: boolean;
-}
 
 export function findServedAddresses(
   { observation: { instances } }: CompileContext,

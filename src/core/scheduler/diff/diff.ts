@@ -3,7 +3,7 @@ import type { Model } from "../compile/model.js";
 import type { Placement, Solution } from "../solve/problem.js";
 import { findBlocked } from "./blocking.js";
 import { planFencing } from "./fencing.js";
-import { isActivation, isMigrating } from "./lookup.js";
+import { activityOn, findSteps, isActivation, isMigrating, type StepsByInstance } from "./lookup.js";
 import { planMonitors, planProbes } from "./monitors.js";
 import { instanceNumbers } from "./numbers.js";
 import { orderDependencies } from "./order-dependencies.js";
@@ -43,6 +43,7 @@ function planLifeCycles(model: Model, placement: Placement): Pick<Plan, "steps" 
       ...steps.flatMap(lifeCycleDependencies),
       ...orderDependencies(model, steps),
       ...placementDependencies({ model, placement, steps }),
+      ...servedAddressDependencies(model, steps),
     ];
     const blocked = findBlocked(model, steps.flat(), dependencies);
     const obstacleCount = unmigratable.size + blockedTriggers.size;
@@ -67,4 +68,19 @@ function lifeCycleDependencies(steps: readonly LifeCycleStep[]): Dependency[] {
     tolerance: 0,
     origin: { kind: "life-cycle" },
   }));
+}
+
+/**
+ * Quorate rule: a failed replica is recovered only after the address that leaves it has started elsewhere. Clients wait
+ * for that start, which should not compete with the recovery for the DC or for a shared host.
+ */
+function servedAddressDependencies(model: Model, steps: StepsByInstance): Dependency[] {
+  return model.served.flatMap(({ address, clone }) => {
+    const earlier = findSteps(steps, [address.index], "start");
+    const hasLeft = (node: number) => activityOn(address, node) && earlier.some((start) => start.node !== node);
+    const later = findSteps(steps, model.instancesOf(clone.id), "stop").filter(
+      ({ cause, node, implied }) => cause.kind === "failure" && !implied && hasLeft(node),
+    );
+    return { earlier, later, ordering: "preferred", tolerance: Infinity, origin: { kind: "colocation" } };
+  });
 }
