@@ -109,16 +109,14 @@ await inLab(import.meta.url, () => {
     );
   });
 
-  /** Cancels the announcements that repeat for 30 s after a start, by removing their pid files. */
-  const cancelAnnouncements = () => holder.runOrFail(["find", "/run", "-name", "*.announcer", "-delete", "-print"]);
-
+  /** Each announcement is two packets. Five seconds after the last start, at most one of its repetitions is left. */
   async function expectAnnouncements(description: string, repair: () => Promise<void>): Promise<void> {
-    assert.equal((await cancelAnnouncements()).trim().split("\n").length, ADDRESSES.length);
+    await delay(5500);
     const announcements = await Announcements.listen(client, ADDRESSES);
     const since = monotonicMs();
     await repair();
     await eventually(`all are announced after ${description}`, () => {
-      return ADDRESSES.every((address) => announcements.forAddress(address, since).length >= 2);
+      return ADDRESSES.every((address) => announcements.forAddress(address, since).length >= 4);
     });
     announcements.stop();
   }
