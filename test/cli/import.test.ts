@@ -46,8 +46,7 @@ constraints:
   VI_1-elsewhere:                                               # stdin:1 vrrp_instance VI_1
     location: VI_1                                              # stdin:1
     rules:                                                      # stdin:1
-      -
-        score: 99                                               # stdin:1
+      - score: 99                                               # stdin:1
         and:                                                    # stdin:1
           - { attribute: "#uname", operation: ne, value: lb1 }  # stdin:1
 ! WARNING: stdin:1:1: vrrp_instance VI_1: assuming that the other nodes have a lower priority for VI_1; pass NODE=FILE for each node to import the real priorities

@@ -30,6 +30,8 @@ function collectDifferences(
   for (const key of new Set([...Object.keys(modelFields), ...Object.keys(readBackFields)])) {
     // Conversion to a CIB generates missing ids.
     if (key === "id" && !modelFields.id) continue;
+    // The spelling of a field has no effect. An option of that name would be a string.
+    if (key === "spelling" && isContainer(modelFields[key]) && isContainer(readBackFields[key])) continue;
     const id = Array.isArray(model) && (modelFields[key] as PlainObject | undefined)?.id;
     collectDifferences(modelFields[key], readBackFields[key], [...path, id ? String(id) : key], lostValues);
   }

@@ -105,7 +105,7 @@ function comparedAttributes(value: unknown): readonly unknown[] {
 
 function filterSets(sets: Options, filter: ValueFilter): Public<Options> {
   return mapSets(sets, filter).map((set) => ({
-    ...pick(set, "id", "score", "rule"),
+    ...pick(set, "id", "score", "rule", "spelling"),
     values: assumePublic(set.values),
   }));
 }
@@ -161,7 +161,7 @@ function publicOptions(owner: ResourceOptions, paramNames: readonly string[]): P
 
 function publicOperation(operation: OperationConfig): Public<OperationConfig> {
   return {
-    ...pick(operation, "id", "name", "interval"),
+    ...pick(operation, "id", "name", "interval", "spelling"),
     options: operationOptions(operation.options),
     ...(operation.metaSets && { metaSets: filterSets(operation.metaSets, operationOptions) }),
   };

@@ -14,6 +14,12 @@ export type Values = Readonly<Record<string, string>>;
 /** A value, date or pattern with which a rule or constraint compares. It is public, because placement depends on it. */
 type Operand = Name;
 
+/** An object with intervals, scores, roles or booleans, which have several spellings (formats/common/spelling.ts). */
+export interface Spelled {
+  /** How a field was written, by its name, such as `{ interval: "1min" }`. It is printed, and has no other effect. */
+  readonly spelling?: Readonly<Record<string, Name>>;
+}
+
 export interface Configuration {
   /** Cluster options, such as `no-quorum-policy`. */
   readonly properties: Options;
@@ -59,7 +65,7 @@ export type Options = readonly AttributeSet[];
  * A set of options, optionally conditional on a rule (Pacemaker Explained, "Rules"). The set with the highest score
  * wins, and on a tie the last one; a template's sets come before the resource's own. The id may be empty.
  */
-export interface AttributeSet {
+export interface AttributeSet extends Spelled {
   readonly id: Name;
   readonly score: Score;
   readonly rule?: Rule;
@@ -67,7 +73,7 @@ export interface AttributeSet {
 }
 
 /** True when all (`and`) or any (`or`) of its conditions are. */
-export interface Rule {
+export interface Rule extends Spelled {
   readonly kind: "rule";
   readonly id: Name;
   readonly boolean: "and" | "or";
@@ -115,7 +121,7 @@ export interface ResourceCondition {
 }
 
 /** `op_expression`: in op_defaults. */
-export interface OperationCondition {
+export interface OperationCondition extends Spelled {
   readonly kind: "operation";
   readonly id: Name;
   readonly name: Name;
@@ -187,7 +193,7 @@ export interface AgentName {
   readonly type: Name;
 }
 
-export interface OperationConfig {
+export interface OperationConfig extends Spelled {
   readonly name: Name;
   /** 0 for an operation that does not recur. */
   readonly interval: Millis;
@@ -239,7 +245,7 @@ export type Resource = Primitive | Group | Clone;
 
 export type ResourceDiscovery = "always" | "never" | "exclusive";
 
-export interface LocationConstraint {
+export interface LocationConstraint extends Spelled {
   readonly kind: "location";
   readonly id: Name;
   readonly resource: ResourceId;
@@ -252,7 +258,7 @@ export interface LocationConstraint {
 }
 
 /** The general form of a location constraint, with rules, resource patterns or resource sets. */
-export interface LocationRuleConstraint {
+export interface LocationRuleConstraint extends Spelled {
   readonly kind: "location-rule";
   readonly id: Name;
   readonly of: LocationSubject;
@@ -273,7 +279,7 @@ export type LocationSubject =
   | { readonly kind: "sets"; readonly sets: readonly ResourceSet[] };
 
 /** A resource set (Pacemaker Explained, "Resource Sets"). Absent fields default to the constraint's. */
-export interface ResourceSet {
+export interface ResourceSet extends Spelled {
   readonly id: Name;
   readonly members: readonly ResourceId[];
   readonly sequential?: boolean;
@@ -285,7 +291,7 @@ export interface ResourceSet {
   readonly kind?: OrderConstraint["orderKind"];
 }
 
-export interface ColocationConstraint {
+export interface ColocationConstraint extends Spelled {
   readonly kind: "colocation";
   readonly id: Name;
   readonly score: Score;
@@ -302,7 +308,7 @@ export interface ColocationConstraint {
   readonly lifetime?: Rule;
 }
 
-export interface ColocationSetConstraint {
+export interface ColocationSetConstraint extends Spelled {
   readonly kind: "colocation-set";
   readonly id: Name;
   readonly score: Score;
@@ -313,7 +319,7 @@ export interface ColocationSetConstraint {
 
 export type OrderAction = "start" | "stop" | "promote" | "demote";
 
-export interface OrderConstraint {
+export interface OrderConstraint extends Spelled {
   readonly kind: "order";
   readonly id: Name;
   readonly orderKind: "Mandatory" | "Optional" | "Serialize";
@@ -326,7 +332,7 @@ export interface OrderConstraint {
   readonly requireAll?: boolean;
 }
 
-export interface OrderSetConstraint {
+export interface OrderSetConstraint extends Spelled {
   readonly kind: "order-set";
   readonly id: Name;
   readonly orderKind: OrderConstraint["orderKind"];
@@ -335,7 +341,7 @@ export interface OrderSetConstraint {
 }
 
 /** Resources that may run only while this cluster holds the ticket. */
-export interface TicketConstraint {
+export interface TicketConstraint extends Spelled {
   readonly kind: "ticket";
   readonly id: Name;
   readonly ticket: Name;

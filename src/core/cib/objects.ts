@@ -43,7 +43,7 @@ function ownFields(resource: Resource): object {
 
 /**
  * The paths of the objects that changed, appeared or vanished when `original` was printed and parsed as `parsed`.
- * Ignores what a format may omit: the order of objects, empty collections, and ids that only one side has.
+ * Ignores what a format may omit: the order of objects, spellings, empty collections, and ids that only one side has.
  */
 export function misreadObjects(original: Configuration, parsed: Configuration): readonly Path[] {
   const byPath = (configuration: Configuration) =>
@@ -58,7 +58,7 @@ function withoutEmpty(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutEmpty);
   const entries = Object.entries(value)
-    .map(([key, child]) => [key, withoutEmpty(child)])
+    .map(([key, child]) => [key, key === "spelling" && typeof child === "object" ? undefined : withoutEmpty(child)])
     .filter(([, child]) => child !== undefined);
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }

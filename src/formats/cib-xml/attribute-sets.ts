@@ -18,8 +18,9 @@ import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-set
 import { ATTRIBUTE_OPERATIONS, DATE_OPERATIONS, VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
+import { withSpelling } from "../common/spelling.js";
 import { childOf, type XmlElement } from "../xml/element.js";
-import type { AttributeReader } from "./attribute-values.js";
+import { type AttributeReader, writtenIn } from "./attribute-values.js";
 import type { CibProblems } from "./problems.js";
 
 /** Reads attribute sets and rules. `byId` holds the possible targets of an `id-ref`. */
@@ -53,12 +54,13 @@ export class AttributeSetReader {
     const set = this.resolve(original);
     const rule = childOf(set, "rule");
     const isReference = set !== original;
-    return {
+    const parsed = {
       id: isReference ? "" : (set.attributes.id ?? ""),
       score: this.attributeReader.score(set) ?? 0,
       ...(rule ? { rule: isReference ? withoutIds(this.readRule(rule)) : this.readRule(rule) } : {}),
       values: this.readPairs(set),
     };
+    return parsed.score === 0 ? parsed : withSpelling(parsed, writtenIn(set));
   }
 
   /** If a name occurs more than once, the first value wins. A pair without a value has no effect. */
@@ -85,7 +87,7 @@ export class AttributeSetReader {
 
   private readResolvedRule(rule: XmlElement): Rule {
     const attributes = rule.attributes;
-    return {
+    const parsed: Rule = {
       kind: "rule",
       id: attributes.id ?? "",
       boolean: this.attributeReader.choice(rule, "boolean-op", ["and", "or"] as const) ?? "and",
@@ -96,6 +98,7 @@ export class AttributeSetReader {
       }),
       conditions: rule.children.flatMap((child) => this.readCondition(child)),
     };
+    return withSpelling(parsed, writtenIn(rule));
   }
 
   private readCondition(element: XmlElement): Condition[] {
@@ -155,7 +158,8 @@ export class AttributeSetReader {
   private readOperationCondition(element: XmlElement): OperationCondition {
     const { id = "" } = element.attributes;
     const name = this.attributeReader.required(element, "name");
-    return { kind: "operation", id, name, ...defined({ interval: this.attributeReader.interval(element) }) };
+    const interval = this.attributeReader.interval(element);
+    return withSpelling({ kind: "operation", id, name, ...defined({ interval }) }, writtenIn(element));
   }
 
   private reportInvalidOperation<T>(element: XmlElement, fallback: T): T {

@@ -6,12 +6,21 @@ import type { Role } from "../../core/model/role.js";
 import { parseRole } from "../../core/model/role.js";
 import { parseScore, type Score } from "../../core/model/score.js";
 import { quoted } from "../common/problem.js";
+import type { Written } from "../common/spelling.js";
 import type { XmlElement } from "../xml/element.js";
 import type { CibProblems } from "./problems.js";
 
 /** Returns undefined if the text is absent or not an integer. */
 export function optionalInteger(text: string | undefined): number | undefined {
   return text !== undefined && /^\s*[+-]?\d{1,15}\s*$/.test(text) ? Number(text) : undefined;
+}
+
+/** The attributes of the element that can have several spellings. */
+export function writtenIn({ attributes }: XmlElement): Written {
+  const { interval, score, symmetrical, influence, sequential } = attributes;
+  const role = attributes["rsc-role"] ?? attributes.role;
+  const [withRole, requireAll] = [attributes["with-rsc-role"], attributes["require-all"]];
+  return { interval, score, role, withRole, symmetrical, influence, requireAll, sequential };
 }
 
 export class AttributeReader {

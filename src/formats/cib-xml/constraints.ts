@@ -15,9 +15,10 @@ import type {
 import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
+import { withSpelling } from "../common/spelling.js";
 import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { AttributeSetReader } from "./attribute-sets.js";
-import type { AttributeReader } from "./attribute-values.js";
+import { type AttributeReader, writtenIn } from "./attribute-values.js";
 import type { CibProblems } from "./problems.js";
 
 export class ConstraintReader {
@@ -35,11 +36,11 @@ export class ConstraintReader {
         case "rsc_location":
           return this.readLocation(child);
         case "rsc_colocation":
-          return [this.readColocation(child)];
+          return [withSpelling(this.readColocation(child), writtenIn(child))];
         case "rsc_order":
-          return [this.readOrder(child)];
+          return [withSpelling(this.readOrder(child), writtenIn(child))];
         case "rsc_ticket":
-          return [this.readTicket(child)];
+          return [withSpelling(this.readTicket(child), writtenIn(child))];
         default:
           return [];
       }
@@ -78,7 +79,9 @@ export class ConstraintReader {
       discovery: this.attributeReader.choice(element, "resource-discovery", DISCOVERY_MODES),
     });
     if (subject.kind === "resource" && node && score !== undefined && rules.length === 0 && !lifetime) {
-      return [{ kind: "location", id, resource: subject.id, node, score, ...commonFields }];
+      return [
+        withSpelling({ kind: "location", id, resource: subject.id, node, score, ...commonFields }, writtenIn(element)),
+      ];
     }
     const optionalFields = defined({ node, score, lifetime: lifetime && this.setReader.readRule(lifetime) });
     const constraint: LocationRuleConstraint = {
@@ -89,7 +92,8 @@ export class ConstraintReader {
       ...optionalFields,
       ...commonFields,
     };
-    return [toExpiringLocation(constraint) ?? constraint];
+    const spelled = withSpelling(constraint, writtenIn(element));
+    return [toExpiringLocation(spelled) ?? spelled];
   }
 
   private readSubject(element: XmlElement): LocationSubject | undefined {
@@ -174,7 +178,7 @@ export class ConstraintReader {
   }
 
   private readResourceSet(element: XmlElement): ResourceSet {
-    return {
+    const set: ResourceSet = {
       id: this.attributeReader.required(element, "id"),
       members: childrenOf(element, "resource_ref").map((member) => this.attributeReader.required(member, "id")),
       ...defined({
@@ -187,5 +191,6 @@ export class ConstraintReader {
         kind: this.attributeReader.choice(element, "kind", ORDER_KINDS),
       }),
     };
+    return withSpelling(set, writtenIn(element));
   }
 }

@@ -1,8 +1,8 @@
 /** Prints attribute sets and rules as CIB XML. */
+
 import type { AttributeSet, Condition, Options, Rule, Values } from "../../core/cib/configuration.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
+import { cibScore, spell } from "../common/spelling.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
 
@@ -13,7 +13,7 @@ export function printSets(tag: string, id: string, options: Options = []): reado
 
 function printSet(tag: string, set: AttributeSet, generatedId: string): XmlElement {
   const id = set.id || generatedId;
-  const score = set.score === 0 ? undefined : formatScore(set.score);
+  const score = set.score === 0 ? undefined : cibScore(spell(set, "score"));
   const rule = set.rule ? [printRule(set.rule, makeXmlId(id, "rule"))] : [];
   return element(tag, defined({ id, score }), [...rule, ...printPairs(id, set.values)]);
 }
@@ -26,9 +26,9 @@ export function printRule(rule: Rule, generatedId: string): XmlElement {
   const id = rule.id || generatedId;
   const attributes = {
     id,
-    score: rule.score === undefined ? undefined : formatScore(rule.score),
+    score: cibScore(spell(rule, "score")),
     "score-attribute": rule.scoreAttribute,
-    role: rule.role,
+    role: spell(rule, "role"),
     "boolean-op": rule.boolean,
   };
   const conditions = rule.conditions.map((condition, index) =>
@@ -58,7 +58,7 @@ function printCondition(condition: Condition, generatedId: string): XmlElement {
       return element("rsc_expression", defined({ id, class: agentClass, provider, type }));
     }
     case "operation": {
-      const interval = condition.interval === undefined ? undefined : formatDuration(condition.interval);
+      const interval = spell(condition, "interval");
       return element("op_expression", defined({ id, name: condition.name, interval }));
     }
   }

@@ -1,14 +1,18 @@
 /** Prints constraints as CIB XML. Default values are omitted. */
+
 import type {
+  ColocationConstraint,
+  ColocationSetConstraint,
   Constraint,
   LocationConstraint,
   LocationRuleConstraint,
   OrderConstraint,
+  OrderSetConstraint,
   ResourceSet,
   Rule,
 } from "../../core/cib/configuration.js";
-import { formatScore } from "../../core/model/score.js";
 import { defined } from "../common/defined.js";
+import { cibScore, spell, spellSymmetrical } from "../common/spelling.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
 import { printRule } from "./print-attribute-sets.js";
@@ -23,18 +27,28 @@ export function printConstraint(constraint: Constraint): XmlElement {
     case "location-rule":
       return printLocationRule(constraint);
     case "colocation": {
-      const { resource, role, with: primary, withRole, lifetime } = constraint;
-      const resourceAttributes = { rsc: resource, "rsc-role": role, "with-rsc": primary, "with-rsc-role": withRole };
+      const { resource, with: primary, lifetime } = constraint;
+      const resourceAttributes = {
+        rsc: resource,
+        "rsc-role": spell(constraint, "role"),
+        "with-rsc": primary,
+        "with-rsc-role": spell(constraint, "withRole"),
+      };
       return element(
         "rsc_colocation",
-        defined({ id, score: formatScore(constraint.score), ...resourceAttributes, ...colocationOptions(constraint) }),
+        defined({
+          id,
+          score: cibScore(spell(constraint, "score")),
+          ...resourceAttributes,
+          ...colocationOptions(constraint),
+        }),
         printLifetime(id, lifetime),
       );
     }
     case "colocation-set":
       return element(
         "rsc_colocation",
-        defined({ id, score: formatScore(constraint.score), ...colocationOptions(constraint) }),
+        defined({ id, score: cibScore(spell(constraint, "score")), ...colocationOptions(constraint) }),
         printResourceSets(id, constraint.sets),
       );
     case "order": {
@@ -45,7 +59,7 @@ export function printConstraint(constraint: Constraint): XmlElement {
         then,
         "then-action": thenAction === firstAction ? undefined : thenAction,
       };
-      const requireAll = formatBoolean(constraint.requireAll);
+      const requireAll = spell(constraint, "requireAll");
       return element(
         "rsc_order",
         defined({ id, ...orderOptions(constraint), ...actionAttributes, "require-all": requireAll }),
@@ -54,21 +68,29 @@ export function printConstraint(constraint: Constraint): XmlElement {
     case "order-set":
       return element("rsc_order", defined({ id, ...orderOptions(constraint) }), printResourceSets(id, constraint.sets));
     case "ticket": {
-      const { resource, role, ticket, lossPolicy, sets } = constraint;
-      const attributes = { id, rsc: resource, "rsc-role": role, ticket, "loss-policy": lossPolicy };
+      const { resource, ticket, lossPolicy, sets } = constraint;
+      const attributes = {
+        id,
+        rsc: resource,
+        "rsc-role": spell(constraint, "role"),
+        ticket,
+        "loss-policy": lossPolicy,
+      };
       return element("rsc_ticket", defined(attributes), printResourceSets(id, sets ?? []));
     }
   }
 }
 
-function printLocation({ id, resource, node, score, role, discovery }: LocationConstraint): XmlElement {
-  const attributes = { id, rsc: resource, node, score: formatScore(score), role, "resource-discovery": discovery };
+function printLocation(constraint: LocationConstraint): XmlElement {
+  const { id, resource, node, discovery } = constraint;
+  const [score, role] = [cibScore(spell(constraint, "score")), spell(constraint, "role")];
+  const attributes = { id, rsc: resource, node, score, role, "resource-discovery": discovery };
   return element("rsc_location", defined(attributes));
 }
 
 /** A constraint with an expiry time is printed as a date rule, as crm_resource does. */
 function printExpiringLocation(
-  { id, resource, node, score, role, discovery }: LocationConstraint,
+  { id, resource, node, score, role, discovery, spelling }: LocationConstraint,
   until: string,
 ): XmlElement {
   const rule: Rule = {
@@ -76,7 +98,7 @@ function printExpiringLocation(
     id: "",
     boolean: "and",
     score,
-    ...defined({ role }),
+    ...defined({ role, spelling }),
     conditions: [
       { kind: "attribute", id: "", attribute: "#uname", operation: "eq", type: "string", value: node },
       { kind: "date", id: "", operation: "lt", end: until },
@@ -87,14 +109,14 @@ function printExpiringLocation(
 }
 
 function printLocationRule(constraint: LocationRuleConstraint): XmlElement {
-  const { id, of: subject, node, score, rules, role, discovery, lifetime } = constraint;
+  const { id, of: subject, node, rules, discovery, lifetime } = constraint;
   const attributes = {
     id,
     rsc: subject.kind === "resource" ? subject.id : undefined,
     "rsc-pattern": subject.kind === "pattern" ? subject.pattern : undefined,
     node,
-    score: score === undefined ? undefined : formatScore(score),
-    role,
+    score: cibScore(spell(constraint, "score")),
+    role: spell(constraint, "role"),
     "resource-discovery": discovery,
   };
   return element("rsc_location", defined(attributes), [
@@ -113,12 +135,12 @@ function printResourceSets(id: string, sets: readonly ResourceSet[]): readonly X
   return sets.map((set, index) => {
     const attributes = {
       id: set.id || makeXmlId(id, String(index)),
-      sequential: formatBoolean(set.sequential),
-      "require-all": formatBoolean(set.requireAll),
+      sequential: spell(set, "sequential"),
+      "require-all": spell(set, "requireAll"),
       ordering: set.ordering,
       action: set.action,
-      role: set.role,
-      score: set.score === undefined ? undefined : formatScore(set.score),
+      role: spell(set, "role"),
+      score: cibScore(spell(set, "score")),
       kind: set.kind,
     };
     const members = set.members.map((id) => element("resource_ref", { id }));
@@ -126,20 +148,10 @@ function printResourceSets(id: string, sets: readonly ResourceSet[]): readonly X
   });
 }
 
-interface ColocationOptions {
-  readonly nodeAttribute?: string;
-  readonly influence?: boolean;
+function colocationOptions(constraint: ColocationConstraint | ColocationSetConstraint) {
+  return { "node-attribute": constraint.nodeAttribute, influence: spell(constraint, "influence") };
 }
 
-function colocationOptions({ nodeAttribute, influence }: ColocationOptions) {
-  return { "node-attribute": nodeAttribute, influence: formatBoolean(influence) };
-}
-
-function orderOptions({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">) {
-  const defaultSymmetrical = orderKind !== "Serialize";
-  return { kind: orderKind, symmetrical: symmetrical === defaultSymmetrical ? undefined : String(symmetrical) };
-}
-
-function formatBoolean(value: boolean | undefined): string | undefined {
-  return value === undefined ? undefined : String(value);
+function orderOptions(order: OrderConstraint | OrderSetConstraint) {
+  return { kind: order.orderKind, symmetrical: spellSymmetrical(order) };
 }

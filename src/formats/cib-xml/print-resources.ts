@@ -1,9 +1,10 @@
 /** Prints resources as CIB XML. */
+
 import type { Clone, Group, OperationConfig, Primitive, Resource, Template } from "../../core/cib/configuration.js";
 import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
-import { formatDuration } from "../../core/model/duration.js";
 import { defined } from "../common/defined.js";
+import { spell } from "../common/spelling.js";
 import { element, type XmlElement } from "../xml/element.js";
 import { makeXmlId } from "./ids.js";
 import { printSets } from "./print-attribute-sets.js";
@@ -51,7 +52,7 @@ function printOperations({ id, operations }: Primitive | Template): readonly Xml
 
 function printOperation(resource: string, operation: OperationConfig): XmlElement {
   const { name, options, paramSets, metaSets } = operation;
-  const interval = formatDuration(operation.interval);
+  const interval = spell(operation, "interval");
   const id = operation.id ?? makeXmlId(resource, name, interval);
   const entries = Object.entries(options);
   const attributes = Object.fromEntries(entries.filter(([option]) => OPERATION_ATTRIBUTES.has(option)));

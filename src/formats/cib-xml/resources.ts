@@ -14,9 +14,10 @@ import { unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
+import { withSpelling } from "../common/spelling.js";
 import { childrenOf, type XmlElement } from "../xml/element.js";
 import type { AttributeSetReader } from "./attribute-sets.js";
-import type { AttributeReader } from "./attribute-values.js";
+import { type AttributeReader, writtenIn } from "./attribute-values.js";
 import { makeXmlId } from "./ids.js";
 import type { CibProblems } from "./problems.js";
 
@@ -134,7 +135,7 @@ export class ResourceReader {
       params.length === 1 &&
       !firstSet.rule &&
       (names.join() === "OCF_CHECK_LEVEL" || (isPrinted && firstSet.score === 0));
-    return {
+    const operation = {
       name: this.attributeReader.required(element, "name"),
       interval: this.attributeReader.interval(element) ?? 0,
       options: isOptions ? { ...attributes, ...firstSet.values } : attributes,
@@ -144,6 +145,7 @@ export class ResourceReader {
         id,
       }),
     };
+    return withSpelling(operation, writtenIn(element));
   }
 
   private readGroup(element: XmlElement): Group {

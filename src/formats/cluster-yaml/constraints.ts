@@ -1,5 +1,5 @@
 /**
- * Parses constraints in cluster YAML.
+ * The schemas of constraints in cluster YAML. An id is the key of its object.
  *
  *     l-web: { location: web, node: lb1, score: 100 }
  *     l-net:
@@ -9,196 +9,138 @@
  *     o-all: { order: { sets: [{ resources: [a, b], sequential: false }, { resources: [c] }] } }
  *     t-web: { ticket: site-a, resource: web, loss-policy: stop }
  */
-
-import type { Constraint, LocationSubject, OrderAction, ResourceSet } from "../../core/cib/configuration.js";
-import type { Path } from "../../core/cib/path.js";
-import { nearestName } from "../../core/model/nearest-name.js";
-import type { Score } from "../../core/model/score.js";
+import * as z from "zod/mini";
+import type { Constraint, LocationSubject, ResourceSet } from "../../core/cib/configuration.js";
 import { DISCOVERY_MODES, LOSS_POLICIES, ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
-import { defined } from "../common/defined.js";
-import { quoted } from "../common/problem.js";
-import type { YamlFields } from "../common/yaml-fields.js";
-import { readText, type YamlEntry, type YamlItem, type YamlMapping } from "../common/yaml-item.js";
-import type { OptionsReader } from "./options.js";
+import { scalar, selected } from "../common/settings-schema.js";
+import { choice, convert, FLAG, hasKey, ID, isMapping, object, ROLE, SCORE, spelled, TEXT, TEXTS } from "./fields.js";
+import { RULE } from "./options.js";
 
-const SET_KEYS = [
-  ...(["id", "resources", "sequential", "require-all", "ordering", "action", "role", "score", "kind"] as const),
-];
+type WithoutId<T> = T extends unknown ? Omit<T, "id"> : never;
+type ConstraintSchema = z.ZodMiniType<WithoutId<Constraint>>;
 
-export class YamlConstraintReader {
-  constructor(
-    private readonly fields: YamlFields,
-    private readonly optionsReader: OptionsReader,
-  ) {}
+const SETS = z.array(
+  object(
+    {
+      id: ID,
+      resources: z._default(TEXTS, []),
+      sequential: FLAG,
+      "require-all": FLAG,
+      ordering: z.optional(choice(["group", "listed"])),
+      action: z.optional(choice(ORDER_ACTIONS)),
+      role: ROLE,
+      score: z.optional(SCORE),
+      kind: z.optional(choice(ORDER_KINDS)),
+    },
+    ({ resources, sequential, "require-all": requireAll, role, score, ...fields }): ResourceSet =>
+      spelled({ ...fields, members: resources }, { sequential, requireAll, role, score }),
+  ),
+);
+const SETS_MAPPING = object({ sets: SETS }, ({ sets }) => sets);
 
-  readConstraint({ key: id, at, value: item }: YamlEntry, path: Path): Constraint | undefined {
-    if (item.kind === "mapping") {
-      const keys = item.entries.map(({ key }) => key);
-      if (keys.includes("location")) return this.readLocation(id, item, path);
-      if (keys.includes("colocation")) return this.readColocation(id, item, path);
-      if (keys.includes("order")) return this.readOrder(id, item, path);
-      if (keys.includes("ticket")) return this.readTicket(id, item, path);
-    }
-    this.fields.report(at, `constraint ${id} must be a mapping with location, colocation, order or ticket`);
-    return undefined;
-  }
+const LOCATION_OPTIONS = { role: ROLE, discovery: z.optional(choice(DISCOVERY_MODES)) };
 
-  private readLocation(id: string, item: YamlMapping, path: Path): Constraint | undefined {
-    const { fields } = this;
-    const keys = ["location", "node", "score", "role", "until", "discovery", "rules", "lifetime"] as const;
-    const record = fields.record(item, `location ${id}`, path, keys);
-    const subject = record.location && this.readSubject(record.location, [...path, "location"]);
-    const options = defined({
-      role: fields.role(record.role, "role"),
-      discovery: fields.choice(record.discovery, "discovery", DISCOVERY_MODES),
-    });
-    const isPlainLocation = subject?.kind === "resource" && !record.rules && !record.lifetime;
-    if (isPlainLocation || record.until) {
-      const node = fields.required(item, record.node, "node");
-      const score = this.readRequiredScore(item, record.score);
-      const until = fields.text(record.until, "until");
-      if (subject?.kind !== "resource" || node === undefined || score === undefined) return undefined;
-      return { kind: "location", id, resource: subject.id, node, score, ...options, ...defined({ until }) };
-    }
-    const rules = fields.list(record.rules, "rules", [...path, "rules"]);
-    const optionalFields = defined({
-      node: fields.text(record.node, "node"),
-      score: fields.score(record.score),
-      lifetime: record.lifetime && this.optionsReader.readRule(record.lifetime, [...path, "lifetime"]),
-    });
-    if (!subject) return undefined;
-    return {
-      kind: "location-rule",
-      id,
-      of: subject,
-      rules: rules.map(([rule, itemPath]) => this.optionsReader.readRule(rule, itemPath)),
-      ...optionalFields,
-      ...options,
-    };
-  }
+const LOCATION: ConstraintSchema = object(
+  { location: z.string(), node: z.string(), score: SCORE, until: TEXT, ...LOCATION_OPTIONS },
+  ({ location, score, role, ...fields }) =>
+    spelled({ kind: "location", resource: location, ...fields }, { score, role }),
+);
 
-  /** A resource id, `{ pattern: REGEX }` or `{ sets: [...] }`. */
-  private readSubject(item: YamlItem, path: Path): LocationSubject | undefined {
-    if (item.kind !== "mapping") {
-      const id = readText(item, "location", this.fields.report);
-      return id === undefined ? undefined : { kind: "resource", id };
-    }
-    const record = this.fields.record(item, "location", path, ["pattern", "sets"]);
-    if (record.sets) return { kind: "sets", sets: this.readSets(record.sets, path) };
-    const pattern = this.fields.required(item, record.pattern, "pattern");
-    return pattern === undefined ? undefined : { kind: "pattern", pattern };
-  }
+const SUBJECT = selected<LocationSubject>((value) => {
+  if (!isMapping(value)) return convert(z.string(), (id) => ({ kind: "resource", id }) as const);
+  if (hasKey(value, "sets")) return convert(SETS_MAPPING, (sets) => ({ kind: "sets", sets }) as const);
+  return object({ pattern: z.string() }, ({ pattern }) => ({ kind: "pattern", pattern }) as const);
+});
 
-  private readColocation(id: string, item: YamlMapping, path: Path): Constraint | undefined {
-    const { fields } = this;
-    const keys = [
-      ...(["colocation", "with", "score", "role", "with-role", "node-attribute", "influence", "lifetime"] as const),
-    ];
-    const record = fields.record(item, `colocation ${id}`, path, keys);
-    const sets = record.colocation && this.readSetsMapping(record.colocation, "colocation", path);
-    const score = this.readRequiredScore(item, record.score);
-    const commonFields = defined({
-      nodeAttribute: fields.text(record["node-attribute"], "node-attribute"),
-      influence: fields.flag(record.influence, "influence"),
-    });
-    if (sets) return score === undefined ? undefined : { kind: "colocation-set", id, score, sets, ...commonFields };
-    const resource = fields.required(item, record.colocation, "colocation");
-    const primary = fields.required(item, record.with, "with");
-    const options = defined({
-      role: fields.role(record.role, "role"),
-      withRole: fields.role(record["with-role"], "with-role"),
-      lifetime: record.lifetime && this.optionsReader.readRule(record.lifetime, [...path, "lifetime"]),
-    });
-    if (resource === undefined || primary === undefined || score === undefined) return undefined;
-    return { kind: "colocation", id, score, resource, with: primary, ...options, ...commonFields };
-  }
+const RULE_LOCATION: ConstraintSchema = object(
+  {
+    location: SUBJECT,
+    node: TEXT,
+    score: z.optional(SCORE),
+    rules: z._default(z.array(RULE), []),
+    lifetime: z.optional(RULE),
+    ...LOCATION_OPTIONS,
+  },
+  ({ location, score, role, ...fields }) =>
+    spelled({ kind: "location-rule", of: location, ...fields }, { score, role }),
+);
 
-  private readOrder(id: string, item: YamlMapping, path: Path): Constraint | undefined {
-    const { fields } = this;
-    const record = fields.record(item, `order ${id}`, path, ["order", "kind", "symmetrical", "require-all"]);
-    const orderKind = fields.choice(record.kind, "kind", ORDER_KINDS) ?? "Mandatory";
-    const symmetrical = fields.flag(record.symmetrical, "symmetrical") ?? orderKind !== "Serialize";
-    const sets = record.order && this.readSetsMapping(record.order, "order", path);
-    if (sets) return { kind: "order-set", id, orderKind, symmetrical, sets };
-    const firstAndThen = this.readFirstAndThen(record.order, path);
-    const requireAll = fields.flag(record["require-all"], "require-all");
-    return firstAndThen && { kind: "order", id, orderKind, ...firstAndThen, symmetrical, ...defined({ requireAll }) };
-  }
+const COLOCATION_OPTIONS = { score: SCORE, "node-attribute": TEXT, influence: FLAG };
 
-  private readFirstAndThen(item: YamlItem | undefined, path: Path) {
-    const list = this.fields.list(item, "order", [...path, "order"]);
-    const [first, then, ...extraItems] = list;
-    if (!first || !then || extraItems.length > 0) {
-      const message = "order must name two resources; for more, use a set: { sets: [{ resources: [a, b, c] }] }";
-      if (item?.kind === "list") this.fields.report(item.at, message);
-      return undefined;
-    }
-    const firstStep = this.readResourceAction(first[0]);
+const COLOCATION: ConstraintSchema = object(
+  {
+    colocation: z.string(),
+    with: z.string(),
+    role: ROLE,
+    "with-role": ROLE,
+    lifetime: z.optional(RULE),
+    ...COLOCATION_OPTIONS,
+  },
+  ({ colocation, with: primary, lifetime, "node-attribute": nodeAttribute, "with-role": withRole, ...parsed }) =>
+    spelled(
+      { kind: "colocation", resource: colocation, with: primary, lifetime, nodeAttribute },
+      { ...parsed, withRole },
+    ),
+);
+
+const SET_COLOCATION: ConstraintSchema = object(
+  { colocation: SETS_MAPPING, ...COLOCATION_OPTIONS },
+  ({ colocation, "node-attribute": nodeAttribute, ...parsed }) =>
+    spelled({ kind: "colocation-set", sets: colocation, nodeAttribute }, parsed),
+);
+
+const ORDER_OPTIONS = { kind: z._default(choice(ORDER_KINDS), "Mandatory"), symmetrical: FLAG };
+
+const STEP = scalar(`RESOURCE or RESOURCE:ACTION, where ACTION is one of ${ORDER_ACTIONS.join(", ")}`, (text) => {
+  const [resource = "", name, ...rest] = text.split(":");
+  const action = ORDER_ACTIONS.find((each) => each === name);
+  return name === undefined || (action && rest.length === 0) ? { resource, action } : undefined;
+});
+
+const STEPS = selected((value) =>
+  Array.isArray(value) && value.length === 2
+    ? z.tuple([STEP, STEP])
+    : "must name two resources; for more, use a set: { sets: [{ resources: [a, b, c] }] }",
+);
+
+const ORDER: ConstraintSchema = object(
+  { order: STEPS, "require-all": FLAG, ...ORDER_OPTIONS },
+  ({ order: [first, then], kind, symmetrical, "require-all": requireAll }) => {
+    const firstAction = first.action ?? "start";
     // The second action defaults to the first (Pacemaker Explained, "Ordering Properties").
-    const thenStep = this.readResourceAction(then[0], firstStep?.action);
-    if (!firstStep || !thenStep) return undefined;
+    const steps = { first: first.resource, firstAction, then: then.resource, thenAction: then.action ?? firstAction };
     return {
-      first: firstStep.resource,
-      firstAction: firstStep.action,
-      then: thenStep.resource,
-      thenAction: thenStep.action,
+      symmetrical: kind !== "Serialize",
+      ...spelled({ kind: "order", orderKind: kind, ...steps }, { symmetrical, requireAll }),
     };
-  }
+  },
+);
 
-  /** `RSC` or `RSC:ACTION`. */
-  private readResourceAction(item: YamlItem, defaultAction: OrderAction = "start") {
-    const text = readText(item, "a resource in order", this.fields.report);
-    if (text === undefined) return undefined;
-    const [resource = "", actionName, ...rest] = text.split(":");
-    const action = actionName === undefined ? defaultAction : ORDER_ACTIONS.find((name) => name === actionName);
-    if (action && rest.length === 0) return { resource, action };
-    const message = `${quoted(text)} must be RESOURCE or RESOURCE:ACTION, where ACTION is one of ${ORDER_ACTIONS.join(", ")}`;
-    this.fields.report(item.at, message, nearestName(actionName ?? "", ORDER_ACTIONS));
-    return undefined;
-  }
+const SET_ORDER: ConstraintSchema = object(
+  { order: SETS_MAPPING, ...ORDER_OPTIONS },
+  ({ order, kind, symmetrical }) => ({
+    symmetrical: kind !== "Serialize",
+    ...spelled({ kind: "order-set", orderKind: kind, sets: order }, { symmetrical }),
+  }),
+);
 
-  private readTicket(id: string, item: YamlMapping, path: Path): Constraint | undefined {
-    const { fields } = this;
-    const record = fields.record(item, `ticket ${id}`, path, ["ticket", "resource", "role", "sets", "loss-policy"]);
-    const ticket = fields.text(record.ticket, "ticket");
-    const options = defined({
-      resource: fields.text(record.resource, "resource"),
-      role: fields.role(record.role, "role"),
-      sets: record.sets && this.readSets(record.sets, path),
-      lossPolicy: fields.choice(record["loss-policy"], "loss-policy", LOSS_POLICIES),
-    });
-    return ticket === undefined ? undefined : { kind: "ticket", id, ticket, ...options };
-  }
+const TICKET: ConstraintSchema = object(
+  {
+    ticket: z.string(),
+    resource: TEXT,
+    role: ROLE,
+    sets: z.optional(SETS),
+    "loss-policy": z.optional(choice(LOSS_POLICIES)),
+  },
+  ({ role, "loss-policy": lossPolicy, ...fields }) => spelled({ kind: "ticket", ...fields, lossPolicy }, { role }),
+);
 
-  private readRequiredScore(parent: YamlItem, item: YamlItem | undefined): Score | undefined {
-    if (!item) this.fields.report(parent.at, '"score" is missing');
-    return this.fields.score(item);
-  }
-
-  /** Returns undefined if the item is not a mapping, in which case it names resources directly. */
-  private readSetsMapping(item: YamlItem, label: string, path: Path): readonly ResourceSet[] | undefined {
-    if (item.kind !== "mapping") return undefined;
-    const record = this.fields.record(item, label, [...path, label], ["sets"]);
-    return this.readSets(record.sets, [...path, label]);
-  }
-
-  private readSets(item: YamlItem | undefined, parentPath: Path): readonly ResourceSet[] {
-    return this.fields.list(item, "sets", [...parentPath, "sets"]).map(([setItem, path]): ResourceSet => {
-      const { fields } = this;
-      const record = fields.record(setItem, "a set", path, SET_KEYS);
-      return {
-        id: fields.text(record.id, "id") ?? "",
-        members: fields.texts(record.resources, "resources", path),
-        ...defined({
-          sequential: fields.flag(record.sequential, "sequential"),
-          requireAll: fields.flag(record["require-all"], "require-all"),
-          ordering: fields.choice(record.ordering, "ordering", ["group", "listed"]),
-          action: fields.choice(record.action, "action", ORDER_ACTIONS),
-          role: fields.role(record.role, "role"),
-          score: fields.score(record.score),
-          kind: fields.choice(record.kind, "kind", ORDER_KINDS),
-        }),
-      };
-    });
-  }
-}
+export const CONSTRAINT = selected<WithoutId<Constraint>>((value) => {
+  const { location, rules, lifetime, colocation, order, ticket } = isMapping(value)
+    ? value
+    : ({} as Record<string, unknown>);
+  if (location !== undefined) return isMapping(location) || rules || lifetime ? RULE_LOCATION : LOCATION;
+  if (colocation !== undefined) return isMapping(colocation) ? SET_COLOCATION : COLOCATION;
+  if (order !== undefined) return isMapping(order) ? SET_ORDER : ORDER;
+  return ticket === undefined ? "must be a mapping with location, colocation, order or ticket" : TICKET;
+});

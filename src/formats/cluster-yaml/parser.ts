@@ -10,45 +10,100 @@
  *       l-web: { location: web, node: lb1, score: 100 }
  *
  * This folder checks the syntax, and core/cib/validation checks the meaning. Both kinds are reported in
- * one run. An object with an error is kept as far as it was parsed, so that references to it cause no further errors.
+ * one run. Validation sees the document without the parts that have syntax errors.
  */
+import * as z from "zod/mini";
 import {
+  ALERT_SUBJECTS,
+  type Alert,
+  type AlertRecipient,
   type Configuration,
   EMPTY_CONFIGURATION,
-  type FencingLevel,
-  type NodeConfig,
-  type Tag,
 } from "../../core/cib/configuration.js";
 import type { Path } from "../../core/cib/path.js";
+import { operationPaths } from "../../core/cib/validation/resource-paths.js";
 import { type ConfigurationContext, type ConfigurationResult, validateParsed } from "../common/configuration-result.js";
-import { defined } from "../common/defined.js";
 import { parseFencingTarget } from "../common/fencing-target.js";
-import { createProblemList, type Problem, quoted, type ReportProblem } from "../common/problem.js";
+import { createProblemList, type Problem, type ReportProblem } from "../common/problem.js";
+import { integer, SettingsDocument, selected } from "../common/settings-schema.js";
 import { addSourceComments, type ImportSource } from "../common/source-comments.js";
-import { YamlFields } from "../common/yaml-fields.js";
-import { readYaml, type YamlEntry, type YamlItem } from "../common/yaml-item.js";
-import { readAlert } from "./alerts.js";
-import { YamlConstraintReader } from "./constraints.js";
-import { OptionsReader } from "./options.js";
+import { SourceMap } from "../common/source-map.js";
+import { withTemplateAgents } from "../common/template-agents.js";
+import { readYaml, type YamlItem } from "../common/yaml-item.js";
+import { CONSTRAINT } from "./constraints.js";
+import { byId, choice, convert, entries, isMapping, nonEmpty, object, present, TEXT, TEXTS, VALUES } from "./fields.js";
+import { OPTIONS } from "./options.js";
 import { printClusterYaml } from "./printer.js";
-import { YamlResourceReader } from "./resources.js";
+import { RESOURCE, TEMPLATE } from "./resources.js";
 
 export { printClusterYaml };
 
-const SECTIONS = [
-  "properties",
-  "rsc_defaults",
-  "op_defaults",
-  "nodes",
-  "templates",
-  "resources",
-  "constraints",
-  "fencing_topology",
-  "tags",
-  "acl_roles",
-  "acl_targets",
-  "alerts",
-] as const;
+const NODE = object(
+  { attributes: OPTIONS, utilization: convert(OPTIONS, nonEmpty), type: z.optional(choice(["member", "remote"])) },
+  (fields) => present(fields),
+);
+
+/** A list of devices, or `{ id, index, devices }`. */
+const LEVEL = selected<{ id?: string; index?: number; devices: string[] }>((value) =>
+  isMapping(value)
+    ? object({ id: TEXT, index: z.optional(integer(0, 999)), devices: z._default(TEXTS, []) }, (fields) =>
+        present(fields),
+      )
+    : convert(TEXTS, (devices) => ({ devices })),
+);
+
+const ALERT_OPTIONS = { description: TEXT, attributes: VALUES, meta: VALUES };
+
+const RECIPIENT = selected<AlertRecipient>((value) =>
+  isMapping(value)
+    ? object({ id: TEXT, value: z.string(), ...ALERT_OPTIONS }, (fields) => present(fields))
+    : convert(z.string(), (text) => ({ value: text, attributes: {}, meta: {} })),
+);
+
+const ALERT = object(
+  {
+    path: z.string(),
+    select: z.optional(z.array(choice(ALERT_SUBJECTS))),
+    "select-attributes": z.optional(TEXTS),
+    recipients: z._default(z.array(RECIPIENT), []),
+    ...ALERT_OPTIONS,
+  },
+  ({ "select-attributes": selectAttributes, ...fields }): Omit<Alert, "id"> => present({ ...fields, selectAttributes }),
+);
+
+const CONFIGURATION = object(
+  {
+    properties: OPTIONS,
+    rsc_defaults: OPTIONS,
+    op_defaults: OPTIONS,
+    nodes: entries(NODE, (name, node) => [name, node] as const),
+    templates: byId(TEMPLATE),
+    resources: byId(RESOURCE),
+    constraints: byId(CONSTRAINT),
+    fencing_topology: entries(z.array(LEVEL), (target, levels) =>
+      levels.map((level, index) => ({ ...parseFencingTarget(target), index: index + 1, ...level })),
+    ),
+    tags: entries(TEXTS, (id, members) => ({ id, members })),
+    acl_roles: entries(TEXTS, (id, permissions) => ({ id, permissions })),
+    acl_targets: entries(TEXTS, (id, roles) => ({ id, roles })),
+    alerts: byId(ALERT),
+  },
+  (sections): Configuration =>
+    present({
+      properties: sections.properties,
+      rscDefaults: sections.rsc_defaults,
+      opDefaults: sections.op_defaults,
+      nodes: Object.fromEntries(sections.nodes),
+      resources: sections.resources.map((resource) => withTemplateAgents(resource, sections.templates)),
+      constraints: sections.constraints,
+      fencingTopology: sections.fencing_topology.flat(),
+      templates: nonEmpty(sections.templates),
+      tags: nonEmpty(sections.tags),
+      aclRoles: nonEmpty(sections.acl_roles),
+      aclTargets: nonEmpty(sections.acl_targets),
+      alerts: nonEmpty(sections.alerts),
+    }),
+);
 
 export function parseClusterYaml(text: string, file: string, context: ConfigurationContext): ConfigurationResult {
   const { problems, report } = createProblemList(file);
@@ -80,111 +135,34 @@ export function printWithSources(
 function readDocument(text: string, report: ReportProblem) {
   const root = readYaml(text, report);
   if (!root) return undefined;
-  const fields = new YamlFields(report);
-  return { configuration: new ClusterReader(fields).readConfiguration(root), sourceMap: fields.sourceMap };
+  const document = new SettingsDocument(root, "the cluster configuration", report);
+  const configuration = document.validate(CONFIGURATION) ?? document.salvage(CONFIGURATION);
+  const sourceMap = new SourceMap();
+  recordPositions(sourceMap, root, [], false);
+  return configuration && { configuration, sourceMap };
 }
 
-class ClusterReader {
-  private readonly options: OptionsReader;
-  private readonly constraints: YamlConstraintReader;
-  private readonly resources: YamlResourceReader;
+/** The keys that a configuration path omits. */
+const CONTAINER_KEYS = ["group", "clone", "values", "resources", "devices", "and", "or"];
 
-  constructor(private readonly fields: YamlFields) {
-    this.options = new OptionsReader(fields);
-    this.constraints = new YamlConstraintReader(fields, this.options);
-    this.resources = new YamlResourceReader(fields, this.options);
+/** `hasNames` says that the keys of the item are chosen by the user. */
+function recordPositions(sourceMap: SourceMap, item: YamlItem, path: Path, hasNames: boolean): void {
+  if (item.kind === "list") {
+    const paths = path.at(-1) === "op" ? operationPaths(path.slice(0, -1), item.items.map(operationName)) : [];
+    for (const [index, child] of item.items.entries()) {
+      const childPath = paths[index] ?? [...path, String(index)];
+      sourceMap.record(childPath, child.at);
+      recordPositions(sourceMap, child, childPath, false);
+    }
   }
-
-  readConfiguration(root: YamlItem): Configuration {
-    const record = this.fields.record(root, "the cluster configuration", [], SECTIONS);
-    const properties = this.options.readOptions(record.properties, "properties", ["properties"]);
-    const rscDefaults = this.options.readOptions(record.rsc_defaults, "rsc_defaults", ["rsc_defaults"]);
-    const opDefaults = this.options.readOptions(record.op_defaults, "op_defaults", ["op_defaults"]);
-    const templates = this.readSection(record.templates, "templates", (entry, path) =>
-      this.resources.readTemplate(entry, path),
-    );
-    const tags = this.readSection(record.tags, "tags", (entry, path) => this.readTag(entry, path));
-    const aclRoles = this.readSection(record.acl_roles, "acl_roles", ({ key: id, value }, path) => {
-      return { id, permissions: this.fields.texts(value, `the permissions of ${id}`, path) };
-    });
-    const aclTargets = this.readSection(record.acl_targets, "acl_targets", ({ key: id, value }, path) => {
-      return { id, roles: this.fields.texts(value, `the roles of ${id}`, path) };
-    });
-    const alerts = this.readSection(record.alerts, "alerts", (entry, path) => readAlert(this.fields, entry, path));
-    return {
-      properties,
-      rscDefaults,
-      opDefaults,
-      nodes: Object.fromEntries(
-        this.readSection(record.nodes, "nodes", ({ key, value }, path) => [key, this.readNode(key, value, path)]),
-      ),
-      resources: this.readSection(record.resources, "resources", (entry, path) =>
-        this.resources.readResource(entry, path),
-      ),
-      constraints: this.readSection(
-        record.constraints,
-        "constraints",
-        (entry, path) => this.constraints.readConstraint(entry, path) ?? [],
-      ).flat(),
-      fencingTopology: this.readSection(record.fencing_topology, "fencing_topology", (entry, path) =>
-        this.readFencingLevels(entry, path),
-      ).flat(),
-      ...defined({
-        templates: templates.length > 0 ? templates : undefined,
-        tags: tags.length > 0 ? tags : undefined,
-        aclRoles: aclRoles.length > 0 ? aclRoles : undefined,
-        aclTargets: aclTargets.length > 0 ? aclTargets : undefined,
-        alerts: alerts.length > 0 ? alerts : undefined,
-      }),
-    };
+  for (const { key, at, value } of item.kind === "mapping" ? item.entries : []) {
+    const isContainer = !hasNames && path.length > 0 && CONTAINER_KEYS.includes(key);
+    sourceMap.record([...path, key], at, value.at);
+    recordPositions(sourceMap, value, isContainer ? path : [...path, key], isContainer || path.length === 0);
   }
+}
 
-  private readSection<T>(
-    item: YamlItem | undefined,
-    section: string,
-    readEntry: (entry: YamlEntry, path: Path) => T,
-  ): T[] {
-    return this.fields.entries(item, section, [section]).map((entry) => readEntry(entry, [section, entry.key]));
-  }
-
-  // ---- nodes and tags ----
-
-  private readNode(name: string, item: YamlItem, path: Path): NodeConfig {
-    const record = this.fields.record(item, `node ${name}`, path, ["attributes", "utilization", "type"]);
-    const attributes = this.options.readOptions(record.attributes, "attributes", [...path, "attributes"]);
-    return {
-      attributes,
-      ...defined({
-        utilization: this.options.readUtilization(record.utilization, path),
-        type: this.fields.choice(record.type, "type", ["member", "remote"]),
-      }),
-    };
-  }
-
-  private readTag({ key, value }: YamlEntry, path: Path): Tag {
-    return { id: key, members: this.fields.texts(value, `the members of tag ${key}`, path) };
-  }
-
-  // ---- fencing topology ----
-
-  /** `NODE`, `pattern:REGEX` or `attr:NAME=VALUE`, with a list of levels: devices, or `{ id, index, devices }`. */
-  private readFencingLevels({ key, value }: YamlEntry, path: Path): FencingLevel[] {
-    const { fields } = this;
-    const levels = fields.list(value, `the levels of ${key}`, path);
-    return levels.map(([level, levelPath], index) => {
-      const isMapping = level.kind === "mapping";
-      const record = isMapping ? fields.record(level, "a level", levelPath, ["id", "index", "devices"]) : {};
-      const label = "the devices of a fencing level";
-      const devices = fields.texts(isMapping ? record.devices : level, label, levelPath);
-      const indexText = fields.text(record.index, "index");
-      if (indexText !== undefined && !/^\d{1,3}$/.test(indexText))
-        fields.report(level.at, `index is ${quoted(indexText)}, but must be a whole number`);
-      return {
-        ...parseFencingTarget(key),
-        index: indexText === undefined ? index + 1 : Number(indexText) || 0,
-        devices,
-        ...defined({ id: fields.text(record.id, "id") }),
-      };
-    });
-  }
+function operationName(item: YamlItem): { readonly name: string } {
+  const name = item.kind === "mapping" ? item.entries.find(({ key }) => key === "name")?.value : undefined;
+  return { name: name?.kind === "scalar" ? name.text : "" };
 }

@@ -1,58 +1,64 @@
 /** Converts constraints to YAML trees for printing. */
+
 import type {
+  ColocationConstraint,
   Constraint,
   LocationSubject,
   OrderAction,
   OrderConstraint,
+  OrderSetConstraint,
   ResourceSet,
+  Spelled,
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
-import { formatScore, type Score } from "../../core/model/score.js";
+import { spell, spellSymmetrical } from "../common/spelling.js";
 import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
 import { ruleTree } from "./print-options.js";
 
 export function constraintTree(constraint: Constraint): YamlTree {
+  const fields: Spelled & Partial<Pick<ColocationConstraint, "id" | "score" | "role" | "influence">> = constraint;
+  const [score, role, influence] = [spell(fields, "score"), spell(fields, "role"), spell(fields, "influence")];
   switch (constraint.kind) {
     case "location": {
-      const { resource, node, role, until, discovery } = constraint;
-      return mappingTree({ location: resource, node, score: formatScore(constraint.score), role, until, discovery });
+      const { resource, node, until, discovery } = constraint;
+      return mappingTree({ location: resource, node, score, role, until, discovery });
     }
     case "location-rule": {
-      const { of: subject, node, score, role, discovery, rules, lifetime } = constraint;
+      const { of: subject, node, discovery, rules, lifetime } = constraint;
       return mappingTree({
         location: subjectTree(subject),
         node,
-        score: formatOptionalScore(score),
+        score,
         role,
         discovery,
         rules: rules.length > 0 || (subject.kind === "resource" && !lifetime) ? rules.map(ruleTree) : undefined,
         lifetime: lifetime && ruleTree(lifetime),
       });
     }
-    case "colocation": {
-      const { resource, role, withRole, nodeAttribute, influence, lifetime } = constraint;
-      const score = formatScore(constraint.score);
-      const pairFields = { colocation: resource, with: constraint.with, score, role, "with-role": withRole };
+    case "colocation":
       return mappingTree({
-        ...pairFields,
-        ...colocationOptions(nodeAttribute, influence),
-        lifetime: lifetime && ruleTree(lifetime),
+        colocation: constraint.resource,
+        with: constraint.with,
+        score,
+        role,
+        "with-role": spell(constraint, "withRole"),
+        "node-attribute": constraint.nodeAttribute,
+        influence,
+        lifetime: constraint.lifetime && ruleTree(constraint.lifetime),
       });
-    }
-    case "colocation-set": {
-      const { sets, score, nodeAttribute, influence } = constraint;
+    case "colocation-set":
       return mappingTree({
-        colocation: setsTree(sets),
-        score: formatScore(score),
-        ...colocationOptions(nodeAttribute, influence),
+        colocation: setsTree(constraint.sets),
+        score,
+        "node-attribute": constraint.nodeAttribute,
+        influence,
       });
-    }
     case "order":
       return orderTree(constraint);
     case "order-set":
       return mappingTree({ order: setsTree(constraint.sets), ...orderOptions(constraint) });
     case "ticket": {
-      const { ticket, resource, role, sets, lossPolicy } = constraint;
+      const { ticket, resource, sets, lossPolicy } = constraint;
       return mappingTree({ ticket, resource, role, sets: sets?.map(setTree), "loss-policy": lossPolicy });
     }
     default:
@@ -71,10 +77,6 @@ function subjectTree(subject: LocationSubject): YamlTree {
   }
 }
 
-function colocationOptions(nodeAttribute: string | undefined, influence: boolean | undefined) {
-  return { "node-attribute": nodeAttribute, influence: formatBoolean(influence) };
-}
-
 function orderTree(order: OrderConstraint): YamlTree {
   const { firstAction, thenAction } = order;
   const areDefaultActions = firstAction === "start" && thenAction === "start";
@@ -82,13 +84,12 @@ function orderTree(order: OrderConstraint): YamlTree {
   return mappingTree({
     order: [formatResourceAction(order.first, firstAction), formatResourceAction(order.then, thenAction)],
     ...orderOptions(order),
-    "require-all": formatBoolean(order.requireAll),
+    "require-all": spell(order, "requireAll"),
   });
 }
 
-function orderOptions({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">) {
-  const defaultSymmetrical = orderKind !== "Serialize";
-  return { kind: orderKind, symmetrical: symmetrical === defaultSymmetrical ? undefined : String(symmetrical) };
+function orderOptions(order: OrderConstraint | OrderSetConstraint) {
+  return { kind: order.orderKind, symmetrical: spellSymmetrical(order) };
 }
 
 function setsTree(sets: readonly ResourceSet[]): YamlTree {
@@ -99,20 +100,12 @@ function setTree(set: ResourceSet): YamlTree {
   return mappingTree({
     id: set.id || undefined,
     resources: set.members,
-    sequential: formatBoolean(set.sequential),
-    "require-all": formatBoolean(set.requireAll),
+    sequential: spell(set, "sequential"),
+    "require-all": spell(set, "requireAll"),
     ordering: set.ordering,
     action: set.action,
-    role: set.role,
-    score: formatOptionalScore(set.score),
+    role: spell(set, "role"),
+    score: spell(set, "score"),
     kind: set.kind,
   });
-}
-
-function formatOptionalScore(score: Score | undefined): string | undefined {
-  return score === undefined ? undefined : formatScore(score);
-}
-
-function formatBoolean(value: boolean | undefined): string | undefined {
-  return value === undefined ? undefined : String(value);
 }

@@ -1,8 +1,8 @@
 /** Converts attribute sets and rules to YAML trees for printing. */
+
 import type { AttributeSet, Condition, Options, Rule, Values } from "../../core/cib/configuration.js";
 import { effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { formatScore } from "../../core/model/score.js";
+import { spell } from "../common/spelling.js";
 import { mappingTree, type YamlTree } from "../common/yaml-printer.js";
 
 export function valuesTree(values: Values): ReadonlyMap<string, YamlTree> {
@@ -14,10 +14,11 @@ export function optionsTree(options: Options = []): YamlTree {
   return isPlain(options) ? valuesTree(effectiveValues(options)) : options.map(setTree);
 }
 
-export function setTree({ id, score, rule, values }: AttributeSet): YamlTree {
+export function setTree(set: AttributeSet): YamlTree {
+  const { id, score, rule, values } = set;
   return mappingTree({
     id: id || undefined,
-    score: score === 0 ? undefined : formatScore(score),
+    score: score === 0 ? undefined : spell(set, "score"),
     rule: rule && ruleTree(rule),
     values: valuesTree(values),
   });
@@ -26,9 +27,9 @@ export function setTree({ id, score, rule, values }: AttributeSet): YamlTree {
 export function ruleTree(rule: Rule): YamlTree {
   return mappingTree({
     id: rule.id || undefined,
-    score: rule.score === undefined ? undefined : formatScore(rule.score),
+    score: spell(rule, "score"),
     "score-attribute": rule.scoreAttribute,
-    role: rule.role,
+    role: spell(rule, "role"),
     [rule.boolean]: rule.conditions.map(conditionTree),
   });
 }
@@ -53,7 +54,7 @@ function conditionTree(condition: Condition): YamlTree {
       return new Map<string, YamlTree>([...mappingTree({ id }), ["resource", resource]]);
     }
     case "operation": {
-      const interval = condition.interval === undefined ? undefined : formatDuration(condition.interval);
+      const interval = spell(condition, "interval");
       return mappingTree({ id, op: condition.name, interval });
     }
   }

@@ -3,6 +3,7 @@
  *
  * Resources, constraints and options keep their order. Nodes are sorted.
  */
+
 import {
   type Configuration,
   type FencingLevel,
@@ -15,11 +16,11 @@ import {
   type Template,
   type Values,
 } from "../../core/cib/configuration.js";
-import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { sortedKeys } from "../../core/model/names.js";
+import { spell } from "../common/spelling.js";
 import { mappingTree, printYaml, type YamlTree } from "../common/yaml-printer.js";
-import { alertTree } from "./alerts.js";
+import { alertTree } from "./print-alerts.js";
 import { constraintTree } from "./print-constraints.js";
 import { optionsTree, setTree, valuesTree } from "./print-options.js";
 
@@ -109,8 +110,10 @@ function operationsTree(operations: readonly OperationConfig[]): YamlTree {
   return new Map([...byName].map(([name, sameName]) => [name, sameNameTree(sameName)]));
 }
 
-function operationTree({ id, interval, options, paramSets, metaSets }: OperationConfig): ReadonlyMap<string, YamlTree> {
-  const intervalField: Values = interval > 0 ? { interval: formatDuration(interval) } : {};
+function operationTree(operation: OperationConfig): ReadonlyMap<string, YamlTree> {
+  const { id, options, paramSets, metaSets } = operation;
+  const interval = spell(operation, "interval");
+  const intervalField: Values = interval === "0" ? {} : { interval };
   return new Map([
     ...mappingTree({ id }),
     ...valuesTree({ ...intervalField, ...options }),

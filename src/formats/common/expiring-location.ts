@@ -1,7 +1,9 @@
 /** Location constraints that expire. Pacemaker's tools write them as a rule that tests the node name and the date. */
+
 import type { LocationConstraint, LocationRuleConstraint } from "../../core/cib/configuration.js";
 import { parseTime } from "../../core/model/iso8601.js";
 import { defined } from "./defined.js";
+import { withSpelling } from "./spelling.js";
 
 /** Converts such a rule to a plain location constraint with `until`. Returns undefined for any other rule. */
 export function toExpiringLocation(location: LocationRuleConstraint): LocationConstraint | undefined {
@@ -19,7 +21,7 @@ export function toExpiringLocation(location: LocationRuleConstraint): LocationCo
     return undefined;
   if (dateTest.start !== undefined || (location.role && rule.role)) return undefined;
   const role = location.role ?? rule.role;
-  return {
+  const expiring: LocationConstraint = {
     kind: "location",
     id,
     resource: subject.id,
@@ -28,4 +30,5 @@ export function toExpiringLocation(location: LocationRuleConstraint): LocationCo
     ...defined({ role, discovery }),
     until,
   };
+  return withSpelling(expiring, { ...rule.spelling, ...location.spelling });
 }

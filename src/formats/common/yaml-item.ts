@@ -6,7 +6,6 @@
  * errors.
  */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseAllDocuments } from "yaml";
-import { nearestName } from "../../core/model/nearest-name.js";
 import { type Position, quoted, type ReportProblem, START_OF_FILE } from "./problem.js";
 
 export type YamlItem = YamlScalar | YamlList | YamlMapping;
@@ -25,13 +24,13 @@ interface YamlList {
   readonly at: Position;
 }
 
-export interface YamlMapping {
+interface YamlMapping {
   readonly kind: "mapping";
   readonly entries: readonly YamlEntry[];
   readonly at: Position;
 }
 
-export interface YamlEntry {
+interface YamlEntry {
   readonly key: string;
   readonly at: Position;
   readonly value: YamlItem;
@@ -141,6 +140,8 @@ class ItemConverter {
         this.report(key.at, "a key must be a string, not a list or mapping");
         continue;
       }
+      // zod would skip this key without an error.
+      if (key.text === "__proto__") this.report(key.at, "the name __proto__ is not allowed");
       const firstUse = keyPositions.get(key.text);
       if (firstUse) {
         this.report(key.at, `${quoted(key.text)} is already defined on line ${firstUse.line}`);
@@ -187,33 +188,4 @@ export function readMapping(item: YamlItem, label: string, report: ReportProblem
   if (item.kind === "mapping") return item.entries;
   if (!(item.kind === "scalar" && item.absent)) reportWrongKind(item, label, "mapping", report);
   return [];
-}
-
-/** Like `readMapping`, but reports keys that are not in `keys`. */
-export function readRecord<Key extends string>(
-  item: YamlItem,
-  label: string,
-  keys: readonly Key[],
-  report: ReportProblem,
-): Partial<Record<Key, YamlItem>> {
-  const record: Partial<Record<Key, YamlItem>> = {};
-  for (const entry of readMapping(item, label, report)) {
-    const key = keys.find((name) => name === entry.key);
-    if (key) record[key] = entry.value;
-    else report(entry.at, `unknown key ${quoted(entry.key)} in ${label}`, nearestName(entry.key, keys));
-  }
-  return record;
-}
-
-export function readList(item: YamlItem, label: string, report: ReportProblem): readonly YamlItem[] {
-  if (item.kind === "list") return item.items;
-  reportWrongKind(item, label, "list", report);
-  return [];
-}
-
-/** Reports anything but a scalar with a value, and returns undefined for it. */
-export function readText(item: YamlItem, label: string, report: ReportProblem): string | undefined {
-  if (item.kind === "scalar" && !item.absent) return item.text;
-  reportWrongKind(item, label, "scalar", report);
-  return undefined;
 }

@@ -3,6 +3,7 @@
  * quoted.
  */
 
+import { Document, Pair, Scalar, YAMLMap, YAMLSeq } from "yaml";
 import { printable } from "../../core/model/printable.js";
 
 /** A YAML value. Mappings are Maps because an object would reorder numeric keys. */
@@ -20,48 +21,48 @@ export function mappingTree(fields: Readonly<Record<string, YamlTree | undefined
 const MAX_LINE_LENGTH = 110;
 
 export function printYaml(tree: YamlTree): string {
-  return isEmpty(tree) ? "{}\n" : `${printBlock(tree, 0).join("\n")}\n`;
+  const document = new Document(toNode(tree, -2, 0), { schema: "failsafe" });
+  const text = document.toString({ lineWidth: 0, doubleQuotedAsJSON: true });
+  // JSON strings leave some unprintable characters as they are.
+  return text.split("\n").map(printable).join("\n");
 }
 
-function printBlock(tree: YamlTree, indent: number): string[] {
-  const margin = " ".repeat(indent);
-  if (typeof tree === "string") return [`${margin}${printScalar(tree)}`];
-  if (tree instanceof Map)
-    return [...(tree as ReadonlyMap<string, YamlTree>)].flatMap(([key, value]) =>
-      printEntry(`${margin}${printScalar(key, "key")}:`, value, indent),
-    );
-  return (tree as readonly YamlTree[]).flatMap((item) => printEntry(`${margin}-`, item, indent));
+/** Prints `[a, b]` without the padding that mappings have. */
+class FlowList extends YAMLSeq {
+  override flow = true;
+
+  override toString(...[context, ...rest]: Parameters<YAMLSeq["toString"]>): string {
+    return super.toString(context && { ...context, flowCollectionPadding: "" }, ...rest);
+  }
 }
 
-/** Prints a value after its key or dash if it fits, and otherwise as an indented block. */
-function printEntry(prefix: string, tree: YamlTree, indent: number): string[] {
-  const line = `${prefix} ${printFlow(tree)}`;
-  const fitsOnOneLine = isEmpty(tree) || (isFlat(tree) && line.length <= MAX_LINE_LENGTH && indent > 0);
-  return typeof tree === "string" || fitsOnOneLine ? [line] : [prefix, ...printBlock(tree, indent + 2)];
+/** `indent` is that of the key or dash before the tree, and `column` is where the tree would start on that line. */
+function toNode(tree: YamlTree, indent: number, column: number): Scalar | YAMLMap | YAMLSeq {
+  if (typeof tree === "string") return toScalar(tree, PLAIN_VALUE);
+  const isFlow = indent > 0 && column + flowLength(tree) <= MAX_LINE_LENGTH;
+  const child = (item: YamlTree, prefix: string) => toNode(item, indent + 2, isFlow ? 0 : indent + prefix.length + 3);
+  if (!isMapping(tree))
+    return Object.assign(isFlow ? new FlowList() : new YAMLSeq(), { items: tree.map((item) => child(item, "-")) });
+  const items = [...tree].map(([key, value]) => new Pair(toScalar(key, PLAIN_KEY), child(value, `${key}:`)));
+  return Object.assign(new YAMLMap(), { items, flow: isFlow });
 }
 
-function printFlow(tree: YamlTree): string {
-  if (typeof tree === "string") return printScalar(tree);
-  if (isEmpty(tree)) return tree instanceof Map ? "{}" : "[]";
-  if (!(tree instanceof Map)) return `[${(tree as readonly YamlTree[]).map(printFlow).join(", ")}]`;
-  const entries = [...(tree as ReadonlyMap<string, YamlTree>)];
-  return `{ ${entries.map(([key, value]) => `${printScalar(key, "key")}: ${printFlow(value)}`).join(", ")} }`;
+function isMapping(tree: YamlTree): tree is ReadonlyMap<string, YamlTree> {
+  return tree instanceof Map;
 }
 
-function isEmpty(tree: YamlTree): boolean {
-  return typeof tree !== "string" && (tree instanceof Map ? tree.size : (tree as readonly YamlTree[]).length) === 0;
+/** The length of the tree on one line. Infinite if it contains a mapping, which would be hard to read there. */
+function flowLength(tree: YamlTree): number {
+  if (typeof tree === "string") return tree.length + (PLAIN_VALUE.test(tree) ? 0 : 2);
+  const parts = isMapping(tree) ? [...tree].flat() : tree;
+  const lengths = parts.map((part) => (isMapping(part) ? Number.POSITIVE_INFINITY : flowLength(part) + 2));
+  return lengths.reduce((sum, length) => sum + length, isMapping(tree) ? 2 : 0);
 }
 
-/** True if the tree has no nested mapping. */
-function isFlat(tree: YamlTree): boolean {
-  if (typeof tree === "string") return true;
-  const children = tree instanceof Map ? [...tree.values()] : (tree as readonly YamlTree[]);
-  return children.every((item) => !(item instanceof Map) && isFlat(item as YamlTree));
-}
+/** Narrower than YAML requires, so that other parsers read the same text, and none takes it for null. */
+const PLAIN_VALUE = /^(?!null$)-?[\w./+]([\w./+:@%=-]*[\w./+@%=-])?$/i;
+const PLAIN_KEY = /^(?!null$)-?[\w./+][\w./+@%=-]*$/i;
 
-/** A JSON string is a valid double-quoted YAML scalar. */
-function printScalar(text: string, part: "key" | "value" = "value"): string {
-  const isPlainScalar =
-    /^-?[A-Za-z0-9_./+][A-Za-z0-9_./+:@%=-]*$/.test(text) && !text.endsWith(":") && !/^null$/i.test(text);
-  return isPlainScalar && (part === "value" || !text.includes(":")) ? text : printable(JSON.stringify(text));
+function toScalar(text: string, plain: RegExp): Scalar {
+  return Object.assign(new Scalar(text), { type: plain.test(text) ? Scalar.PLAIN : Scalar.QUOTE_DOUBLE });
 }

@@ -2,6 +2,7 @@
 
 import type {
   ColocationSetConstraint,
+  Constraint,
   LocationRuleConstraint,
   LocationSubject,
   OrderAction,
@@ -20,10 +21,21 @@ import { defined } from "../common/defined.js";
 import { toExpiringLocation } from "../common/expiring-location.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
+import { type Written, withSpelling } from "../common/spelling.js";
 import type { CrmBuilder } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { expectWord, isPair, isWord, keywordOf, labelOf, type Pair, parseScoreWord, readPair } from "./pairs.js";
-import { detachBrackets, readSets, SET_MARKER } from "./resource-sets.js";
+import {
+  expectWord,
+  isPair,
+  isWord,
+  keywordOf,
+  labelOf,
+  type Pair,
+  parseScoreWord,
+  readPair,
+  writtenScore,
+} from "./pairs.js";
+import { detachBrackets, readSets, SET_MARKER, writtenIn } from "./resource-sets.js";
 import { readRule } from "./rules.js";
 
 export class ConstraintReader {
@@ -64,12 +76,17 @@ export class ConstraintReader {
     };
     const isPlainLocation =
       subject.kind === "resource" && node !== undefined && score !== undefined && rules.length === 0 && !lifetime;
+    const written = { ...writtenIn(optionWords), score: writtenScore(targetWords[0]) };
     if (isPlainLocation)
-      this.builder.addConstraint(
-        { kind: "location", id: id.text, resource: subject.id, node, score, ...options },
-        id.at,
-      );
-    else this.builder.addConstraint(toExpiringLocation(constraint) ?? constraint, id.at);
+      this.add({ kind: "location", id: id.text, resource: subject.id, node, score, ...options }, id, written);
+    else {
+      const spelled = withSpelling(constraint, written);
+      this.builder.addConstraint(toExpiringLocation(spelled) ?? spelled, id.at);
+    }
+  }
+
+  private add(constraint: Constraint, id: Word, written: Written): void {
+    this.builder.addConstraint(withSpelling(constraint, written), id.at);
   }
 
   private readSubject(
@@ -145,10 +162,11 @@ export class ConstraintReader {
     const options = this.readColocationOptions(optionWords);
     const path = ["constraints", id.text];
     if (score === undefined) return;
+    const written = { ...writtenIn([...members, ...optionWords]), score: writtenScore(scoreWord) };
     if (hasResourceSets(members)) {
       this.recordPositions(path, id.at, { score: scoreWord.at });
       const sets = this.readResourceSets(members, "role", [...path, "colocation"]);
-      this.builder.addConstraint({ kind: "colocation-set", id: id.text, score, sets, ...options }, id.at);
+      this.add({ kind: "colocation-set", id: id.text, score, sets, ...options }, id, written);
       return;
     }
     const [resource, primary] = [this.readResourceAndRole(dependentWord), this.readResourceAndRole(primaryWord)];
@@ -162,7 +180,7 @@ export class ConstraintReader {
     this.recordPositions(path, id.at, positions);
     const resourceIds = { resource: resource.id, with: primary.id };
     const optionalFields = { ...defined({ role: resource.role, withRole: primary.role, lifetime }), ...options };
-    this.builder.addConstraint({ kind: "colocation", id: id.text, score, ...resourceIds, ...optionalFields }, id.at);
+    this.add({ kind: "colocation", id: id.text, score, ...resourceIds, ...optionalFields }, id, written);
   }
 
   private readColocationOptions(words: readonly Word[]): Pick<ColocationSetConstraint, "nodeAttribute" | "influence"> {
@@ -189,12 +207,12 @@ export class ConstraintReader {
     if (orderKind === undefined) return;
     if (hasResourceSets(members)) {
       const sets = this.readResourceSets(members, "action", [...path, "order"]);
-      this.builder.addConstraint({ kind: "order-set", id: id.text, orderKind, symmetrical, sets }, id.at);
+      this.add({ kind: "order-set", id: id.text, orderKind, symmetrical, sets }, id, writtenIn(optionWords));
       return;
     }
     const firstAndThen = this.readFirstAndThen(firstWord, thenWord, path);
     if (firstAndThen)
-      this.builder.addConstraint({ kind: "order", id: id.text, orderKind, ...firstAndThen, symmetrical }, id.at);
+      this.add({ kind: "order", id: id.text, orderKind, ...firstAndThen, symmetrical }, id, writtenIn(optionWords));
   }
 
   private readFirstAndThen(firstWord: Word, thenWord: Word, path: Path) {
@@ -228,7 +246,7 @@ export class ConstraintReader {
     const subject = isSingleResource
       ? defined({ resource, role })
       : { sets: this.readResourceSets(members, "role", path) };
-    this.builder.addConstraint({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id.at);
+    this.add({ kind: "ticket", id: id.text, ticket, ...subject, ...defined({ lossPolicy }) }, id, writtenIn(members));
   }
 
   // ---- shared by several constraint types ----

@@ -3,6 +3,7 @@
  *
  *     [operations $id=ID] op NAME [NAME=VALUE...] [op_params SET]... [op_meta SET]...
  */
+
 import type { OperationConfig, Options } from "../../core/cib/configuration.js";
 import { definedNames, effectiveValues, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
@@ -11,6 +12,7 @@ import { formatDuration, type Millis, parseDuration } from "../../core/model/dur
 import { makeXmlId } from "../cib-xml/ids.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted } from "../common/problem.js";
+import { withSpelling } from "../common/spelling.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
 import { type ParsedAttributes, pairPositions, readOptions } from "./options.js";
@@ -90,7 +92,7 @@ function readOperation({ name, words, sections }: OperationClause, path: Path, r
   const paramSets = setsUnlessMergeable(params, (key) => !OPERATION_ATTRIBUTES.has(key));
   const metaSets = setsUnlessMergeable(meta, (key) => OPERATION_ATTRIBUTES.has(key) && !IDENTIFYING.includes(key));
   const intervalAt = pairs.find((pair) => pair.name === "interval")?.at ?? name.at;
-  const config = {
+  const parsed = {
     name: name.text,
     interval: readInterval(interval, intervalAt, report),
     options: {
@@ -101,6 +103,7 @@ function readOperation({ name, words, sections }: OperationClause, path: Path, r
     },
     ...defined({ paramSets, metaSets, id }),
   };
+  const config = withSpelling(parsed, { interval });
   const ownPosition = { path, key: name.at, value: name.at };
   return { config, positions: [ownPosition, ...pairPositions(path, pairs), ...params.positions, ...meta.positions] };
 }

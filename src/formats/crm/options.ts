@@ -4,6 +4,7 @@
  * Repeated sections with the same keyword are merged, unless one of them has an id, a score or a rule, or they
  * share a name. In that case each section is a separate set.
  */
+
 import type { AttributeSet, Options, Rule } from "../../core/cib/configuration.js";
 import {
   BOOTSTRAP_SET,
@@ -15,9 +16,19 @@ import {
 import { changeUnconditionalSets } from "../../core/cib/options/changes.js";
 import { type Path, setPath } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
+import { withSpelling } from "../common/spelling.js";
 import type { RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
-import { isWord, type Pair, parseScoreWord, type Reporter, readAttribute, readValues, type Section } from "./pairs.js";
+import {
+  isWord,
+  type Pair,
+  parseScoreWord,
+  type Reporter,
+  readAttribute,
+  readValues,
+  type Section,
+  writtenScore,
+} from "./pairs.js";
 import { readRule } from "./rules.js";
 
 export interface ParsedAttributes {
@@ -28,6 +39,7 @@ export interface ParsedAttributes {
 interface ParsedSet {
   readonly id?: string;
   readonly score?: number;
+  readonly scoreWord?: Word;
   readonly rule?: Rule;
   readonly pairs: readonly Pair[];
 }
@@ -50,12 +62,12 @@ export function readOptions(sections: readonly Section[], path: Path, report: Re
 
 /** Parses the words of one section: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE...`. */
 export function readSet(words: readonly Word[], report: Reporter): ParsedSet {
-  const set: { id?: string; score?: number; rule?: Rule } = {};
+  const set: { id?: string; score?: number; scoreWord?: Word; rule?: Rule } = {};
   const pairs: Pair[] = [];
   for (let index = 0; index < words.length; index++) {
     const word = words[index] as Word;
     const score = word.quoted ? undefined : parseScoreWord(word);
-    if (score !== undefined) set.score = score;
+    if (score !== undefined) Object.assign(set, { score, scoreWord: word });
     else if (isWord(word, "rule")) {
       if (set.rule) report(word.at, "a set of options can have only one rule: join the expressions with `or`");
       const parsed = readRule(words, index + 1, word, report, { pairsFollow: pairs.length === 0 });
@@ -81,8 +93,12 @@ function shareNames(sets: readonly ParsedSet[]): boolean {
   return new Set(names).size < names.length;
 }
 
-export function toAttributeSet({ id = "", score = 0, rule, pairs }: ParsedSet, report: Reporter): AttributeSet {
-  return { id, score, ...defined({ rule }), values: readValues(pairs, report) };
+export function toAttributeSet(
+  { id = "", score = 0, scoreWord, rule, pairs }: ParsedSet,
+  report: Reporter,
+): AttributeSet {
+  const set = { id, score, ...defined({ rule }), values: readValues(pairs, report) };
+  return score === 0 ? set : withSpelling(set, { score: writtenScore(scoreWord) });
 }
 
 export function pairPositions(path: Path, pairs: readonly Pair[]): readonly RelativePosition[] {

@@ -1,8 +1,10 @@
 /** NAME=VALUE pairs in crm syntax, and the sections that contain them: `params a=1 b=2 meta c=3`. */
+
 import type { Values } from "../../core/cib/configuration.js";
 import { nearestName } from "../../core/model/nearest-name.js";
 import { INFINITY, parseScore, type Score } from "../../core/model/score.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
+import { cibScore } from "../common/spelling.js";
 import type { Word } from "./lexer.js";
 
 /** Reports errors when called. `warning` reports input that is accepted but has no effect. */
@@ -107,6 +109,11 @@ export function parseScoreWord({ text }: Word): Score | undefined {
   const name = text.slice(0, -1).toLowerCase();
   if (name === "mandatory") return INFINITY;
   return name === "advisory" ? 0 : parseScore(name);
+}
+
+/** The spelling of `SCORE:` in a CIB. */
+export function writtenScore(word: Word | undefined): string | undefined {
+  return cibScore(word?.text.slice(0, -1));
 }
 
 /** If `word` is undefined, reports at `previousWord` that `description` (such as "an id") is missing. */

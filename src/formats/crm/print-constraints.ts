@@ -1,5 +1,8 @@
 /** Prints constraints in crm syntax. */
+
 import type {
+  ColocationConstraint,
+  ColocationSetConstraint,
   Constraint,
   LocationConstraint,
   LocationRuleConstraint,
@@ -11,6 +14,7 @@ import type {
 } from "../../core/cib/configuration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { printConstraint } from "../cib-xml/print-constraints.js";
+import { spell, spellSymmetrical } from "../common/spelling.js";
 import { printPairs, printRule, printScore } from "./print-options.js";
 import { attributeName, compound, label, pair, type Token, word, xmlToken } from "./tokens.js";
 
@@ -21,17 +25,20 @@ export function constraintLine(constraint: Constraint): Token[] {
     case "location-rule":
       return printRuleLocation(constraint);
     case "colocation": {
-      const { id, score, resource, role, withRole, lifetime } = constraint;
-      const resources = [withSuffix(resource, role), withSuffix(constraint.with, withRole)];
+      const { id, resource, lifetime } = constraint;
+      const resources = [
+        withSuffix(resource, spell(constraint, "role")),
+        withSuffix(constraint.with, spell(constraint, "withRole")),
+      ];
       const options = [...colocationOptions(constraint), ...printLifetime(lifetime)];
-      return ["colocation", word(id), label(printScore(score)), ...resources, ...options];
+      return ["colocation", word(id), label(printScore(constraint)), ...resources, ...options];
     }
     case "colocation-set": {
-      const { id, score, sets } = constraint;
+      const { id, sets } = constraint;
       return [
         "colocation",
         word(id),
-        label(printScore(score)),
+        label(printScore(constraint)),
         ...printResourceSets(sets, "role"),
         ...colocationOptions(constraint),
       ];
@@ -47,12 +54,12 @@ export function constraintLine(constraint: Constraint): Token[] {
         word(id),
         label(orderKind),
         ...printResourceSets(sets, "action"),
-        ...printSymmetrical(constraint),
+        ...printPairs({ symmetrical: spellSymmetrical(constraint) }),
       ];
     }
     case "ticket": {
-      const { id, ticket, resource, role, sets, lossPolicy } = constraint;
-      const subject = sets ? printResourceSets(sets, "role") : [withSuffix(resource ?? "", role)];
+      const { id, ticket, resource, sets, lossPolicy } = constraint;
+      const subject = sets ? printResourceSets(sets, "role") : [withSuffix(resource ?? "", spell(constraint, "role"))];
       const policy = printPairs({ "loss-policy": lossPolicy });
       return ["rsc_ticket", word(id), label(ticket), ...subject, ...policy];
     }
@@ -62,13 +69,14 @@ export function constraintLine(constraint: Constraint): Token[] {
 }
 
 /** A constraint with an expiry time is printed as a date rule, as Pacemaker's tools do. */
-function printLocation({ id, resource, node, score, role, until, discovery }: LocationConstraint): Token[] {
-  const leadingWords: Token[] = ["location", word(id), word(resource), ...locationOptions(role, discovery)];
-  if (until === undefined) return [...leadingWords, label(printScore(score)), word(node)];
+function printLocation(constraint: LocationConstraint): Token[] {
+  const { id, resource, node, until } = constraint;
+  const leadingWords: Token[] = ["location", word(id), word(resource), ...locationOptions(constraint)];
+  if (until === undefined) return [...leadingWords, label(printScore(constraint)), word(node)];
   return [
     ...leadingWords,
     "rule",
-    label(printScore(score)),
+    label(printScore(constraint)),
     attributeName("#uname"),
     "eq",
     word(node),
@@ -79,22 +87,14 @@ function printLocation({ id, resource, node, score, role, until, discovery }: Lo
   ];
 }
 
-function printRuleLocation({
-  id,
-  of: subject,
-  role,
-  discovery,
-  node,
-  score,
-  rules,
-  lifetime,
-}: LocationRuleConstraint): Token[] {
+function printRuleLocation(constraint: LocationRuleConstraint): Token[] {
+  const { id, of: subject, node, rules, lifetime } = constraint;
   return [
     "location",
     word(id),
     ...printSubject(subject),
-    ...locationOptions(role, discovery),
-    ...(node === undefined ? [] : [label(printScore(score ?? 0)), word(node)]),
+    ...locationOptions(constraint),
+    ...(node === undefined ? [] : [label(printScore(constraint)), word(node)]),
     ...rules.flatMap((rule): Token[] => ["rule", ...printRule(rule)]),
     ...printLifetime(lifetime),
   ];
@@ -111,21 +111,16 @@ function printSubject(subject: LocationSubject): Token[] {
   }
 }
 
-function locationOptions(role: string | undefined, discovery: string | undefined): Token[] {
-  return printPairs({ role, "resource-discovery": discovery });
+function locationOptions(constraint: LocationConstraint | LocationRuleConstraint): Token[] {
+  return printPairs({ role: spell(constraint, "role"), "resource-discovery": constraint.discovery });
 }
 
 function printLifetime(rule: Rule | undefined): Token[] {
   return rule ? ["lifetime", ...printRule(rule)] : [];
 }
 
-interface ColocationOptions {
-  readonly nodeAttribute?: string;
-  readonly influence?: boolean;
-}
-
-function colocationOptions({ nodeAttribute, influence }: ColocationOptions): Token[] {
-  return printPairs({ "node-attribute": nodeAttribute, influence: influence?.toString() });
+function colocationOptions(constraint: ColocationConstraint | ColocationSetConstraint): Token[] {
+  return printPairs({ "node-attribute": constraint.nodeAttribute, influence: spell(constraint, "influence") });
 }
 
 function printOrder(order: OrderConstraint): Token[] {
@@ -139,13 +134,8 @@ function printOrder(order: OrderConstraint): Token[] {
     label(orderKind),
     formatResourceAction(first, firstAction),
     formatResourceAction(then, thenAction),
-    ...printSymmetrical(order),
+    ...printPairs({ symmetrical: spellSymmetrical(order) }),
   ];
-}
-
-function printSymmetrical({ orderKind, symmetrical }: Pick<OrderConstraint, "orderKind" | "symmetrical">): Token[] {
-  const defaultSymmetrical = orderKind !== "Serialize";
-  return symmetrical === defaultSymmetrical ? [] : [pair("symmetrical", String(symmetrical))];
 }
 
 function withSuffix(id: string, suffix: string | undefined): Token {
@@ -180,11 +170,23 @@ function printBracketedSet(set: ResourceSet, suffixKind: SuffixKind): Token[] {
 }
 
 function printMembers(set: ResourceSet, suffixKind: SuffixKind): Token[] {
-  return set.members.map((member) => withSuffix(member, set[suffixKind]));
+  return set.members.map((member) => withSuffix(member, suffixKind === "role" ? spell(set, "role") : set.action));
 }
 
-/** The options that crmsh has no syntax for. */
-function rareOptions({ ordering, action, role, score, kind }: ResourceSet, suffixKind: SuffixKind): Token[] {
-  const options = { ordering, action, role, score: score === undefined ? undefined : printScore(score), kind };
+/** The options that crmsh has no syntax for, and those whose spelling the brackets do not convey. */
+function rareOptions(set: ResourceSet, suffixKind: SuffixKind): Token[] {
+  const { ordering, action, score, kind, spelling } = set;
+  const flags = {
+    sequential: set.sequential === false ? spelling?.sequential && spell(set, "sequential") : undefined,
+    "require-all": set.requireAll === false ? spelling?.requireAll && spell(set, "requireAll") : undefined,
+  };
+  const options = {
+    ...flags,
+    ordering,
+    action,
+    role: spell(set, "role"),
+    score: score === undefined ? undefined : printScore(set),
+    kind,
+  };
   return printPairs({ ...options, [suffixKind]: undefined });
 }

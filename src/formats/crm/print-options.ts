@@ -1,14 +1,15 @@
 /** Prints rules and attribute sets in crm syntax. */
-import type { AttributeSet, Condition, DateCondition, Options, Rule } from "../../core/cib/configuration.js";
+
+import type { AttributeSet, Condition, DateCondition, Options, Rule, Spelled } from "../../core/cib/configuration.js";
 import { isPlain } from "../../core/cib/options/attribute-sets.js";
-import { formatDuration } from "../../core/model/duration.js";
-import { INFINITY, parseScore, type Score } from "../../core/model/score.js";
+import { parseScore, type Score } from "../../core/model/score.js";
+import { spell } from "../common/spelling.js";
 import { significantDateParts } from "./rules.js";
 import { attributeName, compound, type Line, label, pair, type Token, valueReference, word } from "./tokens.js";
 
-export function printScore(score: Score): string {
-  if (score >= INFINITY) return "inf";
-  return score <= -INFINITY ? "-inf" : String(score);
+/** As in crmsh, `INFINITY` is printed as `inf`. */
+export function printScore(owner: Spelled & { readonly score?: Score }): string {
+  return (spell(owner, "score") ?? "0").replace(/INFINITY$/, "inf");
 }
 
 /** `NAME:`, in a place where `SCORE:` is allowed too. */
@@ -32,14 +33,14 @@ export function setSections(keyword: Token, options: Options = []): Line[] {
 }
 
 /** `$id=ID SCORE: rule ... NAME=VALUE...`. At least one of id, score and rule is printed, to mark this as a set. */
-function printAttributeSet({ id, score, rule, values }: AttributeSet): Token[] {
-  const idWords = id ? [pair("$id", id)] : [];
-  return [...idWords, ...printAttributeSetWithoutId({ id, score, rule, values })];
+function printAttributeSet(set: AttributeSet): Token[] {
+  return [...(set.id ? [pair("$id", set.id)] : []), ...printAttributeSetWithoutId(set)];
 }
 
 /** Like `printAttributeSet`, but without the id. Pairs that could be parsed as part of the rule precede it. */
-export function printAttributeSetWithoutId({ id, score, rule, values }: AttributeSet): Token[] {
-  const scoreWords = score !== 0 || (!id && !rule) ? [label(printScore(score))] : [];
+export function printAttributeSetWithoutId(set: AttributeSet): Token[] {
+  const { id, score, rule, values } = set;
+  const scoreWords = score !== 0 || (!id && !rule) ? [label(printScore(set))] : [];
   const ruleWords: Line = rule ? ["rule", ...printRule(rule)] : [];
   const pairs = printPairs(values);
   const [firstName = ""] = Object.keys(values);
@@ -58,10 +59,11 @@ function isAmbiguous(condition: Condition | undefined, name: string): boolean {
 }
 
 /** Omits the ids of rules and conditions. The parser restores them from the current configuration. */
-export function printRule({ role, score, scoreAttribute, boolean, conditions }: Rule): Token[] {
-  const scoreLabel = score === undefined ? [] : [label(printScore(score))];
+export function printRule(rule: Rule): Token[] {
+  const { score, scoreAttribute, boolean, conditions } = rule;
+  const scoreLabel = score === undefined ? [] : [label(printScore(rule))];
   return [
-    ...printPairs({ $role: role }),
+    ...printPairs({ $role: spell(rule, "role") }),
     ...(scoreAttribute === undefined ? scoreLabel : [nameLabel(scoreAttribute)]),
     ...conditions.flatMap((condition, index) => [...(index > 0 ? [boolean] : []), ...printCondition(condition)]),
   ];
@@ -86,11 +88,8 @@ function printCondition(condition: Condition): Token[] {
       const { class: agentClass, provider, type } = condition;
       return ["resource", word([agentClass, provider, type].map((part) => part ?? "*").join(":"))];
     }
-    case "operation": {
-      const { name, interval } = condition;
-      const intervalText = interval === undefined ? undefined : formatDuration(interval);
-      return ["operation", word(name), ...printPairs({ interval: intervalText })];
-    }
+    case "operation":
+      return ["operation", word(condition.name), ...printPairs({ interval: spell(condition, "interval") })];
   }
 }
 

@@ -19,12 +19,12 @@ import {
 import { DEFAULT_SET_IDS, isPlain } from "../../core/cib/options/attribute-sets.js";
 import { OPERATION_ATTRIBUTES } from "../../core/cib/options/operation-attributes.js";
 import { obscureSecrets } from "../../core/cib/passwords.js";
-import { formatDuration } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import { compareNames, type NodeName, sortedNames } from "../../core/model/names.js";
-import { pick } from "../../core/model/records.js";
+import { getOwn, pick } from "../../core/model/records.js";
 import { withUniqueIds } from "../cib-xml/ids.js";
 import { configurationElement } from "../cib-xml/printer.js";
+import { spell } from "../common/spelling.js";
 import type { XmlElement } from "../xml/element.js";
 import { roleLines, targetLines } from "./access.js";
 import { printAgent } from "./agent-names.js";
@@ -144,7 +144,7 @@ function nodeLines(
   { nodes }: Configuration,
 ): readonly Line[] {
   const id = Object.hasOwn(nodeIds, name) ? [label(String(nodeIds[name]))] : [];
-  const node = Object.hasOwn(nodes, name) ? nodes[name] : undefined;
+  const node = getOwn(nodes, name);
   return [
     ["node", ...id, node?.type === "remote" ? compound(`${name}:remote`) : word(name)],
     ...optionSections("attributes", node?.attributes),
@@ -196,12 +196,13 @@ function formatAgentOrTemplate(primitive: Primitive | Template): Token {
   return compound(printAgent(primitive.agent));
 }
 
-export function operationLine({ name, interval, options, paramSets, metaSets }: OperationConfig): Line {
+export function operationLine(operation: OperationConfig): Line {
+  const { name, options, paramSets, metaSets } = operation;
+  const interval = pair("interval", spell(operation, "interval"));
   // crmsh requires the agent's parameters to come last.
   const properties = printPairs(pick(options, ...Object.keys(options).filter((key) => OPERATION_ATTRIBUTES.has(key))));
   const parameters = printPairs(options).filter((token) => !properties.includes(token));
-  const withInterval =
-    interval > 0 ? [pair("interval", formatDuration(interval)), ...properties] : [...properties, pair("interval", "0")];
+  const withInterval = operation.interval > 0 ? [interval, ...properties] : [...properties, interval];
   const sets = [...setSections("op_params", paramSets), ...setSections("op_meta", metaSets)];
   return ["op", word(name), ...withInterval, ...parameters, ...sets.flat()];
 }

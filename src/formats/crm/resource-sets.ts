@@ -16,8 +16,9 @@ import { parseScore } from "../../core/model/score.js";
 import { ORDER_ACTIONS, ORDER_KINDS } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
+import { cibScore, type Written, withSpelling } from "../common/spelling.js";
 import type { Word } from "./lexer.js";
-import { isPair, isWord, type Pair, readPair } from "./pairs.js";
+import { isPair, isPairNamed, isWord, type Pair, readPair } from "./pairs.js";
 
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}" };
 const SET_OPTION_NAMES = ["sequential", "require-all", "ordering", "action", "role", "score", "kind"];
@@ -56,10 +57,32 @@ export function readSets(words: readonly Word[], suffixKind: SuffixKind, report:
   const unmarked = words.filter((word) => !isWord(word, SET_MARKER));
   const partialSets = splitBracketGroups(unmarked, report).flatMap((group) => splitBySuffix(group, suffixKind, report));
   return {
-    sets: partialSets.map(({ members, options, suffix }) =>
-      withoutDefaults({ id: "", members, ...options, ...suffix }),
+    sets: partialSets.map(({ members, options, suffix, words }) =>
+      withSpelling(withoutDefaults({ id: "", members, ...options, ...suffix }), writtenIn(words)),
     ),
     positions: partialSets.map(({ positions }) => positions),
+  };
+}
+
+/** The spellings among the words of a constraint or set. As in crmsh, a role after a resource is capitalized. */
+export function writtenIn(words: readonly Word[]): Written {
+  const option = (name: string) => words.find((word) => isPairNamed(word, name))?.text.slice(name.length + 1);
+  const [role, withRole] = words
+    .filter((word) => !isPair(word))
+    .map(({ text }) =>
+      text
+        .split(":")[1]
+        ?.toLowerCase()
+        .replace(/^./, (initial) => initial.toUpperCase()),
+    );
+  return {
+    role: option("role") ?? role,
+    withRole,
+    score: cibScore(option("score")),
+    sequential: option("sequential"),
+    requireAll: option("require-all"),
+    symmetrical: option("symmetrical"),
+    influence: option("influence"),
   };
 }
 
@@ -77,6 +100,8 @@ interface BracketGroup {
 interface PartialSet {
   readonly members: string[];
   readonly positions: Position[];
+  /** The members and options, for their spelling. */
+  readonly words: Word[];
   readonly options: SetOptions;
   suffix: Pick<SetOptions, SuffixKind>;
 }
@@ -86,21 +111,23 @@ function splitBySuffix(
   kind: SuffixKind,
   report: ReportProblem,
 ): readonly PartialSet[] {
-  let set: PartialSet = { members: [], positions: [], options: impliedOptions(bracket), suffix: {} };
+  let set: PartialSet = { members: [], positions: [], words: [], options: impliedOptions(bracket), suffix: {} };
   const sets = [set];
   for (const word of words) {
     if (isPair(word)) {
       const pair = readPair(word, report);
       if (pair) readOption(pair, set.options, report);
+      set.words.push(word);
       continue;
     }
     const { id, ...suffix } = readMember(word, kind, report);
     if (set.members.length > 0 && suffix[kind] !== set.suffix[kind]) {
-      set = { members: [], positions: [], options: { ...set.options, id: "" }, suffix };
+      set = { members: [], positions: [], words: [], options: { ...set.options, id: "" }, suffix };
       sets.push(set);
     }
     set.suffix = suffix;
     set.members.push(id);
+    set.words.push(word);
     set.positions.push(word.at);
   }
   const suffixAt = sets.find(({ suffix }) => suffix[kind])?.positions[0];

@@ -1,11 +1,14 @@
 /** Parses resources in crm syntax: primitive, rsc_template, group, clone and ms. */
-import type { Clone, Options, Primitive, Resource, Template, Values } from "../../core/cib/configuration.js";
+
+import type { Options, Resource, Template, Values } from "../../core/cib/configuration.js";
 import { mapSets, optionsOf, unlessEmpty } from "../../core/cib/options/attribute-sets.js";
 import type { Path } from "../../core/cib/path.js";
 import { defined } from "../common/defined.js";
 import { INVALID_AGENT, invalidAgentMessage } from "../common/invalid-agent.js";
 import { type Position, quoted } from "../common/problem.js";
 import type { SourceMap } from "../common/source-map.js";
+import { withSpelling } from "../common/spelling.js";
+import { withTemplateAgents } from "../common/template-agents.js";
 import { readAgent } from "./agent-names.js";
 import type { CrmBuilder, MemberReference, RelativePosition } from "./builder.js";
 import type { Word } from "./lexer.js";
@@ -33,7 +36,7 @@ export class CrmResourceReader {
   }
 
   withTemplateAgents(resource: Resource): Resource {
-    return withTemplateAgents(resource, this.templatesById);
+    return withTemplateAgents(resource, this.templates ?? []);
   }
 
   private recordPositions(parentPath: Path, positions: readonly RelativePosition[]): void {
@@ -76,7 +79,7 @@ export class CrmResourceReader {
     if (extraWord) this.report(extraWord.at, `unexpected ${quoted(extraWord.text)} after the interval`);
     const isAdded = this.builder.changeOperations(id, (operations) => [
       ...operations,
-      { name: "monitor", interval, options: defined({ role, timeout }) },
+      withSpelling({ name: "monitor", interval, options: defined({ role, timeout }) }, { interval: intervalText }),
     ]);
     if (!isAdded) this.report(target.at, `monitor: no primitive ${quoted(id)} is defined before this line`);
   }
@@ -161,26 +164,4 @@ function withDefaultMeta(meta: Options, defaults: Values): Options {
 
 function toMemberReference(word: Word): MemberReference {
   return { id: word.text, at: word.at };
-}
-
-/** Gives each primitive the agent of its template. An unknown template is reported later, by validation. */
-function withTemplateAgents(resource: Resource, templates: ReadonlyMap<string, Template>): Resource {
-  const resolvePrimitive = (original: Primitive): Primitive => {
-    if (original.template === undefined) return original;
-    return {
-      ...original,
-      agent: templates.get(original.template)?.agent ?? { class: "ocf", provider: "heartbeat", type: "unknown" },
-    };
-  };
-  const resolvePrimitiveOrGroup = (original: Clone["child"]): Clone["child"] =>
-    original.kind === "primitive"
-      ? resolvePrimitive(original)
-      : { ...original, members: original.members.map(resolvePrimitive) };
-  switch (resource.kind) {
-    case "primitive":
-    case "group":
-      return resolvePrimitiveOrGroup(resource);
-    case "clone":
-      return { ...resource, child: resolvePrimitiveOrGroup(resource.child) };
-  }
 }

@@ -25,8 +25,9 @@ import type { Score } from "../../core/model/score.js";
 import { VALUE_SOURCES, VALUE_TYPES } from "../common/choices.js";
 import { defined } from "../common/defined.js";
 import { type Position, quoted, type ReportProblem } from "../common/problem.js";
+import { withSpelling } from "../common/spelling.js";
 import type { Word } from "./lexer.js";
-import { isPair, isPairNamed, isWord, keywordOf, labelOf, parseScoreWord } from "./pairs.js";
+import { isPair, isPairNamed, isWord, keywordOf, labelOf, parseScoreWord, writtenScore } from "./pairs.js";
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const UNARY_OPERATIONS = ["defined", "not_defined"] as const;
@@ -108,7 +109,8 @@ class RuleReader {
   }
 
   private readRule(): Rule {
-    const { id, role } = this.readHeader();
+    const { id, role, roleText } = this.readHeader();
+    const written = { role: roleText, score: writtenScore(this.peek()) };
     const scoreFields = this.readScore();
     const conditions = [this.readCondition()];
     let boolean: Rule["boolean"] | undefined;
@@ -120,17 +122,19 @@ class RuleReader {
       boolean = text as Rule["boolean"];
       conditions.push(this.readCondition());
     }
-    return { kind: "rule", id: id ?? "", boolean: boolean ?? "and", ...scoreFields, ...defined({ role }), conditions };
+    const fields = { id: id ?? "", boolean: boolean ?? "and", ...scoreFields, ...defined({ role }), conditions };
+    return withSpelling({ kind: "rule", ...fields }, written);
   }
 
-  private readHeader(): { id?: string; role?: Role } {
-    const header: { id?: string; role?: Role } = {};
+  private readHeader(): { id?: string; role?: Role; roleText?: string } {
+    const header: { id?: string; role?: Role; roleText?: string } = {};
     for (let word = this.peek(); word && isPair(word) && /^(\$|role=)/.test(word.text); word = this.peek()) {
       const { name, value, at } = this.readPair();
       if (name === "$id") header.id = value;
-      else if (name === "$role" || name === "role")
+      else if (name === "$role" || name === "role") {
         header.role = parseRole(value) ?? this.fail(at, `unknown role ${quoted(value)}`);
-      else this.fail(at, `unknown rule option ${quoted(name)}`, nearestName(name, ["$id", "$role"]));
+        header.roleText = value;
+      } else this.fail(at, `unknown rule option ${quoted(name)}`, nearestName(name, ["$id", "$role"]));
     }
     return header;
   }
@@ -248,7 +252,7 @@ class RuleReader {
     const { value, at } = this.readPair();
     const interval =
       parseDuration(value) ?? this.fail(at, `interval is ${quoted(value)}, but must be a duration such as 10s`);
-    return { kind: "operation", id: "", name, interval };
+    return withSpelling({ kind: "operation", id: "", name, interval }, { interval: value });
   }
 
   private readPair() {

@@ -27,7 +27,6 @@ import { MAX_TOKEN_MS, MIN_TOKEN_MS } from "../../core/model/timing.js";
 import { MAX_LINKS, MAX_NODE_ID, MAX_NODE_VOTES, validateMembership } from "../../core/quorum/membership-validation.js";
 import { defined } from "../common/defined.js";
 import { quoted } from "../common/problem.js";
-import { DEFAULT_PATHS, DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
 import {
   ABSOLUTE_PATH,
   duration,
@@ -44,7 +43,8 @@ import {
   type SettingsResult,
   scalar,
   textMatching,
-} from "./settings-schema.js";
+} from "../common/settings-schema.js";
+import { DEFAULT_PATHS, DEFAULT_PORT, DEFAULT_TOKEN_MS, type QuorateConfig } from "./quorate-config.js";
 
 const NAME = textMatching('a name made of letters, digits, ".", "_" and "-" (not only digits)', isNodeName);
 

@@ -24,7 +24,7 @@ import {
   type SettingsDocument,
   type SettingsResult,
   textMatching,
-} from "./settings-schema.js";
+} from "../common/settings-schema.js";
 
 export interface WitnessConfig {
   /** A local address. Default: all addresses. */

@@ -3,7 +3,7 @@ import * as enums from "#enums";
 import type { Constraint, LocationSubject, ResourceSet } from "../../core/cib/configuration.js";
 import { enumeration, flag, list, number, optional, optionalItems, record, text, union } from "../codec.js";
 import { role } from "./common.js";
-import { rule } from "./rules.js";
+import { rule, spelling } from "./rules.js";
 
 const orderAction = enumeration(enums.OrderAction, ["start", "stop", "promote", "demote"]);
 const orderKind = enumeration(enums.OrderKind, ["Mandatory", "Optional", "Serialize"]);
@@ -20,6 +20,7 @@ const resourceSets = list(
     role: optional(role),
     score: optional(number),
     kind: optional(orderKind),
+    spelling,
   }),
 );
 
@@ -32,6 +33,7 @@ export const constraint = union<Constraint>({
     role: optional(role),
     until: optional(text),
     discovery: optional(discovery),
+    spelling,
   },
   "location-rule": {
     id: text,
@@ -42,6 +44,7 @@ export const constraint = union<Constraint>({
     role: optional(role),
     discovery: optional(discovery),
     lifetime: optional(rule),
+    spelling,
   },
   colocation: {
     id: text,
@@ -53,6 +56,7 @@ export const constraint = union<Constraint>({
     nodeAttribute: optional(text),
     influence: optional(flag),
     lifetime: optional(rule),
+    spelling,
   },
   "colocation-set": {
     id: text,
@@ -60,6 +64,7 @@ export const constraint = union<Constraint>({
     sets: resourceSets,
     nodeAttribute: optional(text),
     influence: optional(flag),
+    spelling,
   },
   order: {
     id: text,
@@ -70,8 +75,9 @@ export const constraint = union<Constraint>({
     thenAction: orderAction,
     symmetrical: flag,
     requireAll: optional(flag),
+    spelling,
   },
-  "order-set": { id: text, orderKind, symmetrical: flag, sets: resourceSets },
+  "order-set": { id: text, orderKind, symmetrical: flag, sets: resourceSets, spelling },
   ticket: {
     id: text,
     ticket: text,
@@ -79,5 +85,6 @@ export const constraint = union<Constraint>({
     role: optional(role),
     sets: optionalItems(resourceSets),
     lossPolicy: optional(enumeration(enums.LossPolicy, ["fence", "stop", "freeze", "demote"])),
+    spelling,
   },
 });

@@ -11,7 +11,7 @@ import type {
 } from "../../core/cib/configuration.js";
 import { enumeration, type FieldCodecs, list, number, optional, record, text, union, variant } from "../codec.js";
 import { stringMap } from "./common.js";
-import { optionalOptions, options } from "./rules.js";
+import { optionalOptions, options, spelling } from "./rules.js";
 
 export const agentName = record<AgentName>({
   class: enumeration(enums.AgentClass, ["ocf", "stonith", "systemd", "lsb", "service"]),
@@ -26,6 +26,7 @@ const operationConfig = record<OperationConfig>({
   id: optional(text),
   paramSets: optionalOptions,
   metaSets: optionalOptions,
+  spelling,
 });
 
 const template: FieldCodecs<Omit<Template, "kind">> = {

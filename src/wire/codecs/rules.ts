@@ -17,6 +17,8 @@ import {
 } from "../codec.js";
 import { role, stringMap } from "./common.js";
 
+export const spelling = optionalItems(stringMap);
+
 const ruleFields: FieldCodecs<Omit<Rule, "kind">> = {
   id: text,
   boolean: enumeration(enums.RuleBoolean, ["and", "or"]),
@@ -24,6 +26,7 @@ const ruleFields: FieldCodecs<Omit<Rule, "kind">> = {
   scoreAttribute: optional(text),
   role: optional(role),
   conditions: list(lazy(() => condition)),
+  spelling,
 };
 export const rule = variant<Rule>("rule", ruleFields);
 
@@ -46,9 +49,11 @@ const condition: Codec<Condition> = union<Condition>({
     spec: optionalItems(stringMap),
   },
   resource: { id: text, class: optional(text), provider: optional(text), type: optional(text) },
-  operation: { id: text, name: text, interval: optional(number) },
+  operation: { id: text, name: text, interval: optional(number), spelling },
 });
 
-export const options = list(record<AttributeSet>({ id: text, score: number, rule: optional(rule), values: stringMap }));
+export const options = list(
+  record<AttributeSet>({ id: text, score: number, rule: optional(rule), values: stringMap, spelling }),
+);
 
 export const optionalOptions = optionalItems(options);

@@ -25,13 +25,13 @@ const DATES = "date in start=2030-01-01 hours=4 or date spec weekdays=1-5 or dat
 /** Small configurations that together have every kind of object and field. */
 const EXAMPLES = [
   "primitive vip ocf:quorate:vip description=text params ip=a meta note=b utilization cpu=1",
-  "primitive vip Dummy op monitor interval=5s timeout=9 depth=1 id=check description=text op methods",
+  "primitive vip Dummy op monitor interval=5 timeout=9 depth=1 id=check description=text op methods",
   "primitive vip Dummy op start op_params $id=p 1: a=1 op_meta $id=m 1: note=b",
   `primitive vip Dummy meta $id=m ${RULE} note=b meta 5: rule ${DATES} other=c params p=1`,
   "primitive vip Dummy meta rule site eq east note=b",
   "rsc_template base lsb:web description=text params a=1\nprimitive vip @base",
   "primitive vip Dummy\nprimitive db Dummy\ngroup web vip db description=text params a=1\nclone all web meta note=b",
-  `primitive vip Dummy\nlocation at vip 5: lb1\nlocation ruled vip ${RULE} lifetime ${DATES}`,
+  `primitive vip Dummy\nlocation at vip 05: lb1\nlocation ruled vip ${RULE} lifetime ${DATES}`,
   "primitive vip Dummy\nlocation at vip rule 5: #uname eq lb1 and date lt 2031-01-01T00:00:00Z\ntag all vip lb1",
   "primitive vip Dummy\nlocation by /^v/ 5: lb1\nlocation among { vip } 5: lb1\nrsc_ticket needs site: vip:Started",
   "primitive vip Dummy\nprimitive db Dummy\ncolocation near 5: vip db node-attribute=rack\norder after db vip",

@@ -1,10 +1,12 @@
 /** `monitor`, `default-timeouts` and `validate-all`: commands for the operations of an existing primitive. */
+
 import { allResources, type OperationConfig, type Primitive } from "../../../core/cib/configuration.js";
 import { withPrimitive } from "../../../core/cib/editing/map-resources.js";
 import { withOperation } from "../../../core/cib/editing/operation-edits.js";
 import { primitiveValues } from "../../../core/cib/options/attribute-sets.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { withSpelling } from "../../../formats/common/spelling.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { requireResource } from "../../operations/object-names.js";
 import { validateAndStage } from "../../operations/staging.js";
@@ -19,10 +21,10 @@ export async function addMonitor(call: Invocation): Promise<number> {
   const { configuration } = state.revision;
   requireConfiguredPrimitive(state, id);
   const options = { ...(timeout === undefined ? {} : { timeout }), ...(role === undefined ? {} : { role }) };
-  const durationMs = requireDuration(interval);
+  const monitor = withSpelling({ name: "monitor", interval: requireDuration(interval), options }, { interval });
   const after = withPrimitive(configuration, id, (primitive) => ({
     ...primitive,
-    operations: withOperation(primitive.operations, "monitor", durationMs, options),
+    operations: withOperation(primitive.operations, monitor),
   }));
   return validateAndStage(call, state, after);
 }

@@ -3,6 +3,7 @@
  *
  *     set vip.ip 192.0.2.20          set vip.monitor.timeout 30s          set vip.monitor.10s.timeout 30s
  */
+
 import {
   allResources,
   type Configuration,
@@ -19,6 +20,7 @@ import { RESOURCE_META } from "../../../core/cib/options/registry.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { nearestName } from "../../../core/model/nearest-name.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { withSpelling } from "../../../formats/common/spelling.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { applyOptionChanges, type OptionKeyword } from "../../operations/cluster-options.js";
 import { unknownObject } from "../../operations/object-names.js";
@@ -91,8 +93,11 @@ function withOperationValue(
   if (operation === undefined || option === undefined || components.length > 3)
     throw usageError(`too many path components after ${resource.id}: expected ${resource.id}.OP.INTERVAL.NAME`);
   const configured = findOperation(resource, operation, interval);
+  const { spelling: _, ...unspelled } = configured;
   const changed =
-    option === "interval" ? { ...configured, interval: requireDuration(value) } : withOption(configured, option, value);
+    option === "interval"
+      ? withSpelling({ ...unspelled, interval: requireDuration(value) }, { interval: value })
+      : withOption(configured, option, value);
   return withPrimitive(configuration, resource.id, (primitive) => ({
     ...primitive,
     operations: primitive.operations.map((each) => (each === configured ? changed : each)),

@@ -18,7 +18,7 @@ function withPaths(resource: Resource, parentPath: Path): ResourceWithPath[] {
 }
 
 /** As in the cluster YAML document, the path has an index only if several operations have the same name. */
-export function operationPaths(path: Path, operations: readonly OperationConfig[]): Path[] {
+export function operationPaths(path: Path, operations: readonly Pick<OperationConfig, "name">[]): Path[] {
   const countsByName = new Map<string, number>();
   return operations.map(({ name }) => {
     const position = countsByName.get(name) ?? 0;

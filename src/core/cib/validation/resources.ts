@@ -74,7 +74,9 @@ export function checkTemplate(issues: Issues, path: Path, template: Template, no
 }
 
 function checkDefinition(issues: Issues, path: Path, definition: Primitive | Template, nodes: readonly string[]): void {
-  checkAgent(issues, [...path, "agent"], definition.agent);
+  if (definition.agent.type === "")
+    issues.error([...path, "agent"], `resource ${definition.id} needs an agent, a template, a group or a clone`);
+  else checkAgent(issues, [...path, "agent"], definition.agent);
   if (definition.agent.provider === "pacemaker" && definition.agent.type === "remote")
     issues.unsupported(
       path,

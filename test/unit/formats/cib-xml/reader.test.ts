@@ -105,6 +105,7 @@ test("parses legacy role names, order scores and location rules", () => {
       role: "Unpromoted",
       with: "b",
       withRole: "Promoted",
+      spelling: { score: "inf", role: "Slave", withRole: "Master" },
     },
     {
       kind: "order",

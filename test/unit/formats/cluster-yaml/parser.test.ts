@@ -132,7 +132,7 @@ constraints:
   m: { location: aaa, node: lb9, score: 5 }
 `);
     assert.deepEqual(found, [
-      'c.yaml:3:34: unknown key "parms" in resource a (did you mean "params"?)',
+      'c.yaml:3:34: unknown key "parms" in a (did you mean "params"?)',
       'c.yaml:3:79: interval is "often", but must be a duration such as 10s or 500ms',
       "c.yaml:4:3: group b has no members",
       'c.yaml:4:40: target-role is "Startd", but must be one of Stopped, Started, Unpromoted, Promoted (did you mean "Started"?)',
@@ -150,32 +150,24 @@ constraints:
       "resources: { a: { agent: nagios:http } }",
       /1:26: .*class nagios.*not supported yet/,
     ],
-    [
-      "a group in a group",
-      "resources: { a: { group: { b: { group: {} } } } }",
-      /1:33: unknown key "group" in resource b/,
-    ],
+    ["a group in a group", "resources: { a: { group: { b: { group: {} } } } }", /1:33: unknown key "group" in b/],
     [
       "a clone of two resources",
       "resources: { a: { clone: { b: { agent: x }, c: { agent: x } } } }",
-      /1:26: clone a must contain exactly one/,
+      /1:26: clone must contain exactly one/,
     ],
-    ["an empty clone", "resources: { a: { clone: {} } }", /1:26: clone a must contain exactly one/],
+    ["an empty clone", "resources: { a: { clone: {} } }", /1:26: clone must contain exactly one/],
     ["a duplicate key", "resources: { a: { agent: x }, a: { agent: y } }", /1:31: "a" is already defined on line 1/],
     [
       "a duplicate id",
       "resources: { a: { agent: x }, g: { group: { a: { agent: y } } } }",
       /1:45: the id a is used twice/,
     ],
-    [
-      "a constraint without a type",
-      "constraints: { a: { node: lb1 } }",
-      /1:16: constraint a must be a mapping with location/,
-    ],
+    ["a constraint without a type", "constraints: { a: { node: lb1 } }", /1:19: a must be a mapping with location/],
     [
       "a location without a score",
       "resources: {a: {agent: x}}\nconstraints: { l: { location: a, node: lb1 } }",
-      /2:19: "score" is missing/,
+      /2:19: missing key "score" in l/,
     ],
     ["an unknown role", "constraints: { l: { location: a, node: lb1, score: 1, role: Startet } }", /mean "Started"/],
     [
@@ -183,7 +175,11 @@ constraints:
       "constraints: { o: { order: [a, b], kind: mandatry } }",
       /1:42: kind is "mandatry".*mean "Mandatory"/,
     ],
-    ["an unknown action", "constraints: { o: { order: [a:begin, b] } }", /1:29: "a:begin" must be RESOURCE/],
+    [
+      "an unknown action",
+      "constraints: { o: { order: [a:begin, b] } }",
+      /1:29: entry 1 of order is "a:begin", but must be RESOURCE/,
+    ],
     ["an order of three resources", "constraints: { o: { order: [a, b, c] } }", /1:28: order must name two/],
     [
       "a mapping instead of a value",
@@ -200,7 +196,7 @@ constraints:
       'resources: { a: { agent: x, params: { p: "a\\nb" } } }',
       /1:42: p is "a\\nb", but must be one line/,
     ],
-    ["fencing levels that are not a list", "fencing_topology: { lb1: a }", /1:26: the levels of lb1 must be a list/],
+    ["fencing levels that are not a list", "fencing_topology: { lb1: a }", /1:26: lb1 must be a list/],
     ["a tagged value", "properties: { stonith-enabled: !!bool true }", /1:32: /],
   ] as const) {
     it(`rejects ${title}`, () => assert.match(problems(text).join("\n"), expected));

@@ -31,8 +31,7 @@ const YAML = `alerts:
     select-attributes: [standby, pingd]
     recipients:
       - ops@example.com
-      -
-        value: boss@example.com
+      - value: boss@example.com
         attributes: { lang: de }
         meta: { timestamp-format: "%D %H:%M" }
 `;

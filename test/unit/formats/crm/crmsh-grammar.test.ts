@@ -42,7 +42,7 @@ describe("the last statement is printed as", () => {
     ["primitive x X op start op_params timeout=1", "primitive x X op start interval=0 op_params 0: timeout=1"],
     ["primitive x X op start op_meta p=1", "primitive x X op start interval=0 op_meta 0: p=1"],
     ["primitive x X op start timeout=1 op_meta timeout=2", "primitive x X op start timeout=1 interval=0"],
-    ["primitive x X\nmonitor x:Master 1m:20", "primitive x X op monitor interval=60s role=Master timeout=20"],
+    ["primitive x X\nmonitor x:Master 1m:20", "primitive x X op monitor interval=1m role=Master timeout=20"],
     // References
     ["primitive y X $p=1\nprimitive x X @p @p:q", "primitive x X params p=1 q=1"],
     ["primitive y X p=1 meta q=2\nprimitive x X meta $id-ref=y", "primitive x X meta q=2"],
@@ -58,15 +58,15 @@ describe("the last statement is printed as", () => {
     ["primitive x X p=1 $n:p=2", "primitive x X params p=1"],
     // Constraints
     ["location x a rule #uname eq bob", "location x a rule inf: #uname eq bob"],
-    ["location x a mandatory: bob role=Master", "location x a role=Promoted inf: bob"],
+    ["location x a mandatory: bob role=Master", "location x a role=Master inf: bob"],
     [
       "location x a rule role=Master advisory: resource EQ param{p}",
-      'location x a rule $role=Promoted 0: "resource" eq param{p}',
+      'location x a rule $role=Master 0: "resource" eq param{p}',
     ],
     ["location x a rule 1: date spec yearsdays=3", "location x a rule 1: date spec yeardays=3"],
     ["location x { a ( b c ) } 1: bob", "location x { a ( b c ) } 1: bob"],
     ["colocation x inf: _rsc_set_ a b", "colocation x inf: ( a b sequential=true )"],
-    ["colocation x inf: { a b } { c role=Master }", "colocation x inf: a b c:Promoted"],
+    ["colocation x inf: { a b } { c role=Master }", "colocation x inf: a b c:Master"],
     ["order x advisory: a b", "order x Optional: a b"],
     ["order x -inf: a b", "order x Mandatory: a b"],
     ["order x a b require-all=false", "order x Mandatory: [ a b sequential=true ]"],
@@ -116,7 +116,7 @@ location l y rule $id=r 5: #uname eq bob`);
   const text = "primitive x X $id-ref=y operations $id-ref=ops\nlocation m x rule $id-ref=r";
   const result = parseCrmText(text, "f", { nodeIds: NODE_IDS, base, merge: (parsed) => parsed });
   assert.ok(result.kind === "ok", JSON.stringify(result));
-  assert.match(show(result.configuration, "x"), /^primitive x X params q=2 p=1 op monitor interval=5s role=\w+$/);
+  assert.match(show(result.configuration, "x"), /^primitive x X params q=2 p=1 op monitor interval=5 role=\w+$/);
   assert.equal(show(result.configuration, "m"), "location m x rule 5: #uname eq bob");
 });
 

@@ -118,7 +118,9 @@ property $id="x"
             agent: { class: "ocf", provider: "heartbeat", type: "Dummy" },
             params: optionsOf({ state: "it is" }),
             meta: [],
-            operations: [{ name: "monitor", interval: 10_000, options: { OCF_CHECK_LEVEL: "10" } }],
+            operations: [
+              { name: "monitor", interval: 10_000, options: { OCF_CHECK_LEVEL: "10" }, spelling: { interval: "10" } },
+            ],
           },
         ],
         meta: optionsOf({ "target-role": "Stopped" }),
@@ -440,16 +442,16 @@ primitive b Dummy \\
 describe("resource sets are split as crmsh splits them", () => {
   const resources = ["a", "b", "c", "d"].map((id) => `primitive ${id} Dummy\n`).join("");
   for (const [head, written, explicit] of [
-    ["colocation x inf:", "a b c:Master", "{ a b } { c role=Promoted }"],
-    ["colocation x inf:", "a:Master b c", "{ a role=Promoted } { b c }"],
-    ["colocation x inf:", "[ a b:Master c:Master ] d", "[ a ] [ b c role=Promoted ] { d }"],
+    ["colocation x inf:", "a b c:Master", "{ a b } { c role=Master }"],
+    ["colocation x inf:", "a:Master b c", "{ a role=Master } { b c }"],
+    ["colocation x inf:", "[ a b:Master c:Master ] d", "[ a ] [ b c role=Master ] { d }"],
     ["colocation x inf:", "a b c sequential=false", "( a b c )"],
     ["order x Mandatory:", "a:promote b:start c:Start", "{ a action=promote } { b c action=start }"],
     ["order x Mandatory:", "a b:stop c", "{ a } { b action=stop } { c }"],
     ["order x Mandatory:", "( a b require-all=false c:stop ) d", "[ a b ] [ c action=stop ] { d }"],
     ["order x Mandatory:", "a b c require-all=false", "{ a b c require-all=false }"],
     ["order x Mandatory:", "(a b) [c d]", "( a b ) [ c d ]"],
-    ["location x", "{ a b:Master c } 10: lb1", "{ a } { b role=Promoted } { c } 10: lb1"],
+    ["location x", "{ a b:Master c } 10: lb1", "{ a } { b role=Master } { c } 10: lb1"],
   ]) {
     it(`${head} ${written}`, () => {
       assert.deepEqual(read(`${resources}${head} ${written}`), read(`${resources}${head} ${explicit}`));

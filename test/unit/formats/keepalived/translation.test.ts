@@ -99,12 +99,9 @@ describe("the imported configuration", () => {
 
   test("names the source of each line", () => {
     const lines = printImported(example).trimEnd().split("\n");
-    // Only section headings and list dashes have no source.
+    // Only section headings have no source.
     const plain = lines.filter((line) => !line.includes("  # ")).map((line) => line.trim());
-    assert.deepEqual(
-      [...new Set(plain)],
-      ["properties:", "rsc_defaults:", "resources:", "-", "constraints:", "alerts:"],
-    );
+    assert.deepEqual([...new Set(plain)], ["properties:", "rsc_defaults:", "resources:", "constraints:", "alerts:"]);
     const normalized = lines.map((line) => line.trim().replace(/ +/g, " "));
     for (const line of [
       'params: { ip: "198.18.0.100 198.18.0.101", cidr_netmask: 24, nic: eth0 } # lb1:26, lb1:20 interface eth0',

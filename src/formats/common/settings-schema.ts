@@ -1,6 +1,6 @@
 /**
- * Building blocks for the zod schemas of quorate.yaml and witness.yaml, and the conversion of zod issues into problems
- * with a line and column.
+ * Building blocks for the zod schemas of quorate.yaml, witness.yaml and cluster YAML, and the conversion of zod issues
+ * into problems with a line and column.
  *
  * A schema receives every YAML scalar as a string, and a key without a value as null. `zod/mini` is used because it
  * can be tree-shaken, which keeps the daemon's start-up fast.
@@ -16,8 +16,8 @@ import {
   type ReportProblem,
   START_OF_FILE,
   sortedProblems,
-} from "../common/problem.js";
-import { readYaml, reportWrongKind, type YamlItem } from "../common/yaml-item.js";
+} from "./problem.js";
+import { readYaml, reportWrongKind, type YamlItem } from "./yaml-item.js";
 
 export type SettingsResult<Config> =
   | { readonly kind: "ok"; readonly config: Config }
@@ -74,6 +74,23 @@ export function mapping<Shape extends z.core.$ZodLooseShape>(shape: Shape, valid
   });
 }
 
+/**
+ * Applies the schema that `select` chooses for the value. Unlike a union, this reports the issues of one alternative.
+ * `select` can return an error instead: the text that follows the name of the value, or a function of that name.
+ */
+export function selected<T>(
+  select: (value: unknown) => z.ZodMiniType<T> | string | ((name: string) => string),
+): z.ZodMiniType<T> {
+  return z.transform((input: unknown, context) => {
+    const chosen = select(input);
+    if (typeof chosen === "string") context.issues.push({ code: "custom", input, message: chosen });
+    if (typeof chosen === "function") context.issues.push({ code: "custom", input, params: { describe: chosen } });
+    const result = typeof chosen === "object" ? chosen.safeParse(input) : undefined;
+    for (const issue of result?.error?.issues ?? []) context.issues.push({ ...issue, input } as z.core.$ZodRawIssue);
+    return result?.data as T;
+  });
+}
+
 /** Yields undefined instead of an issue. Checks that span several keys use this to see the valid part of a file. */
 export function ifValid<Schema extends z.ZodMiniType>(schema: Schema) {
   return z.catch(z.optional(schema), undefined);
@@ -101,6 +118,23 @@ export class SettingsDocument {
   /** Like `validate`, but reports nothing. */
   extract<T>(schema: z.ZodMiniType<T>): T | undefined {
     return schema.safeParse(toPlainValue(this.root)).data;
+  }
+
+  /** Parses what is left without the invalid parts, so that later checks can report on it in the same run. */
+  salvage<T>(schema: z.ZodMiniType<T>): T | undefined {
+    const value = toPlainValue(this.root);
+    for (;;) {
+      const { data, error } = schema.safeParse(value);
+      const paths = (error?.issues ?? []).flatMap((issue) =>
+        issue.code === "unrecognized_keys" ? issue.keys.map((key) => [...issue.path, key]) : [issue.path],
+      );
+      const targets = new Map(
+        paths.map((path) => existingPart(value, path)).map((path) => [JSON.stringify(path), path]),
+      );
+      if (!error || targets.has("[]")) return data;
+      // The last path first, so that the indexes in the others stay valid.
+      for (const path of [...targets.values()].reverse()) removeAt(value, path);
+    }
   }
 
   report(path: KeyPath, message: string, hint?: string): void {
@@ -134,7 +168,10 @@ export class SettingsDocument {
       for (const { key, at } of item.entries.filter((entry) => issue.keys.includes(entry.key))) {
         this.reportAt(at, `unknown key ${quoted(key)} in ${subject}`, nearestName(key, message.split(" ")));
       }
-    } else this.report(path, `${subject} ${message}`, issue.code === "custom" ? issue.params?.hint : undefined);
+    } else {
+      const { hint, describe } = (issue.code === "custom" && issue.params) || {};
+      this.report(path, describe?.(subject) ?? `${subject} ${message}`, hint);
+    }
   }
 
   private describePath(path: KeyPath): string {
@@ -143,7 +180,20 @@ export class SettingsDocument {
   }
 }
 
-const YAML_KINDS: Readonly<Record<string, YamlItem["kind"]>> = { object: "mapping", array: "list" };
+const YAML_KINDS: Readonly<Record<string, YamlItem["kind"]>> = { object: "mapping", record: "mapping", array: "list" };
+
+/** The longest start of `path` that leads to a value. */
+function existingPart(value: unknown, [key, ...rest]: KeyPath): KeyPath {
+  if (key === undefined || typeof value !== "object" || value === null || !Object.hasOwn(value, key)) return [];
+  return [key, ...existingPart(Reflect.get(value, key), rest)];
+}
+
+function removeAt(value: unknown, [key = "", ...rest]: KeyPath): void {
+  if (typeof value !== "object" || value === null) return;
+  if (rest.length > 0) removeAt(Reflect.get(value, key), rest);
+  else if (Array.isArray(value)) value.splice(Number(key), 1);
+  else Reflect.deleteProperty(value, key);
+}
 
 function toPlainValue(item: YamlItem): unknown {
   if (item.kind === "scalar") return item.absent ? null : item.text;
