@@ -20,7 +20,7 @@ function flood(batch: Buffer, readsResponses: boolean): void {
     socket.on("data", (chunk) => {
       receivedBytes += chunk.length;
     });
-  socket.write(encode({ kind: "hello", ...PROTOCOL, user: "nobody", proof: "" }));
+  socket.write(encode({ kind: "hello", ...PROTOCOL }));
   socket.write(encode({ kind: "watch", id: BATCH_SIZE }));
   const send = () => socket.write(batch, (error) => error ?? setImmediate(send));
   send();

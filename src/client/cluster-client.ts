@@ -3,17 +3,12 @@
  *
  * Every connection failure is reported as `NotConnected`. A user who may not open the main socket (mode 0660, group
  * haclient) falls back to the read-only socket, on which the daemon refuses changes.
- *
- * The client proves its user by creating a directory whose owner the daemon checks (daemon/ipc/peer-credentials.ts).
  */
-import { randomUUID } from "node:crypto";
-import { mkdirSync } from "node:fs";
 import { createConnection, type Socket } from "node:net";
-import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { timerDelay } from "../core/model/timer-delay.js";
 import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
-import { type ClientFrame, PROOF_DIRECTORIES, PROTOCOL, type ServerFrame } from "../wire/frames.js";
+import { type ClientFrame, PROTOCOL, type ServerFrame } from "../wire/frames.js";
 import { FrameReader, frame } from "../wire/framing.js";
 import { clientFrameCodec, serverFrameCodec } from "../wire/message-codecs.js";
 
@@ -57,7 +52,7 @@ export class ClusterClient {
     socket.on("data", (chunk: Buffer) => this.read(chunk));
     socket.on("error", (error) => this.disconnect(`lost the connection to the daemon at ${path}: ${error.message}`));
     socket.on("close", () => this.disconnect(`the daemon at ${path} closed the connection; it may be shutting down`));
-    this.send({ kind: "hello", ...PROTOCOL, user: userName(), proof: createProofDirectory(path) });
+    this.send({ kind: "hello", ...PROTOCOL });
   }
 
   /** Throws NotConnected. */
@@ -261,29 +256,4 @@ function connectionError(path: string, error: unknown): NotConnected {
 
 function errorCode(error: unknown): string | undefined {
   return error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
-}
-
-/**
- * Creates the proof directory and returns its name, or "" on failure. Readers need a proof only if ACLs are enabled.
- */
-function createProofDirectory(socketFile: string): string {
-  const proof = randomUUID();
-  const isCreated = PROOF_DIRECTORIES.some((directory) => {
-    try {
-      mkdirSync(join(dirname(socketFile), directory, proof), { mode: 0o700 });
-      return true;
-    } catch {
-      return false;
-    }
-  });
-  return isCreated ? proof : "";
-}
-
-/** Falls back to the uid for a user without a passwd entry. */
-function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return `uid ${process.getuid?.() ?? "unknown"}`;
-  }
 }

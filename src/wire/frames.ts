@@ -45,18 +45,11 @@ export type PeerFrame =
   | { readonly kind: "received"; readonly number: number; readonly padding?: Uint8Array }
   | { readonly kind: "goodbye"; readonly reason: string };
 
-/**
- * Subdirectories of the run directory. A client creates its proof of identity in the first one that it may write to
- * (daemon/ipc/peer-credentials.ts).
- */
-export const PROOF_DIRECTORIES = ["clients", "readers"] as const;
-
 /** The subdirectory with the saved scheduler inputs (daemon/scheduler/scheduler-input-archive.ts). */
 export const SCHEDULER_INPUT_DIRECTORY = "decisions";
 
 export type ClientFrame =
-  /** `proof` is the name of the directory that the client created, or empty if it could not create one. */
-  | ({ readonly kind: "hello"; readonly user: string; readonly proof: string } & ProtocolVersion)
+  | ({ readonly kind: "hello" } & ProtocolVersion)
   | { readonly kind: "request"; readonly id: number; readonly request: Request }
   | { readonly kind: "watch"; readonly id: number }
   /** Answered with a random join token, which is valid only after a `create-token` request has recorded it. */
@@ -86,7 +79,7 @@ export const peerFrame = union<PeerFrame>({
 });
 
 export const clientFrame = union<ClientFrame>({
-  hello: { major: count, minor: count, user: text, proof: text },
+  hello: { major: count, minor: count },
   request: { id: count, request },
   watch: { id: count },
   "generate-token": { id: count },

@@ -192,7 +192,7 @@ test("a user whose roles hide a part of the CIB gets no marker, not even in a re
     { kind: "refused", code: "unsafe", message: MARKER },
   ];
   for (const response of [...fullResponses, ...replies]) {
-    const filtered = access.filterResponse({ name: "alice", isAuthenticated: true }, response);
+    const filtered = access.filterResponse({ name: "alice" }, response);
     // The role may read the resources themselves, and so their descriptions.
     const withoutConfiguration = walk(filtered, (value, key) => (key === "configuration" ? undefined : value));
     assert.equal(filtered.kind, response.kind);

@@ -53,7 +53,7 @@ export class ClientFrameFuzz {
     this.helloAccepted = false;
     this.openRequestIds = new Set();
     this.client = new IpcClient(this.socket, this.random.chance(0.3), {
-      authenticate: ({ user }) => ({ name: user, isAuthenticated: true }),
+      authenticate: () => ({ name: "root" }),
       onRefused: () => undefined,
       onRequest: (_client, id) => this.forwarded.push(id),
       stateFor: () => undefined,
@@ -77,11 +77,11 @@ export class ClientFrameFuzz {
     if (this.random.chance(0.1)) {
       this.sendInvalid(
         "a hello with another version",
-        encodeFrame({ kind: "hello", major: 99, minor: 0, user: "root", proof: "" }),
+        encodeFrame({ kind: "hello", major: 99, minor: 0 }),
       );
       return;
     }
-    this.send(encodeFrame({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
+    this.send(encodeFrame({ kind: "hello", ...PROTOCOL }));
     assert.ok(this.client, "a valid hello is accepted");
     this.helloAccepted = true;
     this.tally.count("hello: accepted");

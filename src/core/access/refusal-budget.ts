@@ -11,19 +11,15 @@ const REFILL_MS: Millis = 3_600_000;
 export class RefusalBudget {
   private readonly buckets = new Map<string, { tokens: number; at: Millis; skipped: number }>();
 
-  /**
-   * Returns the message to journal, or undefined if the budget is used up. Callers whose name is not proven share one
-   * bucket. `now` is monotonic time in milliseconds.
-   */
-  admit(caller: { readonly name: string; readonly isAuthenticated: boolean }, message: string, now: Millis) {
-    const key = caller.isAuthenticated ? caller.name : "";
-    const { tokens: storedTokens, at, skipped } = this.buckets.get(key) ?? { tokens: BURST, at: now, skipped: 0 };
+  /** Returns the message to journal, or undefined if the budget is used up. `now` is monotonic time in milliseconds. */
+  admit(user: string, message: string, now: Millis) {
+    const { tokens: storedTokens, at, skipped } = this.buckets.get(user) ?? { tokens: BURST, at: now, skipped: 0 };
     const tokens = Math.min(BURST, storedTokens + (now - at) / REFILL_MS);
     if (tokens < 1) {
-      this.buckets.set(key, { tokens, at: now, skipped: skipped + 1 });
+      this.buckets.set(user, { tokens, at: now, skipped: skipped + 1 });
       return undefined;
     }
-    this.buckets.set(key, { tokens: tokens - 1, at: now, skipped: 0 });
+    this.buckets.set(user, { tokens: tokens - 1, at: now, skipped: 0 });
     return skipped === 0 ? message : `(${skipped} earlier refusals were not recorded) ${message}`;
   }
 }

@@ -61,9 +61,6 @@ export type AccessDecision =
 
 type Refused = Extract<Response, { readonly kind: "refused" }>;
 
-const UNAUTHENTICATED =
-  "ACLs are enabled (enable-acl) and your identity cannot be verified: use an account in the group haclient or haclient-ro";
-
 export class AccessControl {
   /** The visible part of the current configuration, by user. Cached because every status update includes it. */
   private readonly visibleCache = new WeakMap<Configuration, Map<string, Configuration>>();
@@ -74,9 +71,7 @@ export class AccessControl {
   authorize(caller: Caller, original: Request): AccessDecision {
     const request =
       "comment" in original ? { ...original, comment: truncate(original.comment, PERMITTED_LIMITS.text) } : original;
-    const user = this.resolveUser(caller);
-    if (user.kind === "refused") return user;
-    const { name, permissions } = user;
+    const { name, permissions } = this.resolveUser(caller);
     // The cheap checks come first, because the work of the others depends on the request.
     const isWrite = request.kind === "replace-configuration" || request.kind === "edit";
     // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
@@ -130,7 +125,6 @@ export class AccessControl {
   /** Checks permission to create a join token, which lets its holder add a node. Returns undefined if allowed. */
   authorizeInvite(caller: Caller): Refused | undefined {
     const user = this.resolveUser(caller);
-    if (user.kind === "refused") return user;
     return user.permissions && this.checkPermission(user.name, user.permissions, "cib");
   }
 
@@ -138,11 +132,10 @@ export class AccessControl {
   filterResponse(caller: Caller, unfiltered: Response): Response {
     const user = this.resolveUser(caller);
     if (unfiltered.kind === "refused" || unfiltered.kind === "operation") {
-      const seesOutput = user.kind === "user" && (!user.permissions || canReadAll(user.permissions));
+      const seesOutput = !user.permissions || canReadAll(user.permissions);
       return seesOutput ? unfiltered : projectResponse(unfiltered, PUBLIC_PROJECTION);
     }
     if (!["state", "history", "journal"].includes(unfiltered.kind)) return unfiltered;
-    if (user.kind === "refused") return user;
     const { name, permissions } = user;
     const response = withoutStashedValues(withoutFileHashes(caller, unfiltered), this.state().revision);
     if (!permissions || (canWriteCib(permissions) && canReadAll(permissions))) return response;
@@ -207,15 +200,10 @@ export class AccessControl {
     return denied(name, `act on ${id}`, `read ref:${id}`);
   }
 
-  private resolveUser({
-    name,
-    isAuthenticated,
-  }: Caller): { kind: "user"; name: string; permissions?: readonly Permission[] } | Refused {
-    const { configuration } = this.state().revision;
-    if (!isAclEnabled(configuration)) return { kind: "user", name };
-    if (!isAuthenticated) return refused(UNAUTHENTICATED);
+  private resolveUser({ name }: Caller): { name: string; permissions?: readonly Permission[] } {
+    if (!isAclEnabled(this.state().revision.configuration)) return { name };
     const permissions = this.permissionsOf(name);
-    return { kind: "user", name, ...(permissions ? { permissions } : {}) };
+    return { name, ...(permissions ? { permissions } : {}) };
   }
 
   private permissionsOf(name: string): readonly Permission[] | undefined {

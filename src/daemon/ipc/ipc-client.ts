@@ -22,7 +22,7 @@ export const QUERY_KINDS: ReadonlySet<Request["kind"]> = new Set(["get-state", "
 const GOODBYE_TIMEOUT_MS = 1000;
 
 export interface ClientEvents {
-  readonly authenticate: (hello: { readonly user: string; readonly proof: string }) => Caller | Promise<Caller>;
+  readonly authenticate: () => Caller | Promise<Caller>;
   /** A request was denied because the socket is read-only. */
   readonly onRefused: (caller: Caller, request: Request, message: string) => void;
   readonly onRequest: (client: IpcClient, id: number, caller: Caller, request: Request) => void;
@@ -71,7 +71,7 @@ export class IpcClient {
 
   /** Anonymous until the client has sent its hello. */
   get caller(): Caller {
-    return this.identity ?? { name: "", isAuthenticated: false };
+    return this.identity ?? { name: "", isUnnamed: true };
   }
 
   get bufferedBytes(): number {
@@ -187,7 +187,7 @@ export class IpcClient {
       return;
     }
     clearTimeout(this.helloTimer);
-    const caller = this.events.authenticate(hello);
+    const caller = this.events.authenticate();
     if (!(caller instanceof Promise)) {
       this.identify(caller);
       return;

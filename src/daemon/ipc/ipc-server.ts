@@ -20,7 +20,7 @@ import { AccessControl, type AccessDecision } from "./access-control.js";
 import { FairQueue, UserQueue } from "./fair-queue.js";
 import { IpcClient, QUERY_KINDS } from "./ipc-client.js";
 import { ADMINISTRATORS, listenAt, READERS } from "./ipc-sockets.js";
-import { type Caller, ClientAuthenticator } from "./peer-credentials.js";
+import { type Caller, ClientAuthenticator, quotaOwner } from "./peer-credentials.js";
 import { limitsFor, Quota, quotaKey } from "./quota.js";
 
 const NOTIFY_INTERVAL_MS = 50;
@@ -49,10 +49,7 @@ export class IpcServer {
   private readonly refusals = new RefusalBudget();
   private readonly access: AccessControl;
 
-  private constructor(
-    private readonly host: IpcHost,
-    private readonly authenticator: ClientAuthenticator,
-  ) {
+  private constructor(private readonly host: IpcHost) {
     this.access = new AccessControl(host.state);
   }
 
@@ -64,14 +61,14 @@ export class IpcServer {
     return join(runDirectory, "quorated.ro.sock");
   }
 
-  /** Rejects if a socket cannot be created. `uid` is the user that a caller who is root is about to become. */
-  static async open(runDirectory: string, host: IpcHost, uid?: number): Promise<IpcServer> {
-    const ipc = new IpcServer(host, await ClientAuthenticator.open(runDirectory, uid));
+  /** Rejects if a socket cannot be created. */
+  static async open(runDirectory: string, host: IpcHost): Promise<IpcServer> {
+    const ipc = new IpcServer(host);
     try {
       const path = IpcServer.socketPath(runDirectory);
-      ipc.servers.push(await listenAt(path, ADMINISTRATORS, (socket) => ipc.accept(socket, false)));
+      ipc.servers.push(await listenAt(path, ADMINISTRATORS, ipc.acceptor(false)));
       const readOnly = IpcServer.readOnlySocketPath(runDirectory);
-      ipc.servers.push(await listenAt(readOnly, READERS, (socket) => ipc.accept(socket, true)));
+      ipc.servers.push(await listenAt(readOnly, READERS, ipc.acceptor(true)));
       return ipc;
     } catch (error) {
       ipc.close();
@@ -98,10 +95,15 @@ export class IpcServer {
     for (const client of [...this.clients.keys()]) client.disconnect("the daemon is shutting down");
   }
 
-  private accept(socket: Socket, readOnly: boolean): void {
+  private acceptor(readOnly: boolean): (socket: Socket) => void {
+    const authenticator = new ClientAuthenticator();
+    return (socket) => this.accept(socket, readOnly, authenticator);
+  }
+
+  private accept(socket: Socket, readOnly: boolean, authenticator: ClientAuthenticator): void {
     const client: IpcClient = new IpcClient(socket, readOnly, {
-      authenticate: async (hello) => {
-        const caller = await this.authenticator.authenticate(hello);
+      authenticate: async () => {
+        const caller = await authenticator.authenticate(socket);
         if (this.clients.has(client)) this.assignQuota(client, caller);
         return caller;
       },
@@ -136,7 +138,7 @@ export class IpcServer {
   }
 
   private recordDenial(caller: Caller, request: Request, message: string): void {
-    const messageToRecord = this.refusals.admit(caller, message, performance.now());
+    const messageToRecord = this.refusals.admit(quotaOwner(caller), message, performance.now());
     if (messageToRecord !== undefined) this.host.refused(caller.name, request, messageToRecord);
   }
 

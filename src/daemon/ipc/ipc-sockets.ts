@@ -23,7 +23,7 @@ export async function listenAt(path: string, group: string, accept: (socket: Soc
   await listen(server, path);
   // A failed accept, as when descriptors run out, affects only that client.
   server.on("error", () => undefined);
-  await setOwners(path, 0, group);
+  await setGroup(path, group);
   const isPublic = group === READERS && (await groupId(READERS).catch(() => "unknown")) === undefined;
   await chmod(path, isPublic ? 0o666 : 0o660);
   return server;
@@ -41,13 +41,13 @@ function listen(server: Server, path: string): Promise<void> {
 }
 
 /** Does nothing without root. If the group `name` does not exist, the file gets root's. */
-export async function setOwners(path: string, user: number, name: string): Promise<void> {
+async function setGroup(path: string, name: string): Promise<void> {
   // The cluster must keep working if the directory service (such as LDAP) is down.
   const group = await groupId(name).catch((error: Error) => {
     process.emitWarning(`${error.message}; only root can use ${path} until the daemon is restarted`);
   });
   if (process.getuid?.() !== 0) return;
-  await chown(path, user, group ?? 0).catch((error: NodeJS.ErrnoException) => {
+  await chown(path, 0, group ?? 0).catch((error: NodeJS.ErrnoException) => {
     // EINVAL means that the group is not mapped in this user namespace. The file stays root's.
     if (error.code !== "EINVAL") throw error;
   });

@@ -39,7 +39,7 @@ export function runIpcWorker(): void {
       await refresh();
       await ensurePrivateDirectory(runDirectory, 0o755);
       const account = await unprivilegedAccount(runDirectory, logger);
-      server = await IpcServer.open(runDirectory, host, account?.uid);
+      server = await IpcServer.open(runDirectory, host);
       dropRoot(account);
       setInterval(() => exitIfRemoved(IpcServer.socketPath(runDirectory)), SOCKET_CHECK_MS).unref();
     },

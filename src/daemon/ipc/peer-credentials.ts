@@ -1,79 +1,39 @@
-/**
- * Authenticates local clients. Node.js cannot read SO_PEERCRED, so the client creates a randomly named subdirectory in
- * one of the daemon's proof directories and sends its name. The owner of that subdirectory is the client's user.
- *
- * Never: a client is authenticated as another user. Clients cannot list the proof directories, a directory cannot be
- * hard-linked or moved there without write permission on it, and each proof is removed on first use.
- *
- * Whatever else users leave in these directories stays there until the next boot. To remove it, root would have to walk
- * a tree that its owner can change meanwhile.
- *
- * A client without a proof is still served, because a full disk must not lock out administrators. Its stated name is
- * marked as unverified.
- */
-import { lstatSync, rmdirSync } from "node:fs";
-import { chmod, mkdir } from "node:fs/promises";
-import { join } from "node:path";
-import { PROOF_DIRECTORIES } from "../../wire/frames.js";
-import { oneLine } from "../executor/exit-reason.js";
+/** Identifies local clients. The kernel reports the user who has connected (SO_PEERCRED), and NSS has the name. */
+import type { Socket } from "node:net";
+import { peerCredentials } from "../../linux/socket.js";
 import { userName } from "../system/accounts.js";
-import { ADMINISTRATORS, READERS, setOwners } from "./ipc-sockets.js";
-
-const MAX_USER_LENGTH = 64;
-/** The group can create entries, only the owner can list them, and the sticky bit protects them from other users. */
-const PROOF_DIRECTORY_MODE = 0o1730;
-/** The proof directory of each group. */
-const PROOF_DIRECTORY_BY_GROUP = { [ADMINISTRATORS]: PROOF_DIRECTORIES[0], [READERS]: PROOF_DIRECTORIES[1] };
 
 export interface Caller {
-  /** The user name, followed by "(unverified)" if the client gave no valid proof. */
   readonly name: string;
-  readonly isAuthenticated: boolean;
+  /** The user has no account, or the lookup has failed. The name is `uid N`. */
+  readonly isUnnamed?: true;
 }
 
-export function isRoot({ name, isAuthenticated }: Caller): boolean {
-  return isAuthenticated && name === "root";
+export function isRoot({ name }: Caller): boolean {
+  return name === "root";
 }
 
+/** Whose quotas a caller uses. Unnamed users share theirs, because one person can have thousands of uids (subuid(5)). */
+export function quotaOwner({ name, isUnnamed }: Caller): string {
+  return isUnnamed ? "" : name;
+}
+
+/** Identifies the clients of one socket. A lookup can start a process, so only one runs at a time. Root does not wait. */
 export class ClientAuthenticator {
-  private constructor(private readonly directories: readonly string[]) {}
-
-  /** `owner` is the uid that will read and remove the proofs. */
-  static async open(runDirectory: string, owner = 0): Promise<ClientAuthenticator> {
-    const directories: string[] = [];
-    for (const [group, name] of Object.entries(PROOF_DIRECTORY_BY_GROUP)) {
-      const directory = join(runDirectory, name);
-      await mkdir(directory, { recursive: true, mode: 0o700 });
-      await setOwners(directory, owner, group);
-      await chmod(directory, PROOF_DIRECTORY_MODE);
-      directories.push(directory);
-    }
-    return new ClientAuthenticator(directories);
-  }
+  private queue: Promise<unknown> = Promise.resolve();
 
   /** Never rejects. */
-  async authenticate({ user, proof }: { readonly user: string; readonly proof: string }): Promise<Caller> {
-    const uid = this.provenUid(proof);
-    if (uid !== undefined) return { name: await userName(uid), isAuthenticated: true };
-    return { name: `${oneLine(user).slice(0, MAX_USER_LENGTH) || "unknown"} (unverified)`, isAuthenticated: false };
-  }
-
-  private provenUid(proof: string): number | undefined {
-    if (!/^[0-9a-f-]{36}$/.test(proof)) return undefined;
-    return this.directories.map((directory) => consumeProof(join(directory, proof))).find((uid) => uid !== undefined);
-  }
-}
-
-/**
- * Removes a proof directory and returns its owner's uid. Returns undefined for a file (possibly a hard link) and for a
- * directory that others can write to (possibly moved here by another user).
- */
-function consumeProof(path: string): number | undefined {
-  try {
-    const proof = lstatSync(path);
-    rmdirSync(path);
-    return proof.isDirectory() && (proof.mode & 0o022) === 0 ? proof.uid : undefined;
-  } catch {
-    return undefined;
+  authenticate(socket: Socket): Caller | Promise<Caller> {
+    // Node.js has no public way to get the descriptor of a socket. A destroyed socket has none.
+    const handle = (socket as Socket & { _handle: { fd: number } | null })._handle;
+    if (!handle) return { name: "", isUnnamed: true };
+    const { uid } = peerCredentials(handle.fd);
+    if (uid === 0) return { name: "root" };
+    const caller = this.queue.then(async (): Promise<Caller> => {
+      const name = socket.destroyed ? undefined : await userName(uid);
+      return name === undefined ? { name: `uid ${uid}`, isUnnamed: true } : { name };
+    });
+    this.queue = caller;
+    return caller;
   }
 }

@@ -1,7 +1,7 @@
 /** Limits on what one user's connections may consume together. SECURITY.md lists them. */
 import { MAX_FRAME_BYTES } from "../../wire/framing.js";
 import type { JobOwner, UserQueue } from "./fair-queue.js";
-import { type Caller, isRoot } from "./peer-credentials.js";
+import { type Caller, isRoot, quotaOwner } from "./peer-credentials.js";
 
 const MIB = 1024 * 1024;
 
@@ -26,9 +26,8 @@ export function limitsFor(readOnly: boolean, caller: Caller | undefined): Limits
   return isRoot(caller) ? ROOT : ADMINISTRATOR;
 }
 
-/** Clients that cannot prove their name share one quota per socket, whatever name they state. */
 export function quotaKey(readOnly: boolean, caller: Caller | undefined): string {
-  const user = !caller ? "new" : caller.isAuthenticated ? `user ${caller.name}` : "anonymous";
+  const user = caller ? `user ${quotaOwner(caller)}` : "new";
   return `${readOnly ? "ro" : "rw"} ${user}`;
 }
 

@@ -30,11 +30,10 @@ export async function userIds(name: string): Promise<UserIds | undefined> {
   return entry && { uid: Number(entry[2]), gid: Number(entry[3]) };
 }
 
-/** Returns `uid N` if the name cannot be found. Root is never looked up, so it has access even if NSS is broken. */
-export async function userName(uid: number): Promise<string> {
-  if (uid === 0) return "root";
+/** Undefined if there is no such user or the lookup fails. */
+export async function userName(uid: number): Promise<string | undefined> {
   const entry = await lookUp("passwd", String(uid)).catch(() => undefined);
-  return entry?.[0] ?? `uid ${uid}`;
+  return entry?.[0];
 }
 
 type Entry = readonly string[] | undefined;

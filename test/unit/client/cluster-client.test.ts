@@ -1,10 +1,8 @@
 /** Tests the real client against the real IPC server, with a fake node behind it. */
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
-import { chmodSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { createConnection, createServer, type Socket } from "node:net";
-import { userInfo } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { ClusterClient, NotConnected } from "../../../src/client/cluster-client.js";
 import type { Request } from "../../../src/core/protocol/client-api.js";
@@ -101,31 +99,46 @@ test("responses are matched to their requests in any order", async (context) => 
   assert.deepEqual(await Promise.all(responses), expected);
 });
 
-test("the author of a request is the verified user, not the claimed one", async (context) => {
-  const { socket, run, received } = await daemon(context);
-  const proofs = join(run, "clients");
-  const authorOf = async (proof: string) => {
-    const { send } = rawClient(context, socket);
-    send({ kind: "hello", ...PROTOCOL, user: "ada\n", proof });
+/** Connects as another user. The kernel records the effective user at the time of the connection. */
+function rawClientOf(context: TestContext, uid: number, path: string) {
+  chmodSync(dirname(path), 0o755);
+  chmodSync(path, 0o666);
+  process.seteuid?.(uid);
+  try {
+    return rawClient(context, path);
+  } finally {
+    process.seteuid?.(0);
+  }
+}
+
+const NEEDS_ROOT = { skip: process.getuid?.() !== 0 && "needs root" };
+const HELLO: ClientFrame = { kind: "hello", ...PROTOCOL };
+const NOBODY = 65534;
+const UNNAMED = 54321;
+
+test("the author of a request is the user who has connected", NEEDS_ROOT, async (context) => {
+  const { socket, received } = await daemon(context);
+  const authorOf = async (uid: number) => {
+    const { send } = rawClientOf(context, uid, socket);
+    send(HELLO);
     send({ kind: "request", id: 1, request: FENCE });
     return (await received.take()).author;
   };
-  const requester = await client(context, socket);
-  void requester.request(FENCE).catch(() => undefined);
-  assert.equal((await received.take()).author, userInfo().username);
+  assert.equal(await authorOf(0), "root");
+  assert.equal(await authorOf(NOBODY), "nobody");
+  assert.equal(await authorOf(UNNAMED), `uid ${UNNAMED}`);
+});
 
-  const proof = randomUUID();
-  mkdirSync(join(proofs, proof));
-  assert.equal(await authorOf(proof), userInfo().username);
-  assert.equal(await authorOf(proof), "ada (unverified)", "a proof is valid only once");
-  assert.equal(await authorOf(""), "ada (unverified)");
-  assert.equal(await authorOf("../clients"), "ada (unverified)");
-  const file = randomUUID();
-  writeFileSync(join(proofs, file), "");
-  assert.equal(await authorOf(file), "ada (unverified)", "a file may be a link to one of ada's");
-  const link = randomUUID();
-  symlinkSync("/", join(proofs, link));
-  assert.equal(await authorOf(link), "ada (unverified)");
+test("users without an account share one quota, and others have their own", NEEDS_ROOT, async (context) => {
+  const { readOnly, refused } = await daemon(context);
+  for (const uid of [...Array.from({ length: 12 }, (_, index) => UNNAMED + index), NOBODY]) {
+    const { send, frames } = rawClientOf(context, uid, readOnly);
+    send(HELLO);
+    send({ kind: "request", id: 1, request: FENCE });
+    await frames.take();
+  }
+  assert.equal(refused.size, 11);
+  assert.equal((await refused.takeMany(11)).at(-1)?.author, "nobody");
 });
 
 test("denied writes are reported to the node, with a rate limit", async (context) => {
@@ -151,11 +164,11 @@ test("a subscriber that does not read skips to the newest state", async (context
   const slow = rawClient(context, socket);
   const large = "x".repeat(4_000_000);
   slow.socket.pause();
-  slow.send({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
+  slow.send({ kind: "hello", ...PROTOCOL });
   slow.send({ kind: "watch", id: 1 });
   await stateReads.take();
   const fast = rawClient(context, socket);
-  fast.send({ kind: "hello", ...PROTOCOL, user: "root", proof: "" });
+  fast.send({ kind: "hello", ...PROTOCOL });
   fast.send({ kind: "watch", id: 1 });
   for (const name of ["second", "third", "fourth", "fifth"]) {
     change(`${name} ${large}`);
@@ -221,10 +234,8 @@ test("a user who may not open the main socket falls back to the read-only one", 
 test("an invalid frame closes only that connection, with a reason", async (context) => {
   const { socket, server, received } = await daemon(context);
   const other = await client(context, socket);
-  const hello = frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL, user: "root", proof: "" }));
-  const old = frame(
-    clientFrameCodec.encode({ kind: "hello", major: PROTOCOL.major + 1, minor: 0, user: "root", proof: "" }),
-  );
+  const hello = frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL }));
+  const old = frame(clientFrameCodec.encode({ kind: "hello", major: PROTOCOL.major + 1, minor: 0 }));
   const cases: readonly [Buffer, RegExp][] = [
     [frame(Buffer.from("garbage")), /invalid frame/],
     [frame(Buffer.alloc(0)), /invalid frame: unknown kind/],
@@ -321,13 +332,11 @@ test("another program on the socket is detected", async (context) => {
   other.close();
 });
 
-const ANONYMOUS: ClientFrame = { kind: "hello", ...PROTOCOL, user: "nobody", proof: "" };
-
 test("a client that does not read its responses is not read from, and others are served", async (context) => {
   const { server, socket, received } = await daemon(context);
   const flooder = rawClient(context, socket);
   flooder.socket.pause();
-  flooder.send(ANONYMOUS);
+  flooder.send(HELLO);
   for (let id = 0; id < 100; id++) flooder.send({ kind: "request", id, request: { kind: "get-state" } });
   server.reply((await received.take()).id, { kind: "state", state: stateWithActivity("x".repeat(4_000_000)) });
   const other = await client(context, socket);
@@ -347,7 +356,7 @@ test("idle connections lock out neither new readers nor established subscribers"
   const readers = [];
   for (let count = 0; count < 210; count++) {
     const reader = rawClient(context, readOnly);
-    reader.send({ ...ANONYMOUS, user: `user${count}` });
+    reader.send(HELLO);
     reader.send({ kind: "watch", id: 1 });
     assert.doesNotMatch(await reader.frames.take(), /goodbye|closed/);
     readers.push(reader.frames);
@@ -357,9 +366,9 @@ test("idle connections lock out neither new readers nor established subscribers"
   assert.doesNotMatch(await (readers[0] ?? assert.fail()).take(), /goodbye|closed/);
 });
 
-test("a client that cannot prove to be root may not send huge frames", async (context) => {
-  const { socket, send, frames } = rawClient(context, (await daemon(context)).socket);
-  send({ ...ANONYMOUS, user: "root" });
+test("only root may send huge frames", NEEDS_ROOT, async (context) => {
+  const { socket, send, frames } = rawClientOf(context, NOBODY, (await daemon(context)).socket);
+  send(HELLO);
   socket.write(Buffer.from([1, 0, 0, 0]));
   assert.match(await frames.take(), /over the limit/);
 });

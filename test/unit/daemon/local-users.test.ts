@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { chmodSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, closeSync, fstatSync, openSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { PACKAGE_ROOT } from "../../../src/agents/agent-files.js";
 import { listenAt, READERS } from "../../../src/daemon/ipc/ipc-sockets.js";
-import { ClientAuthenticator } from "../../../src/daemon/ipc/peer-credentials.js";
 import { groupId, userName } from "../../../src/daemon/system/accounts.js";
 import { ensurePrivateDirectory } from "../../../src/daemon/system/private-directory.js";
 import { temporaryDirectory } from "./temporary-directory.js";
@@ -45,13 +44,4 @@ test("the daemon's directories are not writable by others", async (context) => {
   assert.equal(fileMode(directory), 0o755);
   chmodSync(directory, 0o1777);
   await assert.rejects(ensurePrivateDirectory(directory, 0o755), /shared with other users/);
-});
-
-test("what users have left in a proof directory is not touched at startup", async (context) => {
-  const run = temporaryDirectory(context);
-  const planted = join(run, "readers", "a", "b");
-  mkdirSync(planted, { recursive: true });
-  await ClientAuthenticator.open(run);
-  assert.ok(existsSync(planted));
-  assert.equal(fileMode(join(run, "readers")), 0o1730);
 });

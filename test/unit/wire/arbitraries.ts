@@ -817,7 +817,7 @@ export const peerFrame = oneOf<PeerFrame>({
 });
 
 export const clientFrame = oneOf<ClientFrame>({
-  hello: fc.record({ major: fc.nat(), minor: fc.nat(), user: text, proof: text }),
+  hello: fc.record({ major: fc.nat(), minor: fc.nat() }),
   request: fc.record({ id: count, request }),
   watch: fc.record({ id: count }),
   "generate-token": fc.record({ id: count }),

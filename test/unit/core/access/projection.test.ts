@@ -123,10 +123,10 @@ test("every field of a denied request is truncated", () => {
   assert.ok(JSON.stringify(summariseCommand({ kind: "edit", edit, comment: longText }, DENIED_LIMITS)).length < 700);
 });
 
-test("unauthenticated callers share one quota of journal entries for denied requests; known users have their own", () => {
+test("each user has a quota of journal entries for denied requests", () => {
   const budget = new RefusalBudget();
-  const admitAnonymous = (now: number) => budget.admit({ name: `user${now}`, isAuthenticated: false }, "denied", now);
-  assert.equal(Array.from({ length: 100 }, (_, index) => admitAnonymous(index * 6000)).filter(Boolean).length, 10);
-  assert.equal(budget.admit({ name: "alice", isAuthenticated: true }, "denied", 600_000), "denied");
-  assert.match(admitAnonymous(4_000_000) ?? "", /90 earlier refusals/);
+  const admitEve = (now: number) => budget.admit("eve", "denied", now);
+  assert.equal(Array.from({ length: 100 }, (_, index) => admitEve(index * 6000)).filter(Boolean).length, 10);
+  assert.equal(budget.admit("alice", "denied", 600_000), "denied");
+  assert.match(admitEve(4_000_000) ?? "", /90 earlier refusals/);
 });

@@ -42,7 +42,7 @@ const WITH_ACLS: Configuration = {
 };
 const STATE: ClusterState = clusterState({ configuration: WITH_ACLS });
 const access = new AccessControl(() => STATE);
-const joe = { name: "joe", isAuthenticated: true };
+const joe = { name: "joe" };
 
 function authorize(request: Request, caller = joe): string {
   const decision = access.authorize(caller, request);
@@ -89,12 +89,8 @@ test("crm backend can be delegated on its own", () => {
 test("only root may restore a backup, with or without ACLs", () => {
   const request = { kind: "restore-backup", configuration: CONFIGURATION, secrets: {}, comment: "" } as const;
   for (const control of [access, new AccessControl(() => clusterState({ configuration: CONFIGURATION }))]) {
-    const decide = (name: string, isAuthenticated: boolean) =>
-      control.authorize({ name, isAuthenticated }, request).kind;
-    assert.deepEqual(
-      [decide("root", true), decide("root", false), decide("max", true)],
-      ["allowed", "refused", "refused"],
-    );
+    const decide = (name: string) => control.authorize({ name }, request).kind;
+    assert.deepEqual([decide("root"), decide("max")], ["allowed", "refused"]);
   }
 });
 
@@ -108,7 +104,7 @@ test("an edit is forwarded as the complete checked configuration with its base r
 });
 
 function seenBy(name: string): ClusterState {
-  const response = access.filterResponse({ name, isAuthenticated: true }, { kind: "state", state: STATE });
+  const response = access.filterResponse({ name }, { kind: "state", state: STATE });
   assert.ok(response.kind === "state", JSON.stringify(response));
   return response.state;
 }
@@ -144,26 +140,26 @@ test("a user can delete a writable object without affecting hidden ones", () => 
   const shown = seenBy("liz").revision.configuration;
   assert.doesNotMatch(JSON.stringify([shown.resources, shown.constraints]), /cl-api/);
   const configuration = { ...shown, resources: shown.resources.slice(1) };
-  const caller = { name: "liz", isAuthenticated: true };
+  const caller = { name: "liz" };
   const decision = access.authorize(caller, { kind: "replace-configuration", configuration, comment: "" });
   assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");
   assert.deepEqual(decision.request.configuration, { ...WITH_ACLS, resources: WITH_ACLS.resources.slice(1) });
 });
 
-test("reading needs access to the status, and every request needs an authenticated user", () => {
+test("reading needs access to the status, and a user without roles may do nothing", () => {
   const stateResponse = (caller: typeof joe) => access.filterResponse(caller, { kind: "state", state: STATE });
-  const eve = stateResponse({ name: "eve", isAuthenticated: true });
+  const eve = stateResponse({ name: "eve" });
   assert.match(
     eve.kind === "refused" ? eve.message : "",
     /eve may not see the status: none of this user's roles grants `read status`/,
   );
-  const ann = { name: "ann", isAuthenticated: true };
+  const ann = { name: "ann" };
   assert.equal(stateResponse(ann).kind, "refused");
   assert.match(authorize({ kind: "cleanup" }, ann), /ann may not change the status/);
-  const unverified = { name: "root (unverified)", isAuthenticated: false };
-  assert.equal(stateResponse(unverified).kind, "refused");
-  assert.match(authorize({ kind: "cleanup" }, unverified), /enable-acl/);
-  assert.equal(authorize({ kind: "cleanup" }, { name: "root", isAuthenticated: true }), "cleanup");
+  const unnamed = { name: "uid 7001", isUnnamed: true };
+  assert.equal(stateResponse(unnamed).kind, "refused");
+  assert.match(authorize({ kind: "cleanup" }, unnamed), /uid 7001 may not/);
+  assert.equal(authorize({ kind: "cleanup" }, { name: "root" }), "cleanup");
 });
 
 test("a nodeattr permission allows setting an attribute on a node that has none yet", () => {
@@ -183,7 +179,7 @@ function addLocationAsXml(name: string, rsc: string) {
   const cib = createElement(stateElement(seen), [0, 3], location);
   const configuration = rebasedConfiguration(parseElement(cib).configuration, seen);
   return access.authorize(
-    { name, isAuthenticated: true },
+    { name },
     { kind: "replace-configuration", configuration, comment: "" },
   );
 }

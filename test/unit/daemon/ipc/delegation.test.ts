@@ -47,7 +47,7 @@ function withRole(...permissions: string[]) {
   };
   const state = clusterState({ configuration: { ...parse(BASE), ...acls } });
   const send = (request: Request) => {
-    const decision = new AccessControl(() => state).authorize({ name: "alice", isAuthenticated: true }, request);
+    const decision = new AccessControl(() => state).authorize({ name: "alice" }, request);
     return decision.kind === "refused" ? (/`(.*)`$/.exec(decision.message)?.[1] ?? decision.message) : "allowed";
   };
   const submit = (configuration: Configuration) =>

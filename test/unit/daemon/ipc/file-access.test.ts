@@ -11,10 +11,10 @@ import { SITE_PEM, stateWithFile } from "../../status/file-states.js";
 
 const state = stateWithFile({ lb2: { installed: {}, error: "quoted line" } });
 const access = new AccessControl(() => state);
-const root = { name: "root", isAuthenticated: true };
+const root = { name: "root" };
 const others = [
-  { name: "hacluster", isAuthenticated: true },
-  { name: "root", isAuthenticated: false },
+  { name: "hacluster" },
+  { name: "alice" },
 ];
 
 function authorize(request: Request, caller = root): string {

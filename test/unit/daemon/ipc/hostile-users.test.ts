@@ -10,7 +10,7 @@ import { CONFIGURATION, clusterState, member, primitive, record } from "../../st
 
 const DB = primitive("db", "ocf:quorate:Dummy", { params: optionsOf({ pin: "hidden-pin", key: "lrm://" }) });
 const JOB = primitive("job", "ocf:quorate:Dummy", { template: "base" });
-const ALICE = { name: "alice", isAuthenticated: true };
+const ALICE = { name: "alice" };
 
 function withRole(...permissions: string[]) {
   const configuration: Configuration = {

@@ -19,7 +19,7 @@ test("a state update that was delayed by a pending response is sent afterwards",
     },
   });
   new IpcClient(socket, false, {
-    authenticate: ({ user }) => ({ name: user, isAuthenticated: true }),
+    authenticate: () => ({ name: "root" }),
     onRefused: () => undefined,
     onRequest: (client, id) => client.answer(id, { kind: "done", message: "" }),
     onInvite: () => undefined,
@@ -28,7 +28,7 @@ test("a state update that was delayed by a pending response is sent afterwards",
     onBuffered: () => undefined,
     onClosed: () => undefined,
   });
-  socket.push(frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL, user: "root", proof: "" })));
+  socket.push(frame(clientFrameCodec.encode({ kind: "hello", ...PROTOCOL })));
   socket.push(frame(clientFrameCodec.encode({ kind: "request", id: 1, request: { kind: "cleanup" } })));
   socket.push(frame(clientFrameCodec.encode({ kind: "watch", id: 2 })));
   const kinds: string[] = [];

@@ -1,0 +1,28 @@
+/** What Node.js lacks of Unix sockets (unix(7)): the credentials of a peer, and datagrams. */
+import { close, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket, systemCall } from "./libc.js";
+
+const AF_UNIX = 1;
+const SO_PEERCRED = 17;
+
+const getsockopt = systemCall<[fd: number, level: number, name: number, value: Uint32Array, length: Uint32Array]>(
+  "int getsockopt(int, int, int, void *, void *)",
+);
+
+/** The process that connected to the socket or created the pair, and its effective user at that time. */
+export function peerCredentials(fd: number): { readonly pid: number; readonly uid: number } {
+  const ucred = new Uint32Array(3);
+  getsockopt(fd, SOL_SOCKET, SO_PEERCRED, ucred, Uint32Array.of(ucred.byteLength));
+  return { pid: ucred[0] as number, uid: ucred[1] as number };
+}
+
+/** A `path` that begins with @ is an abstract name. Throws EAGAIN instead of waiting for a full queue. */
+export function sendDatagram(path: string, text: string): void {
+  const address = Buffer.concat([Buffer.of(AF_UNIX, 0), Buffer.from(path.replace(/^@/, "\0"))]);
+  const data = Buffer.from(text);
+  const fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  try {
+    sendto(fd, data, data.length, MSG_DONTWAIT, address, address.length);
+  } finally {
+    close(fd);
+  }
+}
