@@ -24,7 +24,7 @@ import { StateFormatError } from "./store/state-format.js";
 import { findLockHolder, StateDirectoryInUse } from "./store/state-lock.js";
 import { StateDirectoryError } from "./store/state-owner.js";
 import { deferOptimization } from "./system/jit.js";
-import { setRealtimePriority } from "./system/priority.js";
+import { lockProgram, setRealtimePriority } from "./system/priority.js";
 import { isRunning } from "./system/process-status.js";
 import { witnessKey } from "./witness/tls.js";
 
@@ -119,8 +119,7 @@ async function run(settings: DaemonSettings): Promise<void> {
   const onFatal = (error: unknown) => failStop(log, error);
   handleUncaught(log.logger, onFatal);
   deferOptimization();
-  const priorityWarning = setRealtimePriority();
-  if (priorityWarning) log.logger.warn(priorityWarning);
+  for (const warning of [setRealtimePriority(), lockProgram()]) if (warning) log.logger.warn(warning);
   let stopRequested = false;
   const onExit = (reason: string, final: boolean) => {
     log.logger[final ? "error" : "info"](`quorated exiting: ${reason}`);

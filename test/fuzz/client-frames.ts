@@ -75,10 +75,7 @@ export class ClientFrameFuzz {
       return;
     }
     if (this.random.chance(0.1)) {
-      this.sendInvalid(
-        "a hello with another version",
-        encodeFrame({ kind: "hello", major: 99, minor: 0 }),
-      );
+      this.sendInvalid("a hello with another version", encodeFrame({ kind: "hello", major: 99, minor: 0 }));
       return;
     }
     this.send(encodeFrame({ kind: "hello", ...PROTOCOL }));

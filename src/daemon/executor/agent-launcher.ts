@@ -49,20 +49,6 @@ export function launch(request: LaunchRequest, events: LaunchEvents): void {
   else current.start(request, events);
 }
 
-export interface WatchEvents {
-  readonly exited: () => void;
-  /** The process cannot be watched, so its exit will not be reported. */
-  readonly failed: () => void;
-}
-
-/** Watches any process for its exit. Returns a function that cancels the watch. */
-export function watchProcess(pid: number, events: WatchEvents): () => void {
-  const current = ensureLauncher();
-  if (current instanceof Launcher) return current.watch(pid, events);
-  const failure = setImmediate(events.failed);
-  return () => clearImmediate(failure);
-}
-
 function ensureLauncher(): Launcher | NodeJS.ErrnoException {
   if (launcher) return launcher;
   const args = lockFile === undefined ? [] : [lockFile];
@@ -94,7 +80,6 @@ interface Run {
 
 class Launcher {
   private readonly runs = new Map<number, Run>();
-  private readonly watches = new Map<number, WatchEvents>();
   private lastId = 0;
   private runningCount = 0;
   private readonly frames = new FrameReader();
@@ -124,15 +109,6 @@ class Launcher {
     this.keepAlive();
   }
 
-  watch(pid: number, events: WatchEvents): () => void {
-    const id = ++this.lastId;
-    this.watches.set(id, events);
-    this.send([id, "", pid]);
-    return () => {
-      if (this.watches.delete(id)) this.send([id, "", ""]);
-    };
-  }
-
   private send(fields: readonly (string | number)[]): void {
     this.child.stdin.write(frame(Buffer.concat(fields.map((field) => frame(Buffer.from(String(field)))))));
   }
@@ -153,13 +129,6 @@ class Launcher {
 
   /** `type` is p (started), f (failed), x (exited), c (output closed), or the descriptor that `content` came from. */
   private handleEvent(id: number, type: string, content: Buffer): void {
-    const watch = this.watches.get(id);
-    if (watch) {
-      this.watches.delete(id);
-      if (type === "x") watch.exited();
-      else watch.failed();
-      return;
-    }
     const run = this.runs.get(id);
     if (!run) return;
     const { events } = run;
@@ -193,9 +162,6 @@ class Launcher {
 
   private handleLauncherExit(code: string): void {
     if (launcher === this) launcher = undefined;
-    const unwatched = [...this.watches.values()];
-    this.watches.clear();
-    for (const { failed } of unwatched) failed();
     const lostRuns = [...this.runs.values()];
     this.runs.clear();
     for (const { events, group, startTimer } of lostRuns) {

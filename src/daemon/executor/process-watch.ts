@@ -5,28 +5,21 @@
  * watched; otherwise an agent that keeps listing a dead pid would trigger monitors forever. A reused pid counts as an
  * exit.
  *
- * Exits are detected with pidfd_open(2) (Linux 5.3), or else by polling every 100 ms. A poll every 10 s also catches a
- * pid that was reused before its pidfd was opened.
+ * A process that cannot be watched, as when descriptors run out, is left to the next monitor, which tries again.
  */
-import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
+import { SystemError } from "../../linux/libc.js";
+import { watchExit } from "../../linux/process.js";
 import { processStartTime } from "../../linux/process-start-time.js";
-import { watchProcess } from "./agent-launcher.js";
-
-const SLOW_POLL_MS: Millis = 10_000;
-const FAST_POLL_MS: Millis = 100;
 
 interface WatchedProcess {
   readonly pid: number;
   readonly startTime: string;
-  /** The kernel will report the exit, so fast polling is not needed. */
-  hasPidfd: boolean;
   readonly stop: () => void;
 }
 
 export class ProcessWatch {
   private readonly watched = new Map<ResourceId, readonly WatchedProcess[]>();
-  private timer: { readonly everyMs: Millis; readonly interval: NodeJS.Timeout } | undefined;
 
   constructor(private readonly onExit: (resource: ResourceId) => void) {}
 
@@ -39,56 +32,48 @@ export class ProcessWatch {
       setImmediate(() => this.onExit(resource));
       return;
     }
-    const alive = pids.flatMap((pid) => previous.find((each) => each.pid === pid) ?? this.startWatching(pid) ?? []);
+    const alive = pids.flatMap(
+      (pid) => previous.find((each) => each.pid === pid) ?? this.startWatching(resource, pid) ?? [],
+    );
     for (const each of previous) if (!alive.includes(each)) each.stop();
     if (alive.length === 0) this.watched.delete(resource);
     else this.watched.set(resource, alive);
-    this.updateTimer();
   }
 
   unwatch(resource: ResourceId): void {
     for (const { stop } of this.watched.get(resource) ?? []) stop();
     this.watched.delete(resource);
-    this.updateTimer();
   }
 
   close(): void {
     for (const resource of [...this.watched.keys()]) this.unwatch(resource);
   }
 
-  private startWatching(pid: number): WatchedProcess | undefined {
+  private startWatching(resource: ResourceId, pid: number): WatchedProcess | undefined {
     const startTime = processStartTime(pid);
     if (startTime === undefined) return undefined;
-    const fallBackToPolling = () => {
-      watched.hasPidfd = false;
-      this.updateTimer();
-    };
-    const watched: WatchedProcess = {
-      pid,
-      startTime,
-      hasPidfd: true,
-      stop: watchProcess(pid, { exited: () => this.poll(), failed: fallBackToPolling }),
-    };
-    return watched;
-  }
-
-  private updateTimer(): void {
-    const processes = [...this.watched.values()].flat();
-    const everyMs = processes.every(({ hasPidfd }) => hasPidfd) ? SLOW_POLL_MS : FAST_POLL_MS;
-    if (processes.length > 0 && this.timer?.everyMs === everyMs) return;
-    clearInterval(this.timer?.interval);
-    this.timer = processes.length === 0 ? undefined : { everyMs, interval: setInterval(() => this.poll(), everyMs) };
-  }
-
-  private poll(): void {
-    for (const [resource, processes] of [...this.watched]) {
-      if (!processes.some(hasExited)) continue;
+    const reportExit = () => {
       this.unwatch(resource);
       this.onExit(resource);
-    }
+    };
+    const stop = tryWatchExit(pid, reportExit);
+    if (!hasExited({ pid, startTime })) return stop && { pid, startTime, stop };
+    // The process has exited just now, so the pidfd may be that of another one.
+    stop?.();
+    const report = setImmediate(reportExit);
+    return { pid, startTime, stop: () => clearImmediate(report) };
   }
 }
 
-function hasExited({ pid, startTime }: WatchedProcess): boolean {
+function tryWatchExit(pid: number, onExit: () => void): (() => void) | undefined {
+  try {
+    return watchExit(pid, onExit);
+  } catch (error) {
+    if (error instanceof SystemError) return undefined;
+    throw error;
+  }
+}
+
+function hasExited({ pid, startTime }: Omit<WatchedProcess, "stop">): boolean {
   return processStartTime(pid) !== startTime;
 }

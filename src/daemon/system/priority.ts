@@ -7,6 +7,7 @@
 import { access } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 import { errorSummary } from "../../core/model/invariant.js";
+import { lockProgramInMemory } from "../../linux/process.js";
 import { setRealtimePolicy } from "../../linux/scheduling.js";
 
 /**
@@ -28,6 +29,19 @@ export function setRealtimePriority(): string | undefined {
     return undefined;
   } catch (error) {
     return `cannot set real-time priority, so heartbeats may be delayed under load: ${errorSummary(error)}`;
+  }
+}
+
+/**
+ * A machine that is short of memory evicts program code, and heartbeats would then wait for the disk. Returns a warning
+ * on failure.
+ */
+export function lockProgram(): string | undefined {
+  try {
+    lockProgramInMemory();
+    return undefined;
+  } catch (error) {
+    return `cannot lock the program in memory, so heartbeats may be delayed if memory runs short: ${errorSummary(error)}`;
   }
 }
 

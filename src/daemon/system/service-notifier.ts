@@ -1,15 +1,9 @@
-/**
- * Reports readiness and a status line to systemd (sd_notify(3)).
- *
- * Node.js cannot send on a Unix datagram socket, so systemd-notify does. One long-running shell starts it, because
- * starting a process from here would block the main thread in the middle of a view change.
- */
-import { execFile, spawn } from "node:child_process";
-import type { Writable } from "node:stream";
+/** Reports readiness and a status line to systemd (sd_notify(3)). */
+import { printable } from "../../core/model/printable.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { sendDatagram } from "../../linux/socket.js";
 import type { Logger } from "../log.js";
 
-const SCRIPT = 'while read -r status; do systemd-notify --ready --status="$status"; done';
 /** Bounds how often the cluster state is computed for the status line. */
 const UPDATE_DELAY_MS = 500;
 
@@ -17,25 +11,29 @@ const WAITING_STATUS = "Waiting for the address of this node";
 
 /** Like `ServiceNotifier.reportWaitingForAddress`, before the daemon has a logger. */
 export function notifyWaitingForAddress(): void {
-  if (!process.env.NOTIFY_SOCKET) return;
-  execFile("systemd-notify", ["--ready", `--status=${WAITING_STATUS}`], (error) => {
-    if (error) process.stderr.write(`quorated: cannot notify systemd: ${error.message}\n`);
-  });
+  const socket = process.env.NOTIFY_SOCKET;
+  const error = socket && notify(socket, WAITING_STATUS);
+  if (error) process.stderr.write(`quorated: cannot notify systemd: ${error.message}\n`);
+}
+
+function notify(socket: string, status: string): NodeJS.ErrnoException | undefined {
+  try {
+    sendDatagram(socket, `READY=1\nSTATUS=${printable(status)}\n`);
+    return undefined;
+  } catch (error) {
+    return error as NodeJS.ErrnoException;
+  }
 }
 
 export class ServiceNotifier {
-  private readonly input: Writable | undefined;
+  private readonly socket = process.env.NOTIFY_SOCKET;
   private timer: NodeJS.Timeout | undefined;
+  private retryTimer: NodeJS.Timeout | undefined;
   private status = "";
 
   /** Does nothing unless systemd expects notifications. Hides its socket from processes that are started later. */
-  constructor(logger: Logger) {
-    if (!process.env.NOTIFY_SOCKET) return;
-    const shell = spawn("sh", ["-c", SCRIPT], { stdio: ["pipe", "ignore", "inherit"] });
+  constructor(private readonly logger: Logger) {
     delete process.env.NOTIFY_SOCKET;
-    const warn = ({ message }: Error) => logger.warn(`cannot notify systemd: ${message}`);
-    shell.on("error", warn);
-    this.input = shell.stdin.on("error", warn);
   }
 
   /** The first report also tells systemd that the daemon is ready. */
@@ -49,12 +47,17 @@ export class ServiceNotifier {
   }
 
   private send(status: string): void {
-    if (status !== this.status) this.input?.write(`${status}\n`);
-    this.status = status;
+    if (!this.socket || status === this.status) return;
+    clearTimeout(this.retryTimer);
+    const error = notify(this.socket, status);
+    const isQueueFull = error?.code === "EAGAIN";
+    this.status = isQueueFull ? "" : status;
+    if (isQueueFull) this.retryTimer = setTimeout(() => this.send(status), UPDATE_DELAY_MS);
+    else if (error) this.logger.warn(`cannot notify systemd: ${error.message}`);
   }
 
   reportSoon(getState: () => ClusterState): void {
-    if (!this.input) return;
+    if (!this.socket) return;
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
       this.report(getState());
@@ -63,7 +66,7 @@ export class ServiceNotifier {
 
   close(): void {
     clearTimeout(this.timer);
-    this.input?.end();
+    clearTimeout(this.retryTimer);
   }
 }
 

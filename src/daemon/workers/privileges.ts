@@ -1,12 +1,22 @@
 /** What a worker gives up, so that hostile input can harm neither the daemon nor the machine's services. */
 import { statSync, writeFileSync } from "node:fs";
 import { totalmem } from "node:os";
+import { dieWithParent } from "../../linux/process.js";
+import { peerCredentials } from "../../linux/socket.js";
 import type { WorkerLogger } from "../log.js";
 import { CLUSTER_USER, type UserIds, userIds } from "../system/accounts.js";
 
 const MEMORY_MIB = Math.min(totalmem(), process.constrainedMemory() || totalmem()) / 2 ** 20;
 /** Low enough that a worker hits this limit before the kernel has to kill a process. */
 export const MAX_HEAP_MIB = Math.min(2048, Math.floor(MEMORY_MIB / 2));
+
+/** A worker that outlived its daemon could interfere with the next one. Must be repeated after each change of user. */
+export function dieWithDaemon(): void {
+  // The daemon has created the channel, which therefore names it even if it has already died.
+  const channel = process.channel as { readonly fd: number } | null | undefined;
+  if (channel) dieWithParent(peerCredentials(channel.fd).pid);
+  else process.exit();
+}
 
 /** The unit file shields the daemon from the OOM killer. A worker can be restarted, so it goes before any service. */
 export function dropOomProtection(): void {
@@ -44,12 +54,14 @@ function checkAccess({ uid, gid }: UserIds, directory: string): void {
   } finally {
     process.seteuid?.(0);
     process.setegid?.(0);
+    dieWithDaemon();
   }
 }
 
-/** Irreversible. It also cancels the parent-death signal, so the worker then exits when it sees its channel close. */
+/** Irreversible. */
 export function dropRoot(account: UserIds | undefined): void {
   if (!account) return;
   process.setgid?.(account.gid);
   process.setuid?.(account.uid);
+  dieWithDaemon();
 }

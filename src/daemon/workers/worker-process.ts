@@ -10,7 +10,7 @@ import { PACKAGE_ROOT } from "../../agents/agent-files.js";
 import { trySpawn } from "../../agents/try-spawn.js";
 import type { WorkerLogger } from "../log.js";
 import { Channel } from "./channel.js";
-import { dropOomProtection, MAX_HEAP_MIB } from "./privileges.js";
+import { dieWithDaemon, dropOomProtection, MAX_HEAP_MIB } from "./privileges.js";
 
 /** Limits V8's young generation, which by default grows to 48 MiB in each process. */
 const YOUNG_GENERATION_OPTION = "--max-semi-space-size=4";
@@ -26,10 +26,9 @@ function spawnWorker(program: string): ChildProcess {
   // The option applies to every thread, so the store's worker needs the limit of the scheduler.
   const heapMiB = program === "store-worker" ? MAX_HEAP_MIB : Math.floor(MAX_HEAP_MIB / 2);
   const options = [YOUNG_GENERATION_OPTION, `--max-old-space-size=${heapMiB}`];
-  // When the daemon is killed its workers must die too, or they could interfere with the next daemon.
-  const args = ["--pdeathsig", "KILL", process.execPath, ...options, join(PACKAGE_ROOT, "bin/tool.js"), program];
+  const args = [...options, join(PACKAGE_ROOT, "bin/tool.js"), program];
   const child = trySpawn(() =>
-    spawn("setpriv", args, {
+    spawn(process.execPath, args, {
       stdio: ["ignore", "ignore", "inherit", "ipc"],
       serialization: "advanced",
       detached: true,
@@ -106,6 +105,7 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
 
 /** Called in a worker. Lets the main process call the functions in `served`, and returns a channel for calling it. */
 export function connectToMain<Main>(served: object): { main: Channel<Main>; logger: WorkerLogger } {
+  dieWithDaemon();
   dropOomProtection();
   // A clean shutdown needs the workers until the end, even if the signal went to all processes of the service.
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => undefined);

@@ -198,17 +198,20 @@ test("without its address, --check fails and the daemon waits until it is stoppe
 
 test("a daemon that waits for its address tells systemd, whose start timeout would restart it", async (context) => {
   const setup = await setUpNode(context, (yaml) => yaml.replace("127.0.0.1", "198.18.0.9"));
-  const notes = join(setup.directory, "notes");
-  writeFileSync(join(setup.directory, "systemd-notify"), `#!/bin/sh\necho "$*" >>${notes}\n`, { mode: 0o755 });
-  const env = { ...process.env, NOTIFY_SOCKET: "@unused", PATH: `${setup.directory}:${process.env.PATH}` };
+  // Node.js cannot receive Unix datagrams.
+  const receiver = `socket S, AF_UNIX, SOCK_DGRAM, 0; bind S, pack_sockaddr_un $ARGV[0] or die; $| = 1; print "bound";
+    recv S, $_, 1000, 0; print`;
   const named = readFileSync(setup.config, "utf8");
-  for (const yaml of [named, named.replace("node: lb1\n", "")]) {
+  for (const [index, yaml] of [named, named.replace("node: lb1\n", "")].entries()) {
     writeFileSync(setup.config, yaml);
-    writeFileSync(notes, "");
+    const env = { ...process.env, NOTIFY_SOCKET: join(setup.directory, `notify${index}`) };
+    const systemd = spawn("perl", ["-MSocket", "-e", receiver, env.NOTIFY_SOCKET]);
+    context.after(() => systemd.kill("SIGKILL"));
+    await once(systemd.stdout, "data");
     const child = spawn(process.execPath, [PROGRAM, "--config", setup.config], { stdio: "ignore", env });
     context.after(() => child.kill("SIGKILL"));
-    while (readFileSync(notes, "utf8") === "") await delay(50, undefined, { signal: context.signal });
-    assert.equal(readFileSync(notes, "utf8"), "--ready --status=Waiting for the address of this node\n");
+    const [notification] = await once(systemd.stdout, "data");
+    assert.equal(String(notification), "READY=1\nSTATUS=Waiting for the address of this node\n");
     child.kill("SIGTERM");
     await once(child, "exit");
   }

@@ -1,11 +1,10 @@
 /** Failures of the agent launcher and of the daemon. See also agent-process.test.ts. */
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
-import { watchProcess } from "../../../../src/daemon/executor/agent-launcher.js";
 import { runAgent } from "../../../../src/daemon/executor/agent-process.js";
 import { processStartTime } from "../../../../src/linux/process-start-time.js";
 import { eventually } from "../../../lab/support/eventually.js";
@@ -88,29 +87,6 @@ function assertSucceeded(result: Awaited<ReturnType<typeof runAgent>>) {
   assert.ok(result.kind === "exited");
   assert.equal(result.rc, 0);
   return result;
-}
-
-test("watchProcess reports an exit or a missing process, and nothing after it is cancelled", async () => {
-  const [dies, stays] = [spawnSleep(), spawnSleep()];
-  const events: string[] = [];
-  const recorder = (name: string) => ({
-    exited: () => events.push(`${name} ended`),
-    failed: () => events.push(`${name} failed`),
-  });
-  const stop = watchProcess(stays.pid, recorder("stays"));
-  watchProcess(dies.pid, recorder("dies"));
-  watchProcess(2 ** 22 + 1, recorder("missing"));
-  await eventually("there is no such process", () => events.includes("missing failed"));
-  dies.kill("SIGKILL");
-  await eventually("the exit is reported", () => events.includes("dies ended"));
-  stop();
-  stays.kill("SIGKILL");
-  await runAgent({ path: "/bin/true", args: [], ...defaults });
-  assert.deepEqual(events, ["missing failed", "dies ended"]);
-});
-
-function spawnSleep(): ChildProcess & { readonly pid: number } {
-  return spawn("sleep", ["1000"], { stdio: "ignore" }) as ChildProcess & { readonly pid: number };
 }
 
 test("a stop is repeated if its launcher dies", async (context) => {

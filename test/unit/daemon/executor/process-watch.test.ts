@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
+import { readdirSync, readlinkSync } from "node:fs";
 import { test } from "node:test";
 import { ProcessWatch } from "../../../../src/daemon/executor/process-watch.js";
 import { Inbox } from "../inbox.js";
@@ -48,6 +49,26 @@ test("the exit of any one of a resource's processes is reported", async () => {
   assert.equal(await exits.take(), "web");
   processes[0]?.kill("SIGKILL");
   watch.close();
+});
+
+test("a watch releases its descriptor when the process exits or is no longer watched", async () => {
+  const countPidfds = () =>
+    readdirSync("/proc/self/fd").filter((fd) => {
+      try {
+        return readlinkSync(`/proc/self/fd/${fd}`).includes("pidfd");
+      } catch {
+        return false;
+      }
+    }).length;
+  const exits = new Inbox<string>();
+  const watch = new ProcessWatch(exits.put);
+  const [dies, stays] = [spawnSleep(), spawnSleep()];
+  for (let times = 0; times < 3; times++) watch.watch("web", [dies.pid, stays.pid]);
+  const whileWatching = countPidfds();
+  dies.kill("SIGKILL");
+  await exits.take();
+  stays.kill("SIGKILL");
+  assert.deepEqual([whileWatching, countPidfds()], [2, 0]);
 });
 
 test("a process that was already dead or is no longer watched is not reported", async () => {

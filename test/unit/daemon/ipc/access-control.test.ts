@@ -178,10 +178,7 @@ function addLocationAsXml(name: string, rsc: string) {
   const location = element("rsc_location", { id: "new", rsc, node: "lb2", score: "+5" });
   const cib = createElement(stateElement(seen), [0, 3], location);
   const configuration = rebasedConfiguration(parseElement(cib).configuration, seen);
-  return access.authorize(
-    { name },
-    { kind: "replace-configuration", configuration, comment: "" },
-  );
+  return access.authorize({ name }, { kind: "replace-configuration", configuration, comment: "" });
 }
 
 test("writing back a filtered view as XML keeps hidden objects and passwords", () => {

@@ -12,10 +12,7 @@ import { SITE_PEM, stateWithFile } from "../../status/file-states.js";
 const state = stateWithFile({ lb2: { installed: {}, error: "quoted line" } });
 const access = new AccessControl(() => state);
 const root = { name: "root" };
-const others = [
-  { name: "hacluster" },
-  { name: "alice" },
-];
+const others = [{ name: "hacluster" }, { name: "alice" }];
 
 function authorize(request: Request, caller = root): string {
   const decision = access.authorize(caller, request);
