@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -10,6 +10,7 @@ import { type TestContext, test } from "node:test";
 import { pino } from "pino";
 import { AGENT_TOOLS } from "../../src/agents/agent-files.js";
 import { ToolProcess } from "../../src/daemon/executor/tool-process.js";
+import { holdTimeout } from "../hold-timeout.js";
 import { eventually } from "../lab/support/eventually.js";
 import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
 import { clusterState } from "../unit/status/cluster-states.js";
@@ -90,4 +91,21 @@ test("the tool server survives malformed requests and killed callers", async (co
   killedCaller.destroy();
   const result = await call({ QUORATE_TOOLS: server.path, QUORATE_SOCKET: "/nowhere" }, "crm_node", "-n");
   assert.deepEqual([result.stdout, result.code], ["lb1\n", 0]);
+});
+
+test("an idle tool server finishes its calls and exits, and the next call starts another", async (context) => {
+  const expire = holdTimeout(context, 60_000);
+  const { helper: server, call } = await setUp(context);
+  const environment = { QUORATE_TOOLS: server.path, QUORATE_SOCKET: "/nowhere" };
+  const children = () => readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").split(" ");
+  const others = children();
+  const slowCaller = connect(server.path);
+  await once(slowCaller, "connect");
+  await call(environment, "crm_node", "-n");
+  const [first] = children().filter((pid) => !others.includes(pid));
+  assert.ok(first);
+  await expire();
+  assert.equal((await call(environment, "crm_node", "-n")).stdout, "lb1\n");
+  assert.match(await text(slowCaller.end("crm_node\x001\0-n")), /lb1/);
+  await eventually("the first tool server has exited", () => !existsSync(`/proc/${first}`));
 });

@@ -34,9 +34,12 @@ const TOOLS: ReadonlyMap<string, ToolEntryPoint> = new Map([
 /** The kernel's usual limit for a program's arguments and environment. */
 const MAX_REQUEST_BYTES = 2 ** 21;
 
-/** Serves the connections that the parent process passes on, until the parent is gone. */
+/** Serves the connections that the parent process passes on, until the parent is gone or retires it. */
 export function serveTools(): void {
-  process.on("message", (_message, connection) => connection && serve(connection as Socket));
+  process.on("message", (message, connection) => {
+    if (connection) serve(connection as Socket);
+    else if (message === "retire") process.channel?.unref();
+  });
   process.on("disconnect", () => process.exit());
 }
 

@@ -3,14 +3,17 @@
  * (cli/tools/tool-server.ts). The helper is an ordinary client of the daemon's socket.
  *
  * Most agents never call a tool, so the helper is socket-activated: the daemon listens, starts the helper if it is not
- * running, and passes each connection to it. The helper exits with the daemon.
+ * running, and passes each connection to it. The helper exits with the daemon, or a minute after its last call.
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import { PACKAGE_ROOT } from "../../agents/agent-files.js";
+import type { Millis } from "../../core/model/duration.js";
 import type { WorkerLogger } from "../log.js";
+
+const IDLE_MS: Millis = 60_000;
 
 export class ToolProcess {
   readonly path: string;
@@ -18,6 +21,7 @@ export class ToolProcess {
   private helper: ChildProcess | undefined;
   /** Connections that have not reached the helper yet. */
   private readonly inTransit = new Set<Socket>();
+  private idleTimer: NodeJS.Timeout | undefined;
   private lastError: string | undefined;
 
   /**
@@ -48,6 +52,7 @@ export class ToolProcess {
 
   close(): void {
     this.server?.close();
+    clearTimeout(this.idleTimer);
     this.helper?.kill();
   }
 
@@ -57,10 +62,19 @@ export class ToolProcess {
     try {
       if (!this.helper?.connected) this.helper = this.startHelper();
       this.helper.send("call", connection, { keepOpen: true }, release);
+      clearTimeout(this.idleTimer);
+      this.idleTimer = setTimeout(() => this.retireHelper(), IDLE_MS).unref();
     } catch (error) {
       release();
       this.warn(error as Error);
     }
+  }
+
+  /** The helper still finishes the calls that it has. */
+  private retireHelper(): void {
+    if (this.inTransit.size > 0) return;
+    this.helper?.removeAllListeners("exit").send("retire", () => undefined);
+    this.helper = undefined;
   }
 
   private startHelper(): ChildProcess {
