@@ -143,7 +143,7 @@ export function acknowledgedByQuorum(
   now: Millis,
 ): Millis {
   const peers = Object.entries(state.peers);
-  const peersSince = (sentAt: Millis) => peers.flatMap(([node, peer]) => (peer.claimSentAt >= sentAt ? node : []));
+  const peersSince = (sentAt: Millis) => peers.filter(([, peer]) => peer.claimSentAt >= sentAt).map(([node]) => node);
   const sendTimes = [now, witnessSentAt, ...peers.map(([, peer]) => peer.claimSentAt)].filter(Number.isFinite);
   const newest = sendTimes
     .sort((a, b) => b - a)

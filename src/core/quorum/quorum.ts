@@ -54,33 +54,42 @@ export function evaluateQuorum(input: QuorumInput): QuorumResult {
   };
 }
 
-/** Evaluates quorum under a single configuration. */
-function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumResult {
+/** Like `evaluateQuorum`, without the cost of its explanation. */
+export function hasQuorum(input: QuorumInput): boolean {
+  const { config, previousConfig } = input;
+  return countVotes(config, input).quorate && (!previousConfig || countVotes(previousConfig, input).quorate);
+}
+
+function countVotes(config: MembershipConfig, input: QuorumInput) {
   const { members, allSeen } = input;
-  const { quorum } = config;
   const witnessVotes = Math.min(input.witnessVotes, maxWitnessVotes(config));
   const votes = sumVotes(members, config) + witnessVotes;
   const expected = expectedVotes(config) + maxWitnessVotes(config);
-  const requiredVotes = quorum.twoNode ? 1 : majority(expected);
+  const requiredVotes = config.quorum.twoNode ? 1 : majority(expected);
+  const isWaiting = config.quorum.waitForAll && !allSeen;
+  const tieBreaker = !config.quorum.twoNode && 2 * votes === expected ? tieBreakerOf(config) : undefined;
+  const quorate = !isWaiting && (votes >= requiredVotes || (tieBreaker !== undefined && members.includes(tieBreaker)));
+  return { quorate, votes, witnessVotes, expected, requiredVotes, isWaiting, tieBreaker };
+}
+
+/** Evaluates quorum under a single configuration. */
+function evaluateConfig(config: MembershipConfig, input: QuorumInput): QuorumResult {
+  const { quorate, votes, witnessVotes, expected, requiredVotes, isWaiting, tieBreaker } = countVotes(config, input);
   const codes = [`${votes}/${expected}`, ...(witnessVotes > 0 ? [causeCode("witness", witnessVotes)] : [])];
   const tally = (...rules: readonly string[]) => ({ votes, expected, requiredVotes, codes: [...codes, ...rules] });
   const text = publicText`${votes} of ${expected} votes${witnessVotes > 0 ? publicText` (${witnessVotes} from the witness)` : ""}`;
-  if (quorum.waitForAll && !allSeen)
-    return { quorate: false, ...tally("wait_for_all"), note: publicText`${text}, waiting for all nodes` };
-  if (quorum.twoNode)
-    return { quorate: votes >= requiredVotes, ...tally("two_node"), note: publicText`${text} (two_node)` };
+  if (isWaiting) return { quorate, ...tally("wait_for_all"), note: publicText`${text}, waiting for all nodes` };
+  if (config.quorum.twoNode) return { quorate, ...tally("two_node"), note: publicText`${text} (two_node)` };
   if (votes >= requiredVotes) {
     const note = votersNote(config);
     return note
-      ? { quorate: true, ...tally(note.code), note: publicText`${text} (${note.text})` }
-      : { quorate: true, ...tally(), note: text };
+      ? { quorate, ...tally(note.code), note: publicText`${text} (${note.text})` }
+      : { quorate, ...tally(), note: text };
   }
-  const tieBreaker = tieBreakerOf(config);
-  if (tieBreaker === undefined || 2 * votes !== expected) return { quorate: false, ...tally(), note: text };
-  if (members.includes(tieBreaker))
-    return { quorate: true, ...tally("auto_tie_breaker"), note: publicText`${text} (auto_tie_breaker)` };
+  if (tieBreaker === undefined) return { quorate, ...tally(), note: text };
+  if (quorate) return { quorate, ...tally("auto_tie_breaker"), note: publicText`${text} (auto_tie_breaker)` };
   return {
-    quorate: false,
+    quorate,
     ...tally(causeCode("tie-breaker-absent", tieBreaker)),
     note: publicText`${text}, ${tieBreaker} would break the tie`,
   };

@@ -23,7 +23,7 @@ export const NLM_F_DUMP = 0x300;
 const NLM_F_REQUEST = 1;
 
 const HEADER_BYTES = 16;
-const NLA_F_NESTED = 0x8000;
+export const NLA_F_NESTED = 0x8000;
 const NLA_TYPE_MASK = 0x3fff;
 
 const align = (length: number) => (length + 3) & ~3;
@@ -41,7 +41,7 @@ export function encodeMessages(messages: readonly Message[], firstSequence: numb
     datagram.writeUInt16LE(type, offset + 4);
     datagram.writeUInt16LE(flags | NLM_F_REQUEST, offset + 6);
     datagram.writeUInt32LE(firstSequence + position, offset + 8);
-    payload.copy(datagram, offset + HEADER_BYTES);
+    datagram.set(payload, offset + HEADER_BYTES);
     offset += HEADER_BYTES + align(payload.length);
   }
   return datagram;

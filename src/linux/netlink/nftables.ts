@@ -11,6 +11,7 @@ import {
   decodeString,
   type Message,
   message,
+  NLA_F_NESTED,
   NLM_F_APPEND,
   NLM_F_CREATE,
   NLM_F_DUMP,
@@ -113,24 +114,44 @@ export function deleteElements(table: Table, set: string, elements: readonly Set
 function elementCommands(type: Command, flags: number, table: Table, set: string, elements: readonly SetElement[]) {
   const commands: Message[] = [];
   for (let start = 0; start < elements.length; start += ELEMENTS_PER_MESSAGE) {
-    const list = elements.slice(start, start + ELEMENTS_PER_MESSAGE).map(encodeElement);
-    commands.push(command(type, flags, table, text(ELEMENT_LIST.set, set), nested(ELEMENT_LIST.elements, ...list)));
+    const payload = encodeElements(table, set, elements.slice(start, start + ELEMENTS_PER_MESSAGE));
+    commands.push({ type: (NFNL_SUBSYS_NFTABLES << 8) | MESSAGES[type], flags, payload });
   }
   return commands;
 }
 
-/** Written in one piece, because a renewal encodes thousands of elements. */
-function encodeElement({ key, timeoutMs }: SetElement): Buffer {
-  const keyEnd = 12 + key.length;
-  const bytes = Buffer.allocUnsafe(keyEnd + (timeoutMs === undefined ? 0 : 12));
-  const header = (offset: number, length: number, type: number) => bytes.writeUInt32LE(type * 65536 + length, offset);
-  header(0, bytes.length, 0x8000 | LIST_ELEMENT);
-  header(4, keyEnd - 4, 0x8000 | ELEMENT.key);
-  header(8, keyEnd - 8, DATA_VALUE);
-  bytes.set(key, 12);
-  if (timeoutMs === undefined) return bytes;
-  header(keyEnd, 12, ELEMENT.timeout);
-  bytes.writeBigUInt64BE(BigInt(Math.floor(timeoutMs)), keyEnd + 4);
+/**
+ * Written in one piece, because the lease gate sends up to a thousand of these messages per second, and allocating a
+ * buffer for each attribute would be most of their cost. The names must be ASCII.
+ */
+function encodeElements({ family, name }: Table, set: string, elements: readonly SetElement[]): Buffer {
+  const textLength = (value: string) => (value.length + 8) & ~3;
+  const elementLength = ({ key, timeoutMs }: SetElement) => 12 + key.length + (timeoutMs === undefined ? 0 : 12);
+  const listLength = elements.reduce((sum, element) => sum + elementLength(element), 4);
+  const bytes = Buffer.allocUnsafe(HEADER_BYTES + textLength(name) + textLength(set) + listLength).fill(0);
+  let offset = bytes.writeUInt32LE(FAMILIES[family], 0);
+  const writeHeader = (type: number, length: number) => {
+    offset = bytes.writeUInt32LE(type * 65536 + length, offset);
+  };
+  const writeText = (type: number, value: string) => {
+    writeHeader(type, value.length + 5);
+    for (let index = 0; index < value.length; index++) bytes[offset + index] = value.charCodeAt(index);
+    offset += textLength(value) - 4;
+  };
+  writeText(TABLE.name, name);
+  writeText(ELEMENT_LIST.set, set);
+  writeHeader(NLA_F_NESTED | ELEMENT_LIST.elements, listLength);
+  for (const element of elements) {
+    const { key, timeoutMs } = element;
+    writeHeader(NLA_F_NESTED | LIST_ELEMENT, elementLength(element));
+    writeHeader(NLA_F_NESTED | ELEMENT.key, 8 + key.length);
+    writeHeader(DATA_VALUE, 4 + key.length);
+    bytes.set(key, offset);
+    offset += key.length;
+    if (timeoutMs === undefined) continue;
+    writeHeader(ELEMENT.timeout, 12);
+    offset = bytes.writeBigUInt64BE(BigInt(Math.floor(timeoutMs)), offset);
+  }
   return bytes;
 }
 

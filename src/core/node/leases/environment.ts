@@ -8,7 +8,7 @@ import { actingView } from "../../membership/membership.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
-import { evaluateQuorum } from "../../quorum/quorum.js";
+import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
 import type { StepContext } from "./context.js";
@@ -48,10 +48,12 @@ export function addsAddress({ operation }: OperationSpec): boolean {
 
 function newestQuorumAck({ state, self, now }: StepContext): number {
   const witnessSentAt = isWitnessBeingReplaced(state) ? undefined : state.quorum.witness.claimSentAt;
-  const configs = { config: currentMembershipConfig(state), previousConfig: newestRevision(state).previousMembership };
+  const config = currentMembershipConfig(state);
+  const previousConfig = newestRevision(state).previousMembership;
+  const { allSeen } = state.membership;
   const isQuorum = (peers: readonly NodeName[], hasWitness: boolean) => {
-    const votes = { members: [self, ...peers], witnessVotes: hasWitness ? Number.POSITIVE_INFINITY : 0 };
-    return evaluateQuorum({ ...configs, ...votes, allSeen: state.membership.allSeen }).quorate;
+    const witnessVotes = hasWitness ? Number.POSITIVE_INFINITY : 0;
+    return hasQuorum({ config, previousConfig, allSeen, members: [self, ...peers], witnessVotes });
   };
   return acknowledgedByQuorum(state.leases.acks, witnessSentAt ?? Number.NEGATIVE_INFINITY, isQuorum, now.mono);
 }
