@@ -6,6 +6,7 @@
  */
 
 import { allResources } from "../../../core/cib/configuration.js";
+import { definedNames } from "../../../core/cib/options/attribute-sets.js";
 import { sortedNames } from "../../../core/model/names.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError } from "../../common/command-error.js";
@@ -128,7 +129,7 @@ async function candidatesByName(
     case "agent":
       return source.agents();
     case "attribute":
-      return Object.keys(source.configuration.nodes[words[0] ?? ""]?.attributes ?? {});
+      return definedNames(source.configuration.nodes[words[0] ?? ""]?.attributes);
     default:
       return [];
   }

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { complete } from "../../../../../src/cli/crm/shell/completion.js";
 import type { CompletionSource } from "../../../../../src/cli/crm/shell/completion-source.js";
 import { agentNames, configurationCandidates } from "../../../../../src/cli/crm/shell/configuration-completion.js";
+import { optionsOf } from "../../../../../src/core/cib/options/attribute-sets.js";
 import { clusterState } from "../../../status/cluster-states.js";
 
 const { configuration } = clusterState().revision;
@@ -14,6 +15,7 @@ const NAMES: CompletionSource = {
   configuration: {
     ...configuration,
     constraints: [{ kind: "location", id: "l-web", resource: "g-web", node: "lb1", score: 100 }],
+    nodes: { lb1: { attributes: optionsOf({ rack: "1" }) } },
   },
   servers: () => ["app/one", "app/two", "static/one"],
   agents: () => ["ocf:heartbeat:IPaddr2", "ocf:heartbeat:Dummy", "ocf:quorate:vip", "stonith:fence_ipmilan"],
@@ -61,6 +63,7 @@ test("completes levels, commands, resources, nodes and options", async () => {
     ["resource move g-web lb2 10m f", "force "],
     ["resource maintenance vip ", "off,on"],
     ["node attribute lb1 s", "set,show"],
+    ["node attribute lb1 show r", "rack "],
     ["status by", "bynode "],
     ["help node fe", "fence "],
     ["cib use t", "trial "],
