@@ -10,7 +10,7 @@ export interface AgentDescription {
   readonly actions: readonly { readonly name: string; readonly timeout: number; readonly interval?: number }[];
 }
 
-export interface ParameterDescription {
+interface ParameterDescription {
   readonly name: string;
   readonly type: "string" | "integer" | "time";
   readonly default?: string;

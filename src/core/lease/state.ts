@@ -46,7 +46,7 @@ export type Lease = {
     }
 );
 
-export type GateState =
+type GateState =
   | { readonly kind: "off" }
   /** The host has not reported on the gate yet. */
   | { readonly kind: "starting" }

@@ -26,7 +26,7 @@ export interface Pair {
 }
 
 /** True if the word can be a keyword: it is neither quoted nor a pair. */
-export function isKeyword(word: Word): boolean {
+function isKeyword(word: Word): boolean {
   return !word.quoted && word.equals < 0;
 }
 
