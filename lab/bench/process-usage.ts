@@ -1,5 +1,5 @@
 /** Reads the resource usage of processes and the traffic of a node from /proc (see proc(5)). */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 
 export interface Usage {
   readonly residentBytes: number;
@@ -34,15 +34,6 @@ export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
   return text === undefined ? 0 : readBytesField(text, measure);
 }
 
-/** Returns the voluntary context switches of all threads of a process, or 0 if it has exited. */
-export function wakeUps(pid: number): number {
-  const threads = unlessExited(() => readdirSync(`/proc/${pid}/task`)) ?? [];
-  return threads.reduce((total, thread) => {
-    const status = readIfExists(`/proc/${pid}/task/${thread}/status`) ?? "";
-    return total + Number(/^voluntary_ctxt_switches:\s*(\d+)$/m.exec(status)?.[1] ?? 0);
-  }, 0);
-}
-
 /** Returns the fields from the third on. The second, the name in parentheses, may contain spaces. */
 function statFields(pid: number): readonly string[] | undefined {
   return readIfExists(`/proc/${pid}/stat`)
@@ -71,16 +62,15 @@ function readBytesField(status: string, name: string): number {
 export interface Traffic {
   readonly sentBytes: number;
   readonly receivedBytes: number;
-  readonly sentPackets: number;
   /** UDP datagrams, which carry the heartbeats. */
   readonly sentDatagrams: number;
   readonly receivedDatagrams: number;
 }
 
-/** Reads the counters of the process's network namespace. Bytes and packets are those of eth0, including headers. */
+/** Reads the counters of the process's network namespace. Bytes are those of eth0, including headers. */
 export function readTraffic(pid: number): Traffic {
   const eth0 = /^\s*eth0:(.*)$/m.exec(readFileSync(`/proc/${pid}/net/dev`, "utf8"))?.[1] ?? "";
-  const [receivedBytes = 0, , , , , , , , sentBytes = 0, sentPackets = 0] = eth0.trim().split(/\s+/).map(Number);
+  const [receivedBytes = 0, , , , , , , , sentBytes = 0] = eth0.trim().split(/\s+/).map(Number);
   const [names = "", numbers = ""] = readFileSync(`/proc/${pid}/net/snmp`, "utf8")
     .split("\n")
     .filter((line) => line.startsWith("Udp: "));
@@ -88,7 +78,6 @@ export function readTraffic(pid: number): Traffic {
   return {
     sentBytes,
     receivedBytes,
-    sentPackets,
     sentDatagrams: column("OutDatagrams"),
     receivedDatagrams: column("InDatagrams"),
   };

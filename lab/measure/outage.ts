@@ -69,7 +69,7 @@ function longestGap(results: readonly ProbeResult[], window: Window): Millis {
 }
 
 /** Returns the gaps between successful responses, oldest first. The edges of the window count as responses. */
-export function gapsIn(results: readonly ProbeResult[], { fromMs, toMs }: Window): readonly Window[] {
+function gapsIn(results: readonly ProbeResult[], { fromMs, toMs }: Window): readonly Window[] {
   const responseTimes = results
     .filter((each) => each.error === undefined && each.endedMs >= fromMs && each.endedMs <= toMs)
     .map((each) => each.endedMs)

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { UNFENCED } from "../../lab/bench/peers/contenders.js";
 import { corosyncConf, MOUNT_SCRIPT, START_DAEMONS } from "../../lab/bench/peers/pacemaker.js";
 import { agentToolArgv, programArgv } from "../../lab/common/project.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
@@ -74,7 +73,7 @@ await inLab(import.meta.url, () => {
     const startPacemaker = async (machine: Machine) =>
       machine.spawn(["sh", "-c", START_DAEMONS, machine.disk], "ignore");
     const pacemakerStatus = () => pacemaker(pm1, "crm_mon -1r || true");
-    const conf = corosyncConf(machines, UNFENCED).replace("corosync_votequorum", "$&\n  two_node: 1");
+    const conf = corosyncConf(machines).replace("corosync_votequorum", "$&\n  two_node: 1");
     writeFileSync("/etc/corosync/corosync.conf", conf);
     await onAll(async (machine) => {
       await machine.powerOn();

@@ -1,52 +1,82 @@
 /**
- * `batch.js SETTINGS` runs scenarios on one stack. SETTINGS is `BatchSettings` as JSON. Must be started with `runIsolated`.
+ * `batch.js SETTINGS` runs scenarios on one contender, and reuses its cluster for all of them. SETTINGS is
+ * `BatchSettings` as JSON. Must be started with `runIsolated`.
  *
  * Each outcome is appended to the file `outcomes` as a line of JSON. After a failure the state of the stack is unknown,
- * so the program exits and the caller runs the remaining scenarios in a new lab.
+ * so the program exits.
  */
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Millis } from "../../../src/core/model/duration.js";
+import { monotonicMs } from "../../common/monotonic.js";
 import { Lab } from "../../lab.js";
 import { onShutdownRequest } from "../../namespaces/isolation.js";
+import type { Contender } from "./contenders.js";
 import { Keepalived } from "./keepalived.js";
-import type { BatchSettings } from "./options.js";
-import type { Outcome } from "./outcome.js";
+import type { Outcome, ScenarioName } from "./outcome.js";
 import { Pacemaker } from "./pacemaker.js";
 import { Quorate } from "./quorate.js";
-import { findScenario } from "./scenarios.js";
+import { SCENARIOS } from "./scenarios.js";
+import type { Stack, StackSettings } from "./stack.js";
 import { Testbed } from "./testbed.js";
-import { turnsOn } from "./turns.js";
 
-const STACKS = { quorate: Quorate, pacemaker: Pacemaker, keepalived: Keepalived };
-const SLOW_FENCE_MS = 5000;
-
-const { directory, lockFile, contender, letters, busyMinutes }: BatchSettings = JSON.parse(process.argv[2] ?? "");
-
-function report(outcome: Outcome): void {
-  appendFileSync(join(directory, "outcomes"), `${JSON.stringify(outcome)}\n`);
+export interface BatchSettings {
+  /** The batch creates the file `ready` here once its service is up, and then waits for the file `go`. */
+  readonly directory: string;
+  readonly contender: Contender;
+  /** One entry for each run. `idle` and `soak` cannot be mixed with others. */
+  readonly scenarios: readonly ScenarioName[];
+  readonly soakMs: Millis;
+  /** No run starts after this time on the monotonic clock. */
+  readonly deadlineMs: Millis;
 }
 
-async function buildTestbed(): Promise<Testbed> {
-  const lab = await Lab.open({ directory, fenceDelayMs: contender.fenceDevice === "slow" ? SLOW_FENCE_MS : 0 });
-  const makeStack = (haproxyFile: string) => new STACKS[contender.stack]({ lab, profile: contender, haproxyFile });
-  return Testbed.build(lab, makeStack, turnsOn(lockFile));
+/** Lets the work that follows a start end, such as the first readiness checks. */
+const IDLE_WARM_UP_MS: Millis = 15_000;
+/** Idle runs take a minute each, so they overlap. */
+const IDLE_SPACING_MS: Millis = 10_000;
+
+const { directory, contender, scenarios, soakMs, deadlineMs }: BatchSettings = JSON.parse(process.argv[2] ?? "");
+
+function makeStack(settings: StackSettings): Stack {
+  if (contender.stack === "quorate") return new Quorate(settings, contender);
+  return contender.stack === "keepalived" ? new Keepalived(settings, contender.advertSeconds) : new Pacemaker(settings);
 }
 
-async function runScenarios(): Promise<void> {
-  let testbed: Testbed | undefined;
-  for (const scenario of letters) {
-    try {
-      testbed ??= await buildTestbed();
-      await testbed.restore();
-      report({ scenario, ...(await findScenario(scenario).run(testbed, { busyMinutes })) });
-    } catch (error) {
-      report({ scenario, metrics: {}, error: (error as Error).message });
-      return;
-    }
+async function prepare(): Promise<Testbed> {
+  // Several labs soak at once, and their clients must not overload the machine.
+  const requestsPerSecond = scenarios.includes("soak") ? 25 : 200;
+  const testbed = await Testbed.build(await Lab.open({ directory }), makeStack, requestsPerSecond);
+  if (scenarios.includes("idle")) await testbed.stopTraffic();
+  writeFileSync(join(directory, "ready"), "");
+  while (!existsSync(join(directory, "go"))) await delay(100);
+  return testbed;
+}
+
+function report(outcome: Omit<Outcome, "contender">): void {
+  const line = JSON.stringify({ contender: contender.name, ...outcome });
+  appendFileSync(join(directory, "outcomes"), `${line}\n`);
+}
+
+/** Returns whether the run succeeded. */
+async function run(testbed: Promise<Testbed>, scenario: ScenarioName): Promise<boolean> {
+  try {
+    report({ scenario, metrics: await SCENARIOS[scenario](await testbed, soakMs) });
+    return true;
+  } catch (error) {
+    report({ scenario, metrics: {}, error: (error as Error).message });
+    return false;
   }
 }
 
 onShutdownRequest(() => process.exit(1));
-await runScenarios();
+const testbed = prepare();
+if (scenarios.includes("idle")) {
+  const startAfter = (delayMs: Millis) => testbed.then((ready) => delay(IDLE_WARM_UP_MS + delayMs, ready));
+  await Promise.all(scenarios.map((scenario, index) => run(startAfter(index * IDLE_SPACING_MS), scenario)));
+} else {
+  for (const scenario of scenarios) if (!(await run(testbed, scenario)) || monotonicMs() > deadlineMs) break;
+}
 // Exiting also kills all remaining processes of the lab.
 process.exit(0);

@@ -1,64 +1,59 @@
 /**
- * Measures the resource usage of an idle stack, as the mean over all nodes.
+ * Measures what an idle node costs: every process on the machine except HAProxy, including those that have exited.
  *
- * - Memory: PSS divides shared pages among all lab machines, while RSS counts them for each process. The usage on a
- *   real node lies between the two.
- * - CPU time includes agents that have exited. Wake-ups count only the daemons.
- * - Traffic includes HAProxy's health checks, which are the same for every stack.
+ * The kernel adds the CPU time of an exited process to the parent that waits for it, or to init for an orphan.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Millis } from "../../../src/core/model/duration.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { cpuMsWithChildren, memoryBytes, readTraffic, wakeUps } from "../process-usage.js";
-import type { Outcome } from "./outcome.js";
-import { stackProcesses } from "./stack-processes.js";
-import type { Testbed } from "./testbed.js";
+import { isProgram, type LabProcess } from "../../namespaces/processes.js";
+import { cpuMsWithChildren, memoryBytes } from "../process-usage.js";
+import type { Metrics } from "./outcome.js";
 
-const MEASURE_MS: Millis = 30_000;
+/** A multiple of the interval of all recurring work. The longest is that of Quorate's readiness checks. */
+const MEASURE_MS: Millis = 60_000;
 const MIB = 1024 * 1024;
 
-/** Idles for `idleMs` before measuring. Node.js keeps optimising a daemon's hot code for about six minutes. */
-export function measureIdleCost(testbed: Testbed, idleMs: Millis): Promise<Omit<Outcome, "scenario">> {
-  return testbed.withoutTraffic(() => delay(idleMs).then(() => measureCost(testbed.stack.machines)));
+/** How often `readCounters` has started a process on each machine. */
+const ownProcesses = new Map<Machine, number>();
+
+export async function measureIdleCost(holder: Machine, standbys: readonly Machine[]): Promise<Metrics> {
+  const [held, ...others] = await Promise.all([measureNode(holder), ...standbys.map(measureNode)]);
+  const { cpu, ...rest } = held;
+  return { holderCpu: cpu, standbyCpu: sum(others.map((each) => each.cpu)) / others.length, ...rest };
 }
 
-async function measureCost(machines: readonly Machine[]): Promise<Omit<Outcome, "scenario">> {
-  const fromMs = monotonicMs();
-  const before = machines.map(readCounters);
+async function measureNode(machine: Machine) {
+  const before = await readCounters(machine);
   await delay(MEASURE_MS);
-  const after = machines.map(readCounters);
-  const seconds = (monotonicMs() - fromMs) / 1000;
-  const rate = (name: "cpuMs" | "wakeUps" | "sentBytes" | "sentPackets") =>
-    (mean(after.map((each) => each[name])) - mean(before.map((each) => each[name]))) / seconds;
+  const after = await readCounters(machine);
+  const seconds = (after.atMs - before.atMs) / 1000;
+  const resident = after.stackPids.filter((pid) => before.stackPids.includes(pid));
   return {
-    metrics: {
-      memory: mean(after.map(({ bytes }) => bytes)) / MIB,
-      resident: mean(after.map(({ residentBytes }) => residentBytes)) / MIB,
-      cpu: rate("cpuMs"),
-      wakeUps: rate("wakeUps"),
-      packets: rate("sentPackets"),
-      sent: rate("sentBytes"),
-    },
+    cpu: (after.cpuMs - before.cpuMs) / seconds,
+    processes: resident.length,
+    spawnRate: (after.started - before.started) / seconds,
+    memoryMiB: sum(resident.map((pid) => memoryBytes(pid, "Pss"))) / MIB,
   };
 }
 
-function readCounters(machine: Machine) {
-  const pids = stackProcesses(machine).map(({ pid }) => pid);
+async function readCounters(machine: Machine) {
+  // Processes and threads take consecutive ids from the machine's PID namespace.
+  const lastPid = Number(await machine.runOrFail(["sh", "-c", "echo $$"]));
+  const own = (ownProcesses.get(machine) ?? 0) + 1;
+  ownProcesses.set(machine, own);
+  const processes = machine.processes().filter((each) => !isProgram(each, "haproxy"));
+  const isInit = ({ pid, parentPid, command }: LabProcess) =>
+    pid === machine.initPid || (parentPid === machine.initPid && command === "sleep infinity");
   return {
-    bytes: sum(pids.map((pid) => memoryBytes(pid, "Pss"))),
-    residentBytes: sum(pids.map((pid) => memoryBytes(pid, "Rss"))),
-    // Init reaps orphans, so their CPU time is added to its counters.
-    cpuMs: sum([...pids, machine.initPid].map(cpuMsWithChildren)),
-    wakeUps: sum(pids.map(wakeUps)),
-    ...readTraffic(machine.initPid),
+    atMs: monotonicMs(),
+    started: lastPid - own,
+    cpuMs: sum(processes.map(({ pid }) => cpuMsWithChildren(pid))),
+    stackPids: processes.filter((each) => !isInit(each)).map(({ pid }) => pid),
   };
 }
 
 function sum(values: readonly number[]): number {
   return values.reduce((all, each) => all + each, 0);
-}
-
-function mean(values: readonly number[]): number {
-  return sum(values) / values.length;
 }

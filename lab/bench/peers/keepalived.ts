@@ -2,8 +2,8 @@
  * The keepalived stack, which has no fencing. HAProxy starts at boot on every machine, is checked by a tracking script,
  * and is not restarted until the address has moved.
  *
- * The default profile uses VRRPv2 with one advertisement per second, and a failed check costs two priority points.
- * `tuned` uses VRRPv3 with ten per second, and a failed check faults the instance. `limit` sends a hundred per second.
+ * With one advertisement per second it uses VRRPv2, and a failed check costs two priority points. With more, it uses
+ * VRRPv3 and checks every second, and a failed check faults the instance.
  */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,19 +13,24 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { holdsAddress } from "../../measure/address-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { SITE_ADDRESS } from "../../services/site.js";
-import { isTuned, machineNames, type Profile } from "./contenders.js";
-import type { Stack, StackSettings } from "./stack.js";
+import { MACHINE_NAMES, type Stack, type StackSettings } from "./stack.js";
 
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 40_000;
 const POLL_MS = 50;
 
 export class Keepalived implements Stack {
   readonly machines: readonly Machine[];
+  readonly address = SITE_ADDRESS;
+  readonly checkPeriodMs: number;
 
-  constructor(private readonly settings: StackSettings) {
-    this.machines = machineNames(settings.profile).map((name) => settings.lab.addMachine(name, "node"));
+  constructor(
+    private readonly settings: StackSettings,
+    advertSeconds: number,
+  ) {
+    this.checkPeriodMs = advertSeconds < 1 ? 1000 : 2000;
+    this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
     for (const [index, machine] of this.machines.entries()) {
-      writeFileSync(configFile(machine), keepalivedConf(settings.profile, index));
+      writeFileSync(configFile(machine), keepalivedConf(advertSeconds, index));
       machine.boot = () => this.startMissingDaemons(machine);
     }
   }
@@ -68,8 +73,8 @@ function configFile(machine: Machine): string {
   return join(machine.disk, "keepalived.conf");
 }
 
-function keepalivedConf(profile: Profile, index: number): string {
-  const tuned = isTuned(profile);
+function keepalivedConf(advertSeconds: number, index: number): string {
+  const tuned = advertSeconds < 1;
   return `global_defs {
   script_user root
   enable_script_security${tuned ? "\n  vrrp_version 3" : ""}
@@ -83,7 +88,7 @@ vrrp_instance site {
   interface eth0
   virtual_router_id 51
   priority ${tuned ? 150 - 50 * index : 102 - index}
-  advert_int ${profile.timing === "limit" ? 0.01 : tuned ? 0.1 : 1}
+  advert_int ${advertSeconds}
   virtual_ipaddress {
     ${SITE_ADDRESS}/24
   }

@@ -1,134 +1,144 @@
 /**
  * `npm run bench -- peers` compares Quorate, Pacemaker with corosync, and keepalived under the same faults.
  *
- * The work is split into batches. In each batch, one stack runs all scenarios once, in its own lab. The stacks
- * alternate, so background load affects them equally. Results are saved after each batch, and an interrupted benchmark
- * resumes when given the same `--out`. With `--labs`, several batches run at once and take turns (turns.ts).
+ * A batch runs the scenarios of one contender in its own lab. A stage is a set of batches that run at the same time.
  *
- * Exit code: 0, even if a stack did not recover; 1 if no lab can be created; 64 for a usage error.
+ * Exit code: 0, even if a goal was missed; 1 if a run failed or no lab can be created; 64 for a usage error.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseOrExit } from "../../common/command-line.js";
 import { monotonicMs } from "../../common/monotonic.js";
+import { PROJECT } from "../../common/project.js";
 import { labToolsMissing } from "../../common/tools.js";
 import { runIsolated, whyLabUnavailable } from "../../namespaces/isolation.js";
-import { formatNumber } from "../series.js";
-import { checkGoals } from "./goals.js";
-import { type Batch, type BatchSettings, type PeersOptions, parseOptions, remainingBatches } from "./options.js";
-import { METRICS, type Metric, type Outcome } from "./outcome.js";
-import { buildTables, formatReport, type RunResult } from "./report.js";
-import { SCENARIOS } from "./scenarios.js";
-import { formatSummary } from "./summary.js";
-import { timelineSvg } from "./timeline.js";
+import type { BatchSettings } from "./batch.js";
+import {
+  type Contender,
+  KEEPALIVED,
+  KEEPALIVED_LIMIT,
+  KEEPALIVED_TUNED,
+  PACEMAKER,
+  QUORATE,
+  QUORATE_FAST,
+  QUORATE_MANY,
+  quorateWithToken,
+} from "./contenders.js";
+import { parseOptions } from "./options.js";
+import type { Outcome, ScenarioName } from "./outcome.js";
+import { formatComparison, formatOverview, formatTokenSearch, isStable, replaceSection } from "./report.js";
 
 const BATCH_PROGRAM = fileURLToPath(new URL("./batch.js", import.meta.url));
-const TITLES = new Map(SCENARIOS.map(({ letter, title }) => [letter, title]));
-const RESULTS_FILE = "results.json";
-/** The quick mode starts no batch after this time, so that it ends within ten minutes. */
-const QUICK_LIMIT_MS = 9 * 60_000;
+/** No run starts after this time, so that the benchmark ends within 12 minutes. */
+const TIME_LIMIT_MS = 11.5 * 60_000;
+const FAULTS: readonly ScenarioName[] = ["planned-move", "proxy-crash", "power-cut"];
 const GRACE_MS = 5000;
 const EXIT_TERMINATED = 128 + 15;
 
-async function runAll(options: PeersOptions, outputDirectory: string): Promise<void> {
-  const results = options.quick ? [] : readSavedResults(outputDirectory);
-  const batches = [...remainingBatches(options, results)];
-  const total = batches.length;
-  const beganMs = monotonicMs();
-  const lockFile = join(outputDirectory, "lock");
-  const nextBatch = () => (options.quick && monotonicMs() - beganMs > QUICK_LIMIT_MS ? undefined : batches.shift());
-  const runBatches = async () => {
-    for (let batch = nextBatch(); batch; batch = nextBatch()) {
-      const { contender, run } = batch;
-      const elapsed = Math.round((monotonicMs() - beganMs) / 1000);
-      console.log(`batch ${total - batches.length} of ${total} after ${elapsed} s: ${contender.name}, run ${run}`);
-      const load = loadavg()[0] ?? 0;
-      const outcomes = await runBatch(batch, { lockFile, busyMinutes: options.busyMinutes });
-      results.push(...outcomes.map((outcome) => ({ contender: contender.name, run, load, ...outcome })));
-      writeResults(results, outputDirectory);
-    }
-  };
-  await Promise.all(Array.from({ length: options.labs }, runBatches));
-  rmSync(lockFile, { force: true });
-  console.log(`${formatReport(results, TITLES).join("\n")}\n`);
-  for (const { isMet, contender, description, measured } of checkGoals(results)) {
-    console.log(`${isMet ? "met   " : "MISSED"} ${contender}: ${description}: ${measured}`);
-  }
-  if (batches.length > 0) console.log(`out of time: ${batches.length} of ${total} batches were not run`);
+interface RunningBatch {
+  readonly directory: string;
+  readonly ended: Promise<boolean>;
 }
 
-function readSavedResults(outputDirectory: string): RunResult[] {
-  const file = join(outputDirectory, RESULTS_FILE);
-  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")).results : [];
+const options = parseOrExit(parseOptions);
+const beganMs = monotonicMs();
+const outcomes: Outcome[] = [];
+
+/** Outages of milliseconds are measured alone. Those of seconds come last, and share the machine to save time. */
+async function compare(): Promise<void> {
+  await runStage([QUORATE], repeat(FAULTS));
+  await runStage([KEEPALIVED_TUNED], repeat(FAULTS));
+  for (const each of [QUORATE_FAST, KEEPALIVED_LIMIT, QUORATE_MANY]) await runStage([each], repeat(["power-cut"]));
+  await runStage([PACEMAKER, QUORATE, QUORATE_FAST, KEEPALIVED_TUNED, KEEPALIVED_LIMIT], repeat(["idle"]));
+  await runStage([PACEMAKER, KEEPALIVED], repeat(FAULTS));
 }
 
-/** A lab ends at the first failed scenario, so the remaining scenarios run in a new one. */
-async function runBatch(
-  { contender, pendingScenarios }: Batch,
-  shared: Pick<BatchSettings, "lockFile" | "busyMinutes">,
-): Promise<readonly Outcome[]> {
-  const outcomes: Outcome[] = [];
-  while (outcomes.length < pendingScenarios.length) {
+async function searchToken(tokens: readonly number[]): Promise<void> {
+  const candidates = tokens.toSorted((a, b) => a - b).map(quorateWithToken);
+  await runStage([...candidates.toReversed(), KEEPALIVED_LIMIT], ["soak"]);
+  const shortest = candidates.find(({ name }) => outcomes.some((each) => each.contender === name && isStable(each)));
+  if (!shortest) return;
+  for (const each of [shortest, KEEPALIVED_LIMIT]) await runStage([each], repeat(["power-cut"]));
+}
+
+function repeat(scenarios: readonly ScenarioName[]): readonly ScenarioName[] {
+  return Array.from({ length: options.runs }, () => scenarios).flat();
+}
+
+/** Boots the labs one after another, and then lets them all begin. */
+async function runStage(contenders: readonly Contender[], scenarios: readonly ScenarioName[]): Promise<void> {
+  const timing = { soakMs: options.soakSeconds * 1000, deadlineMs: beganMs + TIME_LIMIT_MS };
+  const batches: RunningBatch[] = [];
+  for (const contender of contenders.filter(({ name }) => options.only?.test(name) ?? true)) {
+    if (monotonicMs() > timing.deadlineMs) break;
+    console.log(
+      `${Math.round((monotonicMs() - beganMs) / 1000)} s: ${contender.name}: ${[...new Set(scenarios)].join(", ")}`,
+    );
     const directory = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-    const letters = pendingScenarios.slice(outcomes.length);
-    outcomes.push(...(await runInLab({ ...shared, directory, contender, letters })));
+    const ended = runBatch({ directory, contender, scenarios, ...timing }).then(() => true);
+    batches.push({ directory, ended });
+    // Pacemaker spends most of its start waiting for `dc-deadtime`.
+    if (contender !== PACEMAKER) await waitUntilReady({ directory, ended });
   }
-  return outcomes;
+  await Promise.all(batches.map(waitUntilReady));
+  for (const { directory } of batches) if (existsSync(directory)) writeFileSync(join(directory, "go"), "");
+  await Promise.all(batches.map(({ ended }) => ended));
 }
 
-async function runInLab(settings: BatchSettings): Promise<readonly Outcome[]> {
-  const { directory, contender, letters } = settings;
-  await runIsolated(BATCH_PROGRAM, [JSON.stringify(settings)], { graceMs: GRACE_MS });
+/** Also returns if the batch has failed. */
+async function waitUntilReady({ directory, ended }: RunningBatch): Promise<void> {
+  while (!existsSync(join(directory, "ready")) && !(await Promise.race([ended, delay(100, false)])));
+}
+
+async function runBatch(settings: BatchSettings): Promise<void> {
+  const { directory, contender, scenarios } = settings;
+  const code = await runIsolated(BATCH_PROGRAM, [JSON.stringify(settings)], { graceMs: GRACE_MS });
   const file = join(directory, "outcomes");
   const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
   const reported = lines.map((line) => JSON.parse(line) as Outcome);
-  // If the lab exited without reporting a failure, count the next scenario as failed.
-  const isComplete = reported.length === letters.length || reported.at(-1)?.error !== undefined;
-  const outcomes = isComplete
-    ? reported
-    : [...reported, { scenario: letters[reported.length] ?? "", metrics: {}, error: "the lab exited unexpectedly" }];
-  for (const outcome of outcomes) console.log(`  ${contender.name} ${formatOutcome(outcome)}`);
-  if (outcomes.every(({ error }) => error === undefined)) rmSync(directory, { recursive: true, force: true });
-  else console.log(`  logs: ${directory}`);
-  return outcomes;
+  const scenario = scenarios[reported.length];
+  if (code !== 0 && scenario) {
+    reported.push({ contender: contender.name, scenario, metrics: {}, error: "the lab exited unexpectedly" });
+  }
+  for (const each of reported) console.log(`  ${each.contender}: ${each.scenario}: ${formatOutcome(each)}`);
+  outcomes.push(...reported);
+  if (reported.some(({ error }) => error !== undefined)) console.log(`  logs: ${directory}`);
+  else rmSync(directory, { recursive: true, force: true });
 }
 
-function formatOutcome({ scenario, metrics, error }: Outcome): string {
-  const measured = (Object.keys(METRICS) as Metric[]).filter((metric) => metrics[metric] !== undefined);
-  return `${scenario}: ${error ?? measured.map((metric) => `${metric} ${formatNumber(metrics[metric] ?? 0)}`).join(", ")}`;
+function formatOutcome({ metrics, error }: Outcome): string {
+  const values = Object.entries(metrics).map(([name, value]) => `${name} ${Number(value.toFixed(1))}`);
+  return error ?? values.join(", ");
 }
 
-function writeResults(results: readonly RunResult[], outputDirectory: string): void {
-  const machine = { node: process.version, processors: availableParallelism() };
-  const report = { bench: "peers", machine, tables: buildTables(results), results };
-  writeFileSync(join(outputDirectory, RESULTS_FILE), `${JSON.stringify(report, undefined, 2)}\n`);
-  writeFileSync(join(outputDirectory, "tables.txt"), `${formatReport(results, TITLES).join("\n")}\n`);
-  const introduction =
-    `Generated by \`npm run bench -- peers ${process.argv.slice(2).join(" ")}\` on ${new Date().toISOString().slice(0, 10)}, ` +
-    `with ${machine.processors} cores and Node.js ${machine.node}.`;
-  writeFileSync(join(outputDirectory, "README.md"), formatSummary(results, TITLES, introduction));
-  writeFileSync(join(outputDirectory, "timeline.svg"), timelineSvg(results, TITLES));
+function publish(file: string, section: string, text: string): void {
+  const path = join(PROJECT, file);
+  if (options.publish) writeFileSync(path, replaceSection(readFileSync(path, "utf8"), section, text));
 }
 
-async function main(options: PeersOptions): Promise<number> {
+async function main(): Promise<number> {
   const rootRequired = process.getuid?.() === 0 ? undefined : "Pacemaker and keepalived need root";
   const reason = rootRequired ?? labToolsMissing() ?? whyLabUnavailable();
   if (reason) {
     console.error(`cannot create a lab: ${reason}`);
     return 1;
   }
-  const outputDirectory =
-    options.out === undefined ? mkdtempSync(join(tmpdir(), "quorate-peers-")) : resolve(options.out);
-  mkdirSync(outputDirectory, { recursive: true });
-  await runAll(options, outputDirectory);
-  console.log(`\nREADME.md, results.json, tables.txt and timeline.svg are in ${outputDirectory}`);
-  return 0;
+  const origin =
+    `Measured on ${new Date().toISOString().slice(0, 10)} with ${availableParallelism()} cores and Node.js ` +
+    `${process.version}. The load average before the run was ${loadavg()[0]?.toFixed(1)}.`;
+  await (options.tokens ? searchToken(options.tokens) : compare());
+  const tables = options.tokens ? formatTokenSearch(outcomes, options.soakSeconds) : formatComparison(outcomes);
+  console.log(`\n${origin}\n\n${tables}\n\nFinished after ${Math.round((monotonicMs() - beganMs) / 1000)} s.`);
+  publish("benchmarks/README.md", options.tokens ? "tokens" : "comparison", `${origin}\n\n${tables}`);
+  if (!options.tokens) publish("README.md", "overview", formatOverview(outcomes));
+  return outcomes.some(({ error }) => error !== undefined) ? 1 : 0;
 }
 
-// runIsolated passes these signals on to the open lab. Wait for its grace period before exiting.
+// runIsolated passes these signals on to the open labs. Wait for their grace period before exiting.
 for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) {
   process.once(signal, () => setTimeout(() => process.exit(EXIT_TERMINATED), GRACE_MS));
 }
-process.exitCode = await main(parseOrExit(parseOptions));
+process.exitCode = await main();

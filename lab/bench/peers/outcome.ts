@@ -1,43 +1,37 @@
-/** The result of one scenario on one stack. Plain data, because the lab process passes it to the report as JSON. */
-import type { Millis } from "../../../src/core/model/duration.js";
-import type { Window } from "../../measure/outage.js";
+/** The result of one run of a scenario. Plain data, because the lab process passes it to the report as JSON. */
 
-/** The metrics and their labels, in table order. Each scenario reports a subset. */
-export const METRICS = {
-  downtime: "downtime, ms",
-  downtimeAfterUndo: "downtime after the fault was undone, ms",
-  failed: "failed requests in the 10 s after the fault",
-  failedLater: "failed requests after that",
-  failedTotal: "failed requests",
-  broken: "held connections broken, of 10",
-  conflict: "two nodes answered at once, ms",
-  moves: "moves of the address",
-  started: "200 resources: commit to all started, ms",
-  recovered: "200 resources: node lost to all recovered, ms",
-  memory: "memory per node (PSS), MiB",
-  resident: "memory per node (sum of RSS), MiB",
-  cpu: "CPU per node, ms/s",
-  wakeUps: "wake-ups per node, 1/s",
-  packets: "sent per node, packets/s",
-  sent: "sent per node, bytes/s",
-  clientDelay: "client scheduling delay, ms",
-} as const;
+export type ScenarioName = "power-cut" | "proxy-crash" | "planned-move" | "idle" | "soak";
 
-export type Metric = keyof typeof METRICS;
-export type Metrics = Readonly<Partial<Record<Metric, number>>>;
-
-/** Data for the timeline. Times are relative to the injection of the fault. */
-export interface Timeline {
-  readonly durationMs: Millis;
-  readonly outages: readonly Window[];
-  /** Periods in which two nodes answered for the address. */
-  readonly conflicts: readonly Window[];
+/** Each scenario reports a subset. */
+export interface Metrics {
+  /** The longest gap between two responses. */
+  readonly outageMs?: number;
+  readonly failedRequests?: number;
+  readonly brokenConnections?: number;
+  /** The time for which two nodes answered at once. */
+  readonly conflictMs?: number;
+  /** The same since the start of the cluster, which includes the return of nodes after earlier faults. */
+  readonly totalConflictMs?: number;
+  readonly moves?: number;
+  readonly viewChanges?: number;
+  /** The longest delay of the client itself. A shorter outage may be noise. */
+  readonly clientDelayMs?: number;
+  /** In ms per second. */
+  readonly holderCpu?: number;
+  readonly standbyCpu?: number;
+  /** The remaining metrics are the holder's. */
+  readonly processes?: number;
+  /** New processes and threads per second. */
+  readonly spawnRate?: number;
+  /** The proportional set size. */
+  readonly memoryMiB?: number;
 }
 
 export interface Outcome {
-  readonly scenario: string;
+  /** The name of the contender. */
+  readonly contender: string;
+  readonly scenario: ScenarioName;
   readonly metrics: Metrics;
-  readonly timeline?: Timeline;
-  /** The error that ended the scenario, in which case metrics are missing. */
+  /** The error that ended the run, in which case there are no metrics. */
   readonly error?: string;
 }

@@ -2,7 +2,7 @@
  * The Pacemaker and corosync stack, using the host's Debian packages with separate state directories for each node.
  *
  * The service is configured with crmsh. Our HAProxy agent and the lab's fence agent are added to Pacemaker's agent
- * paths, so both cluster managers run the same agents. The unfenced profile sets `stonith-enabled=false`.
+ * paths.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,11 +12,10 @@ import { monotonicMs } from "../../common/monotonic.js";
 import { PROJECT } from "../../common/project.js";
 import type { Machine } from "../../namespaces/machine.js";
 import { overlaySystemDirectories } from "../../namespaces/system-overlay.js";
-import { machineNames, type Profile } from "./contenders.js";
-import { dummyLines, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
-import type { ClusterManager, StackSettings } from "./stack.js";
+import { SITE_ADDRESS } from "../../services/site.js";
+import { MACHINE_NAMES, type Stack, type StackSettings } from "./stack.js";
 
-const TIMEOUT_MS = 180_000;
+const TIMEOUT_MS = 90_000;
 const POLL_MS = 200;
 /** An absolute path, because `crm` on PATH may be Quorate's. */
 const CRMSH = "/usr/sbin/crm";
@@ -32,12 +31,14 @@ done
 /** corosync daemonises only when it is ready, so Pacemaker can start right after it. */
 export const START_DAEMONS = 'corosync && exec pacemakerd >"$0/pacemakerd.log" 2>&1';
 
-export class Pacemaker implements ClusterManager {
+export class Pacemaker implements Stack {
+  readonly address = SITE_ADDRESS;
+  readonly checkPeriodMs = 10_000;
   readonly machines: readonly Machine[];
   private hasMoveConstraint = false;
 
   constructor(private readonly settings: StackSettings) {
-    this.machines = machineNames(settings.profile).map((name) => settings.lab.addMachine(name, "node"));
+    this.machines = MACHINE_NAMES.map((name) => settings.lab.addMachine(name, "node"));
     for (const machine of this.machines) {
       machine.boot = async () => {
         await machine.runOrFail(["sh", "-c", MOUNT_SCRIPT, machine.disk]);
@@ -51,10 +52,10 @@ export class Pacemaker implements ClusterManager {
     await this.installAgents();
     const hosts = this.machines.map(({ address, name }) => `${address} ${name}`);
     writeFileSync("/etc/hosts", `${["127.0.0.1 localhost", ...hosts].join("\n")}\n`);
-    writeFileSync("/etc/corosync/corosync.conf", corosyncConf(this.machines, this.settings.profile));
+    writeFileSync("/etc/corosync/corosync.conf", corosyncConf(this.machines));
     await Promise.all(this.machines.map((machine) => machine.powerOn()));
     await this.settle();
-    await this.loadConfiguration(serviceLines(this.settings, "ocf:heartbeat:IPaddr2"));
+    await this.loadConfiguration(serviceLines(this.settings));
   }
 
   async settle(): Promise<void> {
@@ -75,22 +76,11 @@ export class Pacemaker implements ClusterManager {
     await this.anyMachine.runOrFail(["crm_resource", "--move", "--resource", "vip", "--node", to.name]);
   }
 
-  async dc(): Promise<Machine> {
-    const name = parseDc(await this.status());
-    const machine = this.machines.find((each) => each.name === name);
-    if (!machine) throw new LabError("Pacemaker has no DC");
-    return machine;
-  }
-
   private async loadConfiguration(lines: readonly string[]): Promise<void> {
     const file = join(this.settings.lab.settings.directory, "service.crm");
     writeFileSync(file, `${lines.join("\n")}\n`);
     const env = { HOME: this.anyMachine.disk };
     await this.anyMachine.runOrFail([CRMSH, "configure", "load", "update", file], { env, timeoutMs: TIMEOUT_MS });
-  }
-
-  addDummies(count: number): Promise<void> {
-    return this.loadConfiguration(dummyLines(count, this.settings.profile));
   }
 
   /** Any machine that is powered on. */
@@ -107,7 +97,7 @@ export class Pacemaker implements ClusterManager {
   /** Returns why the cluster is not idle, or "" if it is. */
   private async whyNotIdle(): Promise<string> {
     const status = await this.status();
-    const offline = machineNames(this.settings.profile).filter((name) => !isOnline(status, name));
+    const offline = MACHINE_NAMES.filter((name) => !isOnline(status, name));
     if (offline.length > 0) return `not online: ${offline.join(", ")}`;
     const busy = / pending="[^"]+"|<resource [^>]*(failed="true"|active="false")/.exec(
       status.replace(/<node [^>]*>/g, ""),
@@ -132,6 +122,22 @@ export class Pacemaker implements ClusterManager {
   }
 }
 
+/** A HAProxy clone, an address colocated with it, and a fence device that responds within milliseconds. */
+function serviceLines({ lab, haproxyFile }: StackSettings): readonly string[] {
+  const monitor = "op monitor interval=10s timeout=20s";
+  const hosts = MACHINE_NAMES.join(" ");
+  return [
+    `primitive power stonith:fence_lab params switch="${lab.powerDirectory}" pcmk_host_list="${hosts}"`,
+    `primitive haproxy ocf:quorate:haproxy params conf="${haproxyFile}" ${monitor}`,
+    "clone proxies haproxy",
+    `primitive vip ocf:heartbeat:IPaddr2 params ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0 ${monitor}`,
+    "colocation vip-with-proxy inf: vip proxies",
+    "order proxy-first Mandatory: proxies vip",
+    "property stonith-enabled=true",
+    "rsc_defaults resource-stickiness=100",
+  ];
+}
+
 function parseDc(status: string): string | undefined {
   return /<node name="([^"]+)"[^>]* is_dc="true"/.exec(status)?.[1];
 }
@@ -141,16 +147,14 @@ function isOnline(status: string, name: string): boolean {
   return ['online="true"', 'pending="false"', 'unclean="false"'].every((attribute) => node.includes(attribute));
 }
 
-export function corosyncConf(machines: readonly Machine[], profile: Profile): string {
+export function corosyncConf(machines: readonly Machine[]): string {
   const nodes = machines.map(({ name, address }, index) => {
     return `  node {\n    name: ${name}\n    nodeid: ${index + 1}\n    ring0_addr: ${address}\n  }`;
   });
-  // Set token_coefficient to 0, or corosync would lengthen the token timeout for the third node.
-  const token = profile.timing === "tuned" ? `\n  token: ${TUNED_TOKEN_MS}\n  token_coefficient: 0` : "";
   return `totem {
   version: 2
   cluster_name: lab
-  transport: knet${token}
+  transport: knet
 }
 nodelist {
 ${nodes.join("\n")}

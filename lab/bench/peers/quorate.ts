@@ -1,25 +1,32 @@
-/** The Quorate stack. */
-import type { Millis } from "../../../src/core/model/duration.js";
-import type { StatusModel } from "../../../src/status/model.js";
+/** The Quorate stack, set up with `crm setup load-balancer` and without a fence device. */
 import { Cluster } from "../../cluster/cluster.js";
-import { LabWitness } from "../../cluster/witness.js";
 import { LabError } from "../../common/command.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { machineNames, type Profile } from "./contenders.js";
-import { dummyLines, serviceLines, TUNED_TOKEN_MS } from "./service-lines.js";
-import type { ClusterManager, StackSettings } from "./stack.js";
+import { SITE_ADDRESS } from "../../services/site.js";
+import type { Contender } from "./contenders.js";
+import type { Stack, StackSettings } from "./stack.js";
 
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 40_000;
 
-const TOKENS_MS: Readonly<Partial<Record<Profile["timing"], Millis>>> = { tuned: TUNED_TOKEN_MS, limit: 60 };
+/** The lab's subnet is too small for these, so they are in 198.18.8.0/23. They sort the same as text and as numbers. */
+const MANY_ADDRESSES = [8, 9].flatMap((subnet) =>
+  Array.from({ length: 125 }, (_, index) => `198.18.${subnet}.${100 + index}`),
+);
 
-export class Quorate implements ClusterManager {
-  readonly witness: Machine | undefined;
+export class Quorate implements Stack {
+  /** The last address, which an agent that works in order adds last. */
+  readonly address: string;
+  readonly checkPeriodMs = 2000;
+  private readonly addresses: readonly string[];
   private cluster: Cluster | undefined;
-  private lines: readonly string[] = [];
+  private hasMoveConstraint = false;
 
-  constructor(private readonly settings: StackSettings) {
-    if (settings.profile.topology === "witness") this.witness = settings.lab.addMachine("witness", "web");
+  constructor(
+    private readonly settings: StackSettings,
+    private readonly contender: Extract<Contender, { stack: "quorate" }>,
+  ) {
+    this.addresses = contender.hasManyAddresses ? MANY_ADDRESSES : [SITE_ADDRESS];
+    this.address = this.addresses.at(-1) ?? SITE_ADDRESS;
   }
 
   get machines(): readonly Machine[] {
@@ -27,55 +34,50 @@ export class Quorate implements ClusterManager {
   }
 
   async start(): Promise<void> {
-    const { lab, profile } = this.settings;
-    const tokenMs = TOKENS_MS[profile.timing];
-    this.cluster = await Cluster.start(lab, {
-      size: machineNames(profile).length,
-      ...(tokenMs !== undefined && { tokenMs }),
-      ...(this.witness && { witness: { address: this.witness.address, algorithm: "ffsplit" } }),
-      twoNode: profile.topology === "pair",
-    });
-    if (this.witness) await new LabWitness(this.witness).start(this.cluster.node("lb1"));
+    const { lab, client, haproxyFile } = this.settings;
+    this.cluster = await Cluster.start(lab);
+    if (this.contender.hasManyAddresses) await Promise.all([client, ...this.machines].map(joinLargeSubnet));
     await this.cluster.waitUntilSettled(TIMEOUT_MS);
-    const properties = profile.topology === "pair" ? await this.preparePair() : [];
-    await this.loadConfiguration(serviceLines(this.settings, "ocf:quorate:vip", properties));
-    if (profile.timing === "fast") await this.cluster.crm("cluster", "timing", "fast");
+    const options = ["--proxy", "haproxy", "--config", haproxyFile, "--timing", this.contender.timing, "--yes"];
+    await this.cluster.crm("setup", "load-balancer", ...options, "--vip", ...this.addresses);
   }
 
-  /** A witness that has just started withholds its vote, so the votes are awaited too. */
+  /** Also forgets failures, because the cluster treats a proxy that crashes repeatedly differently. */
   async settle(): Promise<void> {
-    const hasAllVotes = ({ state: { status } }: StatusModel) => status.quorum?.votes === status.quorum?.expected;
-    await this.startedCluster.waitFor("all votes are present", hasAllVotes, TIMEOUT_MS);
-    await this.startedCluster.waitUntilSettled(TIMEOUT_MS);
+    const cluster = this.startedCluster;
+    await cluster.waitUntilSettled(TIMEOUT_MS);
+    if (this.hasMoveConstraint) await cluster.crm("resource", "clear", "lb-vip");
+    this.hasMoveConstraint = false;
+    await cluster.crm("resource", "cleanup", "lb-proxy");
+    await cluster.waitFor("HAProxy runs on every node", () => this.machines.every(runsProxy), TIMEOUT_MS);
+    await cluster.waitUntilSettled(TIMEOUT_MS);
   }
 
   async move(_from: Machine, to: Machine): Promise<void> {
-    await this.startedCluster.crm("resource", "move", "vip", to.name);
+    this.hasMoveConstraint = true;
+    await this.startedCluster.crm("resource", "move", "lb-vip", to.name);
   }
 
-  async dc(): Promise<Machine> {
-    const { state } = await this.startedCluster.waitUntilSettled(TIMEOUT_MS);
-    return this.startedCluster.node(state.dc ?? "").machine;
-  }
-
-  /** Starts a gateway, and returns the cluster properties for two nodes alone. */
-  private async preparePair(): Promise<readonly string[]> {
-    const gateway = this.settings.lab.addMachine("gateway", "web");
-    await gateway.powerOn();
-    return ["two-node-mode=availability", `two-node-gateway=${gateway.address}`];
-  }
-
-  private async loadConfiguration(lines: readonly string[]): Promise<void> {
-    this.lines = [...this.lines, ...lines];
-    await this.startedCluster.load(`${this.lines.join("\n")}\n`, "service.crm");
-  }
-
-  addDummies(count: number): Promise<void> {
-    return this.loadConfiguration(dummyLines(count, this.settings.profile));
+  async viewEpoch(): Promise<number> {
+    const { state } = await this.startedCluster.waitFor("a DC in a quorate partition", () => true, TIMEOUT_MS);
+    return state.view?.id.epoch ?? 0;
   }
 
   private get startedCluster(): Cluster {
     if (!this.cluster) throw new LabError("the cluster was not started");
     return this.cluster;
   }
+}
+
+function runsProxy(machine: Machine): boolean {
+  return machine.processes().some(({ name }) => name === "haproxy");
+}
+
+/** Gives the machine an address in the subnet of MANY_ADDRESSES, now and at every boot. */
+async function joinLargeSubnet(machine: Machine): Promise<void> {
+  const address = `${machine.address.replace("198.18.0.", "198.18.8.")}/23`;
+  const addAddress = () => machine.runOrFail(["ip", "address", "add", address, "dev", "eth0"]);
+  const { boot } = machine;
+  machine.boot = () => addAddress().then(boot);
+  await addAddress();
 }

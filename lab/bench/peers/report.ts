@@ -1,99 +1,203 @@
-/**
- * Builds one table per scenario and metric. Each row shows a stack's median, minimum and maximum over all runs, and the
- * ratio of its median to keepalived's at the same timing. Pure.
- */
-import { formatNumber, summarize } from "../series.js";
-import { baselineOf, CONTENDERS, findContender } from "./contenders.js";
-import { METRICS, type Metric, type Outcome } from "./outcome.js";
+/** Formats the outcomes as Markdown tables, and checks them against the project's goals. Pure. */
+import { type Summary, summarize } from "../series.js";
+import {
+  type Contender,
+  KEEPALIVED,
+  KEEPALIVED_LIMIT,
+  KEEPALIVED_TUNED,
+  PACEMAKER,
+  QUORATE,
+  QUORATE_FAST,
+  QUORATE_MANY,
+} from "./contenders.js";
+import type { Metrics, Outcome, ScenarioName } from "./outcome.js";
 
-export interface RunResult extends Outcome {
-  /** For example `pacemaker-tuned`. */
-  readonly contender: string;
-  /** Starts at 1. */
-  readonly run: number;
-  /** The host's one-minute load average before this run of the stack. */
-  readonly load: number;
-}
+type Outcomes = readonly Outcome[];
+type Figure = readonly [Pick<Contender, "name">, ScenarioName, keyof Metrics];
+type Columns = Partial<Record<keyof Metrics, string>>;
 
-export interface Row {
-  readonly contender: string;
-  readonly median: number;
-  readonly min: number;
-  readonly max: number;
-  readonly n: number;
-  /** Undefined if keepalived's median is missing or 0. */
-  readonly ratio?: number;
-}
+const FAULT_COLUMNS: Columns = {
+  outageMs: "Outage, ms",
+  failedRequests: "Failed requests",
+  conflictMs: "Two nodes answered, ms",
+  clientDelayMs: "Client's own delay, ms",
+};
+const IDLE_COLUMNS: Columns = {
+  holderCpu: "CPU of the holder, ms/s",
+  standbyCpu: "CPU of a standby, ms/s",
+  processes: "Processes",
+  spawnRate: "New processes and threads per second",
+  memoryMiB: "Memory (PSS), MiB",
+};
+const SOAK_COLUMNS: Columns = { viewChanges: "Membership changes", moves: "Moves", ...FAULT_COLUMNS };
 
-export interface Table {
-  readonly scenario: string;
-  readonly metric: Metric;
-  readonly rows: readonly Row[];
-}
+const outage = (contender: Pick<Contender, "name">, scenario: ScenarioName): Figure => [
+  contender,
+  scenario,
+  "outageMs",
+];
+const TUNED_MOVE = outage(KEEPALIVED_TUNED, "planned-move");
 
-const COLUMNS = ["median", "min", "max", "ratio", "n"];
+/** A description, a figure, the figure that it is divided by, and the highest acceptable result. */
+const GOALS: readonly (readonly [string, Figure, Figure | undefined, number])[] = [
+  [
+    "Power cut: fast profile / keepalived with 0.1 s adverts",
+    outage(QUORATE_FAST, "power-cut"),
+    outage(KEEPALIVED_TUNED, "power-cut"),
+    0.5,
+  ],
+  ["HAProxy killed / planned move of keepalived with 0.1 s adverts", outage(QUORATE, "proxy-crash"), TUNED_MOVE, 0.5],
+  ["Planned move / that of keepalived with 0.1 s adverts", outage(QUORATE, "planned-move"), TUNED_MOVE, 0.5],
+  ["Power cut: 250 addresses / one", outage(QUORATE_MANY, "power-cut"), outage(QUORATE, "power-cut"), 1.2],
+  ["Idle CPU of the holder / Pacemaker's", [QUORATE, "idle", "holderCpu"], [PACEMAKER, "idle", "holderCpu"], 1],
+  ["Idle CPU of a standby / Pacemaker's", [QUORATE, "idle", "standbyCpu"], [PACEMAKER, "idle", "standbyCpu"], 1],
+  [
+    "Idle CPU of the holder: fast profile / Pacemaker's",
+    [QUORATE_FAST, "idle", "holderCpu"],
+    [PACEMAKER, "idle", "holderCpu"],
+    4,
+  ],
+  [
+    "Idle CPU of a standby: fast profile / Pacemaker's",
+    [QUORATE_FAST, "idle", "standbyCpu"],
+    [PACEMAKER, "idle", "standbyCpu"],
+    4,
+  ],
+  ["Processes on the idle holder", [QUORATE, "idle", "processes"], undefined, 5],
+];
 
-export function buildTables(allResults: readonly RunResult[]): readonly Table[] {
-  const scenarios = [...new Set(allResults.map(({ scenario }) => scenario))].sort();
-  const metrics = Object.keys(METRICS) as Metric[];
-  const tables = scenarios.flatMap((scenario) => {
-    const results = allResults.filter((each) => each.scenario === scenario);
-    return metrics.map((metric) => ({ scenario, metric, rows: buildRows(results, metric) }));
-  });
-  return tables.filter(({ rows }) => rows.length > 0);
-}
-
-export function buildRows(results: readonly RunResult[], metric: Metric): readonly Row[] {
-  const rows = CONTENDERS.flatMap(({ name: contender }) => {
-    const values = results.flatMap((each) => (each.contender === contender ? (each.metrics[metric] ?? []) : []));
-    const summary = summarize(values);
-    return summary ? [{ contender, ...summary, n: values.length }] : [];
-  });
-  return rows.map((row) => {
-    const profile = findContender(row.contender);
-    const reference = rows.find(({ contender }) => profile && contender === baselineOf(profile))?.median;
-    return reference ? { ...row, ratio: row.median / reference } : row;
-  });
-}
-
-/** `titles` maps scenario letters to titles. */
-export function formatReport(allResults: readonly RunResult[], titles: ReadonlyMap<string, string>): readonly string[] {
-  const tables = buildTables(allResults);
-  const scenarios = [...new Set(allResults.map(({ scenario }) => scenario))].sort();
-  const lines = scenarios.flatMap((scenario) => [
-    "",
-    `${scenario}: ${titles.get(scenario)}`,
-    ...tables.filter((table) => table.scenario === scenario).flatMap(tableLines),
-    ...errorLines(allResults.filter((each) => each.scenario === scenario)),
-  ]);
-  return [loadLine(allResults), ...lines];
-}
-
-/** Pacemaker throttles actions under high load, which distorts its results in scenario H. */
-function loadLine(allResults: readonly RunResult[]): string {
-  const load = summarize(allResults.map((each) => each.load));
-  const summary = load
-    ? `${formatNumber(load.median)} [${formatNumber(load.min)}..${formatNumber(load.max)}]`
-    : "unknown";
-  return `host load before each run: ${summary}; Pacemaker throttles itself above the CPU count, which mainly affects H`;
-}
-
-function tableLines({ metric, rows }: Table): readonly string[] {
+export function formatComparison(outcomes: Outcomes): string {
   return [
-    formatLine(METRICS[metric], COLUMNS),
-    ...rows.map(({ contender, median, min, max, ratio, n }) => {
-      const numbers = [median, min, max].map(formatNumber);
-      return formatLine(`  ${contender}`, [...numbers, ratio === undefined ? "-" : formatNumber(ratio), String(n)]);
+    formatTable(["Goal", "Measured", "At most", "Result"], [...checkGoals(outcomes), ...checkConflicts(outcomes)]),
+    formatScenario(outcomes, "power-cut", "Power cut of the holder", FAULT_COLUMNS),
+    formatScenario(outcomes, "proxy-crash", "HAProxy killed on the holder", FAULT_COLUMNS),
+    formatScenario(outcomes, "planned-move", "Planned move", {
+      ...FAULT_COLUMNS,
+      brokenConnections: "Broken connections, of 10",
     }),
-  ];
+    formatScenario(outcomes, "idle", "Idle", IDLE_COLUMNS),
+    ...formatErrors(outcomes),
+  ].join("\n\n");
 }
 
-function errorLines(results: readonly RunResult[]): readonly string[] {
-  return results.flatMap(({ contender, run, error }) => {
-    return error === undefined ? [] : [`  ${contender}, run ${run}: ${error}`];
+/** The table of the project's README. */
+export function formatOverview(outcomes: Outcomes): string {
+  const cell = (figure: Figure, unit: string) => {
+    const median = summarizeFigure(outcomes, figure)?.median;
+    return median === undefined ? "" : `${round(median)} ${unit}`;
+  };
+  const outages = (scenario: ScenarioName) =>
+    [QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell(outage(each, scenario), "ms"));
+  const tuned = (each: Contender) => cell(outage(each, "power-cut"), "ms");
+  return formatTable(
+    ["", "Quorate", "Pacemaker and corosync", "keepalived"],
+    [
+      ["Outage after a power cut", ...outages("power-cut")],
+      [
+        "The same, tuned",
+        `${tuned(QUORATE_FAST)} (fast profile)`,
+        "",
+        `${tuned(KEEPALIVED_TUNED)} (0.1 s adverts), ${tuned(KEEPALIVED_LIMIT)} (0.01 s)`,
+      ],
+      ["Outage after HAProxy crashes", ...outages("proxy-crash")],
+      ["Longest delay in a planned move", ...outages("planned-move")],
+      [
+        "Connections that the move breaks",
+        ...[QUORATE, PACEMAKER, KEEPALIVED].map((each) => cell([each, "planned-move", "brokenConnections"], "of 10")),
+      ],
+    ],
+  );
+}
+
+export function formatTokenSearch(outcomes: Outcomes, soakSeconds: number): string {
+  const soaks = formatScenario(outcomes, "soak", `${soakSeconds} s without a fault`, SOAK_COLUMNS);
+  // Only the shortest stable token has its power cut.
+  const name = outcomes.find(({ scenario }) => scenario === "power-cut")?.contender;
+  if (name === undefined) return [soaks, "No token was stable.", ...formatErrors(outcomes)].join("\n\n");
+  const ratio = divide(outcomes, outage({ name }, "power-cut"), outage(KEEPALIVED_LIMIT, "power-cut"));
+  return [
+    soaks,
+    formatScenario(outcomes, "power-cut", "Power cut with the shortest stable token", FAULT_COLUMNS),
+    ...(ratio === undefined ? [] : [`The outage is ${ratio.toFixed(2)} times keepalived's.`]),
+    ...formatErrors(outcomes),
+  ].join("\n\n");
+}
+
+/** True for a soak in which no request failed, and neither the address nor the membership changed. */
+export function isStable({ error, metrics }: Outcome): boolean {
+  return error === undefined && !(metrics.failedRequests || metrics.moves || metrics.viewChanges || metrics.conflictMs);
+}
+
+/** Replaces the text between `<!-- NAME -->` and `<!-- /NAME -->`. Throws if the document lacks these markers. */
+export function replaceSection(document: string, name: string, text: string): string {
+  const section = new RegExp(`<!-- ${name} -->.*<!-- /${name} -->`, "s");
+  if (!section.test(document)) throw new Error(`the document has no section <!-- ${name} -->`);
+  return document.replace(section, () => `<!-- ${name} -->\n\n${text}\n\n<!-- /${name} -->`);
+}
+
+function checkGoals(outcomes: Outcomes): readonly string[][] {
+  return GOALS.map(([description, figure, divisor, limit]) => {
+    const value = divisor ? divide(outcomes, figure, divisor) : summarizeFigure(outcomes, figure)?.median;
+    if (value === undefined) return [description, "", String(limit), "not measured"];
+    return [description, String(Number(value.toFixed(2))), String(limit), verdict(value <= limit)];
   });
 }
 
-function formatLine(label: string, cells: readonly string[]): string {
-  return label.padEnd(52) + cells.map((cell) => cell.padStart(9)).join("");
+/** A single conflict misses the goal, so this is no median. */
+function checkConflicts(outcomes: Outcomes): readonly string[][] {
+  const ours = outcomes.filter(({ contender }) => contender.startsWith(QUORATE.name));
+  const totals = ours.flatMap(({ metrics }) => metrics.totalConflictMs ?? []);
+  if (totals.length === 0) return [];
+  const worstMs = Math.ceil(Math.max(...totals));
+  const description = `Time for which two nodes answered at once, during and between ${totals.length} faults, ms`;
+  return [[description, String(worstMs), "0", verdict(worstMs === 0)]];
+}
+
+function verdict(isMet: boolean): string {
+  return isMet ? "met" : "**missed**";
+}
+
+function divide(outcomes: Outcomes, dividend: Figure, divisor: Figure): number | undefined {
+  const [ours, theirs] = [dividend, divisor].map((figure) => summarizeFigure(outcomes, figure)?.median);
+  return ours === undefined || !theirs ? undefined : ours / theirs;
+}
+
+function summarizeFigure(outcomes: Outcomes, [{ name }, scenario, metric]: Figure): Summary | undefined {
+  const runs = outcomes.filter((each) => each.contender === name && each.scenario === scenario);
+  return summarize(runs.flatMap(({ metrics }) => metrics[metric] ?? []));
+}
+
+function formatScenario(outcomes: Outcomes, scenario: ScenarioName, title: string, columns: Columns): string {
+  const runs = outcomes.filter((each) => each.scenario === scenario && each.error === undefined);
+  const names = [...new Set(runs.map(({ contender }) => contender))].sort(
+    new Intl.Collator("en", { numeric: true }).compare,
+  );
+  const rows = names.map((name) => [
+    name,
+    ...(Object.keys(columns) as (keyof Metrics)[]).map((metric) =>
+      formatRange(summarizeFigure(runs, [{ name }, scenario, metric])),
+    ),
+    String(runs.filter(({ contender }) => contender === name).length),
+  ]);
+  return formatTable([title, ...Object.values(columns), "Runs"], rows);
+}
+
+function formatErrors(outcomes: Outcomes): readonly string[] {
+  return outcomes.flatMap(({ contender, scenario, error }) =>
+    error === undefined ? [] : `**A run failed** (${contender}; ${scenario}): ${error.split("\n")[0]}`,
+  );
+}
+
+function formatRange(summary: Summary | undefined): string {
+  if (!summary) return "";
+  const [median, min, max] = [summary.median, summary.min, summary.max].map(round);
+  return min === max ? `${median}` : `${median} (${min} to ${max})`;
+}
+
+function round(value: number): number {
+  return Number(value.toFixed(value < 10 ? 1 : 0));
+}
+
+function formatTable(header: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [header, header.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }

@@ -1,16 +1,20 @@
 /**
  * A stack is the software under comparison: Quorate, Pacemaker with corosync, or keepalived. Its job is to keep a
- * floating address on one of two or three machines, each running HAProxy in front of the same two web servers.
+ * floating address on one of three machines, each running HAProxy in front of the same two web servers.
  *
- * The benchmark observes a stack only from outside, through its answers to ARP and a client's requests.
+ * The benchmark measures a stack from outside, through its answers to ARP and a client's requests.
  */
 import type { Lab } from "../../lab.js";
 import type { Machine } from "../../namespaces/machine.js";
-import type { Profile } from "./contenders.js";
+
+export const MACHINE_NAMES = ["lb1", "lb2", "lb3"];
 
 export interface Stack {
   readonly machines: readonly Machine[];
-  readonly witness?: Machine | undefined;
+  /** The floating address that the client uses. */
+  readonly address: string;
+  /** The interval at which the stack checks HAProxy. */
+  readonly checkPeriodMs: number;
   /** Powers the machines on and configures the service, which may not be up yet. */
   start(): Promise<void>;
   /**
@@ -20,22 +24,13 @@ export interface Stack {
   settle(): Promise<void>;
   /** Starts moving the address. Stacks that cannot choose a target ignore `to`. */
   move(from: Machine, to: Machine): Promise<void>;
-}
-
-/** A stack that has a DC and manages arbitrary resources. */
-export interface ClusterManager extends Stack {
-  dc(): Promise<Machine>;
-  /** Adds `count` Dummy resources with the state files `/run/dummy-N`. Resolves when the change is committed. */
-  addDummies(count: number): Promise<void>;
-}
-
-export function isClusterManager(stack: Stack): stack is ClusterManager {
-  return "dc" in stack;
+  /** Returns a number that grows with every change of the membership. */
+  viewEpoch?(): Promise<number>;
 }
 
 export interface StackSettings {
   readonly lab: Lab;
-  readonly profile: Profile;
+  readonly client: Machine;
   /** The path of the HAProxy configuration, which all stacks share. */
   readonly haproxyFile: string;
 }

@@ -1,6 +1,6 @@
 /**
  * Injects faults into a stack and measures their effect. The test bed consists of a client that sends requests over new
- * connections, ten long-lived connections, and a watch that records which machines answer for the address.
+ * connections, and a watch that records which machines answer for the address.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,202 +10,126 @@ import { LabError } from "../../common/command.js";
 import { monotonicMs } from "../../common/monotonic.js";
 import type { Lab } from "../../lab.js";
 import { conflictSpans, countMoves } from "../../measure/answer-history.js";
-import { HeldConnections } from "../../measure/held-connections.js";
-import { gapsIn, type Window } from "../../measure/outage.js";
+import type { Window } from "../../measure/outage.js";
 import type { Prober } from "../../measure/prober.js";
 import { WireWatch } from "../../measure/wire-watch.js";
 import type { Machine } from "../../namespaces/machine.js";
-import { SITE_ADDRESS } from "../../services/site.js";
 import { WEB_SERVER_PORT } from "../../services/web-server.js";
-import type { Metrics, Timeline } from "./outcome.js";
-import type { Stack } from "./stack.js";
-import type { TakeTurn } from "./turns.js";
+import type { Metrics } from "./outcome.js";
+import type { Stack, StackSettings } from "./stack.js";
 
-const HELD_CONNECTIONS = 10;
-/** TCP retransmissions back off exponentially, so a connection can stay silent well after the outage. */
-const HELD_TIMEOUT_MS: Millis = 10_000;
-/** An outage is over after this long without a failed request. Longer than the request timeout. */
-const RECOVERED_MS: Millis = 3000;
-/** The failure-free time required before the next scenario, long enough for hung requests to time out. */
-const READY_MS: Millis = 1200;
-/** Every fault is watched at least this long, so that a second outage is not missed. */
-const OBSERVATION_MS: Millis = 10_000;
-/** Other labs wait for the first response after this time, but no longer than MAX_TURN_MS. */
-const MIN_TURN_MS: Millis = 1200;
-const MAX_TURN_MS: Millis = 4000;
+/** The service is up after this long with a steady flow of responses. Longer than the request timeout. */
+const STEADY_MS: Millis = 1200;
+/** A steady flow has no longer gap. */
+const MAX_GAP_MS: Millis = 300;
 /** The longest period of heartbeats and advertisements. */
-const PHASE_MS: Millis = 1000;
-const TIMEOUT_MS: Millis = 60_000;
-/** The timeline omits shorter gaps, which are only the request interval and scheduling noise. */
-const MIN_VISIBLE_GAP_MS: Millis = 50;
-const POLL_MS: Millis = 50;
-
-export interface Fault {
-  readonly inject: () => Promise<void>;
-  /** Undoes the fault, no earlier than `afterMs` after its injection. */
-  readonly undo?: { readonly afterMs: Millis; readonly run: () => Promise<void> };
-}
+const HEARTBEAT_PERIOD_MS: Millis = 1000;
+const TIMEOUT_MS: Millis = 40_000;
+const POLL_MS: Millis = 100;
 
 export class Testbed {
-  private constructor(
-    readonly stack: Stack,
-    readonly lab: Lab,
-    private readonly client: Machine,
-    private prober: Prober,
-    private watch: WireWatch,
-    private readonly takeTurn: TakeTurn,
-  ) {}
+  private readonly prober: Prober;
+  private readonly watch: WireWatch;
+  private isRestored = false;
+  private idleHolder: Machine | undefined;
 
-  /** Starts the stack. Call `restore` to wait for the service. */
-  static build(lab: Lab, makeStack: (haproxyFile: string) => Stack, takeTurn: TakeTurn): Promise<Testbed> {
-    return takeTurn(async () => {
-      const servers = await Promise.all(["web1", "web2"].map((name) => startBackend(lab, name)));
-      const client = await lab.startClient("client");
-      const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
-      writeFileSync(haproxyFile, haproxyConf(servers));
-      const stack = makeStack(haproxyFile);
-      await stack.start();
-      const watch = new WireWatch(SITE_ADDRESS, stack.machines);
-      return new Testbed(stack, lab, client, startProber(lab, client), watch, takeTurn);
-    });
+  private constructor(
+    lab: Lab,
+    readonly stack: Stack,
+    readonly client: Machine,
+    requestsPerSecond: number,
+  ) {
+    this.prober = lab.startProber({ machine: client, host: stack.address, port: 80, rate: requestsPerSecond });
+    this.watch = new WireWatch(stack.address, stack.machines);
   }
 
-  /** Returns the machine that holds the address. */
-  activeMachine(): Machine {
-    const name = this.watch.holder();
+  /** Starts the stack and waits for the service. */
+  static async build(lab: Lab, makeStack: (settings: StackSettings) => Stack, requestsPerSecond: number) {
+    const servers = await Promise.all(["web1", "web2"].map((name) => startBackend(lab, name)));
+    const client = await lab.startClient("client");
+    const haproxyFile = join(lab.settings.directory, "haproxy.cfg");
+    writeFileSync(haproxyFile, haproxyConf(servers));
+    const stack = makeStack({ lab, client, haproxyFile });
+    await stack.start();
+    const testbed = new Testbed(lab, stack, client, requestsPerSecond);
+    await testbed.restore();
+    return testbed;
+  }
+
+  /** Returns the machine that answered for the address last. */
+  holder(): Machine {
+    const name = this.idleHolder?.name ?? this.watch.holder();
     const machine = this.stack.machines.find((each) => each.name === name);
     if (!machine) throw new LabError("no machine has the address");
     return machine;
   }
 
-  /** Powers everything on, flushes the client's ARP cache, and waits until the service is healthy. */
+  standbys(): readonly Machine[] {
+    return this.stack.machines.filter((machine) => machine !== this.holder());
+  }
+
+  /** Undoes the last fault, flushes the client's ARP cache, and waits until the service is up. */
   async restore(): Promise<void> {
-    const { machines, witness } = this.stack;
-    const off = [...machines, ...(witness ? [witness] : [])].filter(({ alive }) => !alive);
-    if (off.length > 0) {
-      await this.takeTurn(async () => {
-        await Promise.all(off.map((machine) => machine.powerOn()));
-        await this.stack.settle();
-      });
-    } else await this.stack.settle();
-    await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
-    if (!(await this.waitUntilStable(READY_MS))) throw new LabError("the service did not come up");
-  }
-
-  /** Runs `work` with the prober and the watch stopped. */
-  async withoutTraffic<T>(work: () => Promise<T>): Promise<T> {
-    await this.prober.stop();
-    this.watch.stop();
-    const result = await work();
-    this.watch = new WireWatch(SITE_ADDRESS, this.stack.machines);
-    this.prober = startProber(this.lab, this.client);
-    return result;
-  }
-
-  /** Injects the fault and measures it from the client. Rejects if the service does not recover. */
-  async measureFault({ inject, undo }: Fault): Promise<{ metrics: Metrics; timeline: Timeline }> {
-    const held = await HeldConnections.open(this.client, HELD_CONNECTIONS, 80, [SITE_ADDRESS]);
-    const fromMs = await this.takeTurn(() => this.injectAtRandomPhase(inject));
-    await this.waitForRecovery();
-    const observed = { fromMs, toMs: fromMs + OBSERVATION_MS };
-    const { failed } = await this.prober.measure(observed);
-    let undoAtMs = monotonicMs();
-    if (undo) {
-      await delay(Math.max(0, fromMs + undo.afterMs - undoAtMs));
-      undoAtMs = monotonicMs();
-      await undo.run();
-      await this.waitForRecovery();
-    }
-    const fullWindow = { fromMs, toMs: monotonicMs() };
-    const { failed: allFailed, proberLateMs } = this.prober.measureSoFar(fullWindow);
-    const respondingCount = await held.countResponding(HELD_TIMEOUT_MS);
-    await held.close();
-    const metrics = {
-      downtime: this.prober.measureSoFar({ fromMs, toMs: undoAtMs }).downtimeMs,
-      ...(undo && {
-        downtimeAfterUndo: this.prober.measureSoFar({ fromMs: undoAtMs, toMs: fullWindow.toMs }).downtimeMs,
-      }),
-      failed,
-      failedLater: allFailed - failed,
-      broken: HELD_CONNECTIONS - respondingCount,
-      ...this.wireMetrics(fullWindow),
-      clientDelay: proberLateMs,
-    };
-    return { metrics, timeline: this.timeline(fullWindow) };
-  }
-
-  /** Measures the service while `work` runs. */
-  async observe(work: () => Promise<unknown>): Promise<{ metrics: Metrics }> {
-    const [fromMs, failedBefore] = [monotonicMs(), this.prober.failed];
-    let [isDone, downtime, clientDelay] = [false, 0, 0];
-    const done = work().finally(() => {
-      isDone = true;
-    });
-    // The prober retains only its recent results, so they are evaluated in overlapping windows.
-    for (let sinceMs = fromMs; !isDone; sinceMs = Math.max(fromMs, monotonicMs() - OBSERVATION_MS)) {
-      await Promise.race([done, delay(OBSERVATION_MS)]);
-      const outage = this.prober.measureSoFar({ fromMs: sinceMs, toMs: monotonicMs() });
-      downtime = Math.max(downtime, outage.downtimeMs);
-      clientDelay = Math.max(clientDelay, outage.proberLateMs);
-    }
-    const wire = this.wireMetrics({ fromMs, toMs: monotonicMs() });
-    return { metrics: { downtime, failedTotal: this.prober.failed - failedBefore, ...wire, clientDelay } };
-  }
-
-  /** Measures the time from powering on all machines to the first response. */
-  async coldStart(): Promise<{ metrics: Metrics; timeline: Timeline }> {
-    await Promise.all(this.stack.machines.map((machine) => machine.cutPower()));
-    const fromMs = monotonicMs();
+    if (this.isRestored) return;
     await Promise.all(this.stack.machines.map((machine) => machine.powerOn()));
-    const first = await this.prober.firstSuccess(fromMs, TIMEOUT_MS);
-    if (!first) throw new LabError(timeoutMessage());
-    await this.waitForRecovery();
-    return { metrics: { downtime: first.endedMs - fromMs }, timeline: this.timeline({ fromMs, toMs: monotonicMs() }) };
+    await this.stack.settle();
+    await this.client.runOrFail(["ip", "neigh", "flush", "dev", "eth0"]);
+    await this.waitForService(MAX_GAP_MS * 2);
+    this.isRestored = true;
   }
 
-  /** Returns the time of the fault, once the failover is over or has taken MAX_TURN_MS. */
-  private async injectAtRandomPhase(inject: Fault["inject"]): Promise<Millis> {
-    await delay(Math.random() * PHASE_MS);
+  /** Stops the client and the watch for good, so that the stack is idle. `holder` keeps its last value. */
+  async stopTraffic(): Promise<void> {
+    this.idleHolder = this.holder();
+    this.watch.stop();
+    await this.prober.stop();
+  }
+
+  /** Injects a fault into the holder at a random phase of `periodMs`. Rejects if the service does not recover. */
+  async measureFault(inject: (holder: Machine) => Promise<void>, periodMs = HEARTBEAT_PERIOD_MS): Promise<Metrics> {
+    await this.restore();
+    this.isRestored = false;
+    await delay(Math.random() * periodMs);
+    return this.observe(() => inject(this.holder()));
+  }
+
+  /** Measures the service from the start of `work` until it is up after the end of `work`. */
+  async observe(work: () => Promise<void>): Promise<Metrics> {
     const fromMs = monotonicMs();
-    await inject();
-    await this.prober.firstSuccess(fromMs + MIN_TURN_MS, MAX_TURN_MS);
-    return fromMs;
-  }
-
-  private async waitForRecovery(): Promise<void> {
-    if (!(await this.waitUntilStable(RECOVERED_MS))) throw new LabError(timeoutMessage());
-  }
-
-  /** Waits for `stableMs` without a failed request. Resolves with false on timeout. */
-  private async waitUntilStable(stableMs: Millis): Promise<boolean> {
-    const fromMs = monotonicMs();
-    for (let now = fromMs; now < fromMs + TIMEOUT_MS + stableMs; now = monotonicMs()) {
-      const results = this.prober.endedSince(now - stableMs);
-      const hasRecentSuccess = (this.prober.lastSuccess()?.endedMs ?? 0) > now - stableMs / 3;
-      if (now >= fromMs + stableMs && hasRecentSuccess && results.every(({ error }) => error === undefined))
-        return true;
-      await delay(POLL_MS);
-    }
-    return false;
-  }
-
-  private timeline(window: Window): Timeline {
-    const gaps = gapsIn(this.prober.endedSince(window.fromMs), window);
-    const visibleGaps = gaps.filter(({ fromMs, toMs }) => toMs - fromMs >= MIN_VISIBLE_GAP_MS);
-    const relativeMs = (ms: Millis) => Math.round(ms - window.fromMs);
-    const sinceFault = ({ fromMs, toMs }: Window) => ({ fromMs: relativeMs(fromMs), toMs: relativeMs(toMs) });
+    await work();
+    await this.waitForService(STEADY_MS);
+    const window = { fromMs, toMs: monotonicMs() };
+    const { downtimeMs, failed, proberLateMs } = this.prober.measureSoFar(window);
     return {
-      durationMs: relativeMs(window.toMs),
-      outages: visibleGaps.map(sinceFault),
-      conflicts: conflictSpans(this.watch.history, window).map(sinceFault),
+      outageMs: downtimeMs,
+      failedRequests: failed,
+      conflictMs: this.conflictMs(window),
+      totalConflictMs: this.conflictMs({ ...window, fromMs: 0 }),
+      moves: countMoves(this.watch.history, window),
+      clientDelayMs: proberLateMs,
     };
   }
 
-  private wireMetrics(window: Window): Metrics {
-    const spans = conflictSpans(this.watch.history, window);
+  async waitUntil(description: string, condition: () => boolean): Promise<void> {
+    for (const deadline = monotonicMs() + TIMEOUT_MS; !condition(); await delay(POLL_MS)) {
+      if (monotonicMs() > deadline) throw new LabError(`timed out waiting until ${description}`);
+    }
+  }
+
+  private conflictMs(window: Window): Millis {
     // Two changes can be read at the same instant, and a conflict must never round to 0.
-    const conflict = spans.reduce((total, { fromMs, toMs }) => total + Math.max(1, toMs - fromMs), 0);
-    return { conflict, moves: countMoves(this.watch.history, window) };
+    const spans = conflictSpans(this.watch.history, window);
+    return spans.reduce((total, { fromMs, toMs }) => total + Math.max(1, toMs - fromMs), 0);
+  }
+
+  /** Waits until the requests that were sent during `steadyMs` got a steady flow of responses, and none failed. */
+  private async waitForService(steadyMs: Millis): Promise<void> {
+    await delay(steadyMs);
+    await this.waitUntil("the service is up", () => {
+      const toMs = monotonicMs();
+      const { downtimeMs, failed } = this.prober.measureSoFar({ fromMs: toMs - steadyMs, toMs });
+      return failed === 0 && downtimeMs < MAX_GAP_MS;
+    });
   }
 }
 
@@ -227,14 +151,6 @@ frontend page
   await machine.powerOn();
   await machine.runOrFail(["haproxy", "-D", "-f", file]);
   return machine;
-}
-
-function startProber(lab: Lab, machine: Machine): Prober {
-  return lab.startProber({ machine, host: SITE_ADDRESS, port: 80 });
-}
-
-function timeoutMessage(): string {
-  return `not recovered within ${TIMEOUT_MS / 1000} s`;
 }
 
 /** Keeps idle connections open for ten minutes, so that only the stack can break them. */

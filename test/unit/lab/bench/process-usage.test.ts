@@ -3,13 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { test } from "node:test";
-import {
-  cpuMsWithChildren,
-  memoryBytes,
-  readTraffic,
-  readUsage,
-  wakeUps,
-} from "../../../../lab/bench/process-usage.js";
+import { cpuMsWithChildren, memoryBytes, readTraffic, readUsage } from "../../../../lab/bench/process-usage.js";
 
 test("resident memory matches process.memoryUsage, and CPU time grows with work", () => {
   const before = readUsage(process.pid);
@@ -29,7 +23,7 @@ test("CPU time includes reaped children, and a missing process reports 0", () =>
   assert.ok(after - before >= 80, `${before} to ${after}`);
   assert.ok(memoryBytes(process.pid, "Pss") > 0);
   const noPid = 2 ** 30;
-  assert.deepEqual([cpuMsWithChildren(noPid), memoryBytes(noPid, "Pss"), wakeUps(noPid)], [0, 0, 0]);
+  assert.deepEqual([cpuMsWithChildren(noPid), memoryBytes(noPid, "Pss")], [0, 0]);
 });
 
 test("datagrams are counted", async () => {
@@ -43,10 +37,4 @@ test("datagrams are counted", async () => {
   const after = readTraffic(process.pid);
   assert.ok(after.sentDatagrams > before.sentDatagrams);
   assert.ok(after.receivedDatagrams > before.receivedDatagrams);
-});
-
-test("each sleep counts as a wake-up", () => {
-  const before = wakeUps(process.pid);
-  for (let times = 0; times < 5; times++) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
-  assert.ok(wakeUps(process.pid) > before);
 });
