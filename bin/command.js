@@ -6,6 +6,7 @@
  */
 const { existsSync, readFileSync, statSync } = require("node:fs");
 const { join } = require("node:path");
+const { loadBundle } = require("./code-cache.js");
 
 const ROOT = join(__dirname, "..");
 const BUNDLES = join(ROOT, "dist", "bundles");
@@ -65,7 +66,7 @@ async function runCommand(command, args = process.argv.slice(2)) {
   process.exitCode = EXIT_UNSETTLED_PROMISE;
   const { module, name } = COMMANDS[command];
   const bundle = currentBundle(command);
-  const exports = bundle ? require(bundle) : await import(join(ROOT, module));
+  const exports = bundle ? loadBundle(bundle) : await import(join(ROOT, module));
   process.exitCode = await exports[name](args);
 }
 

@@ -5,6 +5,8 @@
  * ship only that directory and koffi, so bundles must not load anything else from node_modules or dist/src. They are not
  * minified, so stack traces are readable without a source map.
  */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { build } from "esbuild";
@@ -115,7 +117,7 @@ const made = Date.now();
 mkdirSync(BUNDLES, { recursive: true });
 const { metafile, outputFiles } = await bundle();
 const bundleInputs = (name) => Object.keys(metafile.outputs[relative(ROOT, join(BUNDLES, `${name}.js`))].inputs);
-const written = outputFiles.map(({ path, contents }) => writeAtomically(`${basename(path, ".js")}.cjs`, contents));
+const written = outputFiles.map(({ path, text }) => writeAtomically(`${basename(path, ".js")}.cjs`, withDigest(text)));
 for (const file of TERMINAL_FILES) {
   written.push(writeAtomically(file, readFileSync(join(ROOT, "node_modules/blessed/usr", file))));
 }
@@ -127,7 +129,13 @@ for (const command of Object.keys(COMMANDS)) {
     console.error(`${command} will not use its bundle: some of its modules have a modification time in the future`);
 }
 for (const file of readdirSync(BUNDLES)) if (!written.includes(file)) rmSync(join(BUNDLES, file));
+execFileSync(process.execPath, [join(ROOT, "bin/code-cache.js"), BUNDLES], { stdio: "inherit" });
 await bundleDashboard();
+
+/** The digest ties a code cache to its bundle (bin/code-cache.js). */
+function withDigest(text) {
+  return `${text}// ${createHash("sha256").update(text).digest("hex")}\n`;
+}
 
 /** Builds the files that quorate-web serves to browsers into dist/dashboard. */
 function bundleDashboard() {

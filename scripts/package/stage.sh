@@ -13,6 +13,8 @@ copy_programs() {
   cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents "$home"
   # Installed files do not change, so commands can skip the check for a stale bundle.
   sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
+  # A code cache is valid only for the Node.js that wrote it.
+  "$node" bin/code-cache.js "$home/dist/bundles"
   rm "$home"/resource-agents/fence_lab
   find "$home/bin" -type f -exec sed -i '1s|^#!/usr/bin/env node$|#!/usr/lib/quorate/bin/node|' {} +
 }

@@ -4,7 +4,6 @@
  * Root follows a symbolic link only if no other user can have put it there. Node.js has no openat(2), so each directory
  * is opened in turn and addressed through /proc/self/fd, which a later rename or link cannot redirect.
  */
-import { randomUUID } from "node:crypto";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
 
@@ -108,7 +107,8 @@ export function replaceFile(
   { mode = 0o600, flush = false, ...options }: { mode?: number; flush?: boolean; directoryMode?: number } = {},
 ): void {
   withPinnedPath(path, options, (pinned) => {
-    const temporary = join(dirname(pinned), `.${randomUUID()}`);
+    // The global loads node:crypto on first use. An import would cost every command 5 ms.
+    const temporary = join(dirname(pinned), `.${crypto.randomUUID()}`);
     try {
       fs.writeFileSync(temporary, text, { mode, flag: "wx", flush });
       fs.renameSync(temporary, pinned);

@@ -116,6 +116,24 @@ test("a rebuild replaces the bundle and leaves no extra files", (context) => {
   assert.equal(readdirSync(fixture.at("dist/bundles")).length, before.length);
 });
 
+test("a code cache is used only with the bundle that it was made from", (context) => {
+  const fixture = createProject(context);
+  const [bundle, cache] = [fixture.at("dist/bundles/crm.cjs"), fixture.at("dist/bundles/crm.cjs.cache")];
+  fixture.bundle();
+  const firstCache = readFileSync(cache);
+  // The digest and the length stay the same, so only the cache can still know the old word.
+  writeFileSync(bundle, readFileSync(bundle, "utf8").replace('"first"', '"other"'));
+  assert.equal(fixture.run("crm").stdout, "first");
+
+  fixture.write("dist/src/core/word.js", wordModule("third"));
+  fixture.bundle();
+  const thirdCache = readFileSync(cache);
+  for (const unusable of [firstCache, thirdCache.subarray(0, 200), ""]) {
+    writeFileSync(cache, unusable);
+    assert.equal(fixture.run("crm").stdout, "third");
+  }
+});
+
 test("a command runs from its modules if their modification times are in the future", (context) => {
   const fixture = createProject(context);
   fixture.write("dist/src/core/word.js", wordModule("second"), FAR_AHEAD);

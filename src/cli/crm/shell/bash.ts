@@ -4,7 +4,6 @@ import type { Terminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
 import { effectiveOptions, parseTopLevelArguments, topLevelOptionNames } from "../command-line/parser.js";
 import { complete } from "./completion.js";
-import { completionSource } from "./completion-source.js";
 
 /** Prints the candidates for the last word of `line`, the text between `crm` and the cursor, one per line. */
 export async function printCompletions(line: string, terminal: Terminal): Promise<number> {
@@ -16,8 +15,9 @@ export async function printCompletions(line: string, terminal: Terminal): Promis
     return ExitCode.ok;
   }
   const session = new Session(terminal, effectiveOptions(options));
+  const loadSource = async () => (await import("./completion-source.js")).completionSource(session);
   try {
-    const [candidates] = await complete([...words, prefix].join(" "), undefined, await completionSource(session));
+    const [candidates] = await complete([...words, prefix].join(" "), undefined, loadSource);
     for (const candidate of candidates) terminal.print(candidate);
     return ExitCode.ok;
   } finally {

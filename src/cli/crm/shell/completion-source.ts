@@ -2,13 +2,11 @@
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentMetadata } from "../../../agents/metadata.js";
-import { cachedAgentMetadata } from "../../../agents/metadata-cache.js";
 import { type Configuration, EMPTY_CONFIGURATION, formatAgent, parseAgent } from "../../../core/cib/configuration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import { backendServers, serverName } from "../../../status/backends.js";
 import { buildStatusModel } from "../../../status/model.js";
 import { CommandError } from "../../common/command-error.js";
-import { shadowNames } from "../../operations/backends/shadow.js";
 import type { Session } from "../../operations/session.js";
 
 /** The source of the names that can be completed. */
@@ -39,12 +37,13 @@ export async function completionSource(session: Session): Promise<CompletionSour
     servers: () => (state ? backendServers(buildStatusModel(state, Date.now())).map(serverName) : []),
     agents: () => installedAgents().map(formatAgent),
     metadata: lookUpMetadata,
-    shadows: shadowNames,
+    shadows: async () => (await import("../../operations/backends/shadow.js")).shadowNames(),
     files: listFiles,
   };
 }
 
 async function lookUpMetadata(name: string): Promise<AgentMetadata | undefined> {
+  const { cachedAgentMetadata } = await import("../../../agents/metadata-cache.js");
   const agent = parseAgent(name);
   const result = agent && (await cachedAgentMetadata(agent));
   return result?.kind === "metadata" ? result.metadata : undefined;

@@ -2,7 +2,8 @@
  * Tab completion of levels, commands, options and arguments. Arguments are completed by their names in the command's
  * synopsis (`<rsc>`, `[node]`, `<set|delete|show>`). `configure` statements are handled in configuration-completion.ts.
  *
- * All I/O goes through `CompletionSource`. An invalid line has no candidates and never causes an error.
+ * All I/O goes through `CompletionSource`, which is loaded only for arguments. An invalid line has no
+ * candidates and never causes an error.
  */
 
 import { allResources } from "../../../core/cib/configuration.js";
@@ -15,17 +16,16 @@ import { LEVELS, SHELL_COMMANDS, spellings, TOP_COMMANDS } from "../command-line
 import { loadLevel, SUPPORTED_LEVELS } from "../command-line/levels.js";
 import { findTarget, type LineTarget, optionNames } from "../command-line/parser.js";
 import type { CompletionSource } from "./completion-source.js";
-import { configurationCandidates } from "./configuration-completion.js";
 
 /** Completes `line`, the text up to the cursor. Returns the candidates and the partial word, as readline expects. */
 export async function complete(
   line: string,
   level: string | undefined,
-  source: CompletionSource,
+  loadSource: () => Promise<CompletionSource>,
 ): Promise<[string[], string]> {
   const prefix = /[^\s"']*$/.exec(line)?.[0] ?? "";
   const previousWords = splitWords(line.slice(0, line.length - prefix.length));
-  const candidates = previousWords ? await candidatesAfter(previousWords, prefix, level, source) : [];
+  const candidates = previousWords ? await candidatesAfter(previousWords, prefix, level, loadSource) : [];
   const matches = sortedNames(new Set(candidates.filter((candidate) => candidate.startsWith(prefix))));
   const [firstMatch = "", ...otherMatches] = matches;
   const isComplete = firstMatch !== "" && otherMatches.length === 0 && !/[=:./]$/.test(firstMatch);
@@ -45,7 +45,7 @@ async function candidatesAfter(
   previousWords: readonly string[],
   prefix: string,
   level: string | undefined,
-  source: CompletionSource,
+  loadSource: () => Promise<CompletionSource>,
 ): Promise<readonly string[]> {
   if (previousWords.length === 0)
     return [...(await commandNames(level, prefix)), ...offeredSpellings(SHELL_COMMANDS, prefix), "help"];
@@ -58,7 +58,7 @@ async function candidatesAfter(
     case "help":
       return target.words.length > 1 ? [] : commandNames(target.words[0], prefix);
     case "command":
-      return argumentCandidates(target, prefix, source);
+      return argumentCandidates(target, prefix, loadSource);
     default:
       return [];
   }
@@ -90,13 +90,15 @@ function offeredSpellings(words: Readonly<Record<string, readonly string[]>>, pr
 async function argumentCandidates(
   { level, name, rest }: Extract<LineTarget, { kind: "command" }>,
   prefix: string,
-  source: CompletionSource,
+  loadSource: () => Promise<CompletionSource>,
 ): Promise<readonly string[]> {
   const command = (await loadLevel(level))[name];
   if (!command) return [];
   if (prefix.startsWith("-")) return optionNames(command);
   const words = rest.filter((word) => !word.startsWith("-"));
-  if (level === "configure") return configurationCandidates(name, words, prefix, source);
+  const source = await loadSource();
+  if (level === "configure")
+    return (await import("./configuration-completion.js")).configurationCandidates(name, words, prefix, source);
   const argument = argumentAt(command, words.length);
   return level === "cib" && argument === "name" ? source.shadows() : candidatesByName(argument, words, source);
 }

@@ -14,7 +14,7 @@ import { Shell, type ShellOptions } from "./shell.js";
 export async function runInteractiveShell(shellOptions: ShellOptions): Promise<number> {
   let currentLevel = shellOptions.level;
   const input = new ReadlineInput(
-    async (line) => complete(line, currentLevel, await completionSource(session)),
+    (line) => complete(line, currentLevel, () => completionSource(session)),
     loadHistory(),
   );
   const session = new Session(input.terminal(processTerminal()), effectiveOptions(shellOptions.options));

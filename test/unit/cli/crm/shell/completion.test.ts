@@ -44,7 +44,7 @@ const NAMES: CompletionSource = {
 };
 
 async function completions(line: string, level?: string): Promise<string> {
-  const [candidates] = await complete(line, level, NAMES);
+  const [candidates] = await complete(line, level, async () => NAMES);
   return candidates.join(",");
 }
 
@@ -123,8 +123,8 @@ test("completes parameters and operations from the agent's metadata", async () =
 });
 
 test("completes the names of backends and servers", async () => {
-  assert.deepEqual((await complete("backend drain app/", undefined, NAMES))[0], ["app/one", "app/two"]);
-  assert.deepEqual((await complete("backend list ", undefined, NAMES))[0], ["app", "static"]);
+  assert.deepEqual((await complete("backend drain app/", undefined, async () => NAMES))[0], ["app/one", "app/two"]);
+  assert.deepEqual((await complete("backend list ", undefined, async () => NAMES))[0], ["app", "static"]);
 });
 
 test("completes an agent by class and provider, or by type alone", () => {
@@ -134,4 +134,9 @@ test("completes an agent by class and provider, or by type alone", () => {
   assert.equal(offers("ocf:"), "ocf:heartbeat: ocf:quorate:");
   assert.equal(offers("ocf:heartbeat:"), "ocf:heartbeat:IPaddr2 ocf:heartbeat:Dummy");
   assert.equal(offers("IP"), "IPaddr2");
+});
+
+test("the names of commands are completed without asking the cluster", async () => {
+  const [candidates] = await complete("resource stat", undefined, () => assert.fail("the source was loaded"));
+  assert.deepEqual(candidates, ["status "]);
 });

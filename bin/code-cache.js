@@ -1,0 +1,73 @@
+/**
+ * Loads a bundle together with its V8 code cache, which saves parsing and compiling it at every start.
+ *
+ * A cache is executable code. It is read only from beside its bundle, and written only by the build, so whoever can
+ * change it can also change the bundle. V8 compares little more than the length of the source, so a cache begins with
+ * the bundle's digest and the version of Node.js. A cache that does not match is ignored.
+ *
+ * `node code-cache.js DIRECTORY` writes the caches for the bundles in DIRECTORY.
+ */
+const { isAscii } = require("node:buffer");
+const { existsSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
+const { dirname, join } = require("node:path");
+const { Script } = require("node:vm");
+
+/** The commands that people run most, and the libraries that they always need. A cache is twice its bundle's size. */
+const CACHED_BUNDLES = ["crm.cjs", "crm_mon.cjs", "messages.cjs", "protobuf.cjs"];
+const PREFIX = "(function (exports, require, module, __filename, __dirname) {";
+const SUFFIX = "\n})";
+
+const loaded = new Map();
+
+/** Like `require`. If the bundle has a cache, the bundles that it requires are loaded in the same way. */
+function loadBundle(file) {
+  if (!existsSync(`${file}.cache`)) return require(file);
+  return loadWithCache(file);
+}
+
+function loadWithCache(file) {
+  if (!loaded.has(file)) {
+    const source = readSource(file);
+    const module = { exports: {} };
+    const requireFromBundle = (id) => (id.startsWith("./") ? loadWithCache(join(dirname(file), id)) : require(id));
+    const run = new Script(source, { filename: file, cachedData: readCache(file, source) }).runInThisContext();
+    run(module.exports, requireFromBundle, module, file, dirname(file));
+    loaded.set(file, module.exports);
+  }
+  return loaded.get(file);
+}
+
+/** Writes the caches for the Node.js that runs this function. It changes V8's flags, so give it a process of its own. */
+function writeCaches(directory) {
+  const { setFlagsFromString } = require("node:v8");
+  for (const file of CACHED_BUNDLES.map((name) => join(directory, name))) {
+    const source = readSource(file);
+    // V8 normally compiles a function at its first call, and accepts a cache only with the flags that it was saved with.
+    setFlagsFromString("--no-lazy");
+    const script = new Script(source, { filename: file });
+    setFlagsFromString("--lazy");
+    const temporary = `${file}.cache.${process.pid}`;
+    writeFileSync(temporary, Buffer.concat([cacheHeader(source), script.createCachedData()]));
+    renameSync(temporary, `${file}.cache`);
+  }
+}
+
+/** Returns the bundle as a function expression. Decoding UTF-8 takes several times as long as copying ASCII. */
+function readSource(file) {
+  const bytes = readFileSync(file);
+  return `${PREFIX}${bytes.toString(isAscii(bytes) ? "latin1" : "utf8")}${SUFFIX}`;
+}
+
+function readCache(file, source) {
+  if (!existsSync(`${file}.cache`)) return undefined;
+  const [cache, header] = [readFileSync(`${file}.cache`), cacheHeader(source)];
+  return header.equals(cache.subarray(0, header.length)) ? cache.subarray(header.length) : undefined;
+}
+
+/** A bundle ends with its digest. The padding aligns the data, which V8 would otherwise copy. */
+function cacheHeader(source) {
+  return Buffer.from(`${process.version} ${process.arch} ${source.slice(-80)}`.padEnd(128));
+}
+
+if (require.main === module) writeCaches(process.argv[2]);
+module.exports = { loadBundle };
