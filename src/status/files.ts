@@ -1,9 +1,11 @@
 /** The state of the managed files on each node, and their problems: drift, outdated nodes and expiring certificates. */
+
 import { primitivesOf } from "../core/cib/configuration.js";
 import { registrationRemedy } from "../core/cib/file-changes.js";
 import { type FileState, fileState, rolloutProgress } from "../core/cib/file-status.js";
 import { type ManagedFile, NO_FILES } from "../core/cib/managed-files.js";
 import { type NodeName, sortedKeys } from "../core/model/names.js";
+import { shellQuote } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 
 /** The proxy agents use the same period for certificates that are not managed (resource-agents/lib/health.sh). */
@@ -60,7 +62,7 @@ export function formatExpiry(expires: number): string {
 function expiryProblems({ path, expires }: FileRow, now: number): FileProblem[] {
   if (expires === undefined || expires >= now + EXPIRY_WARNING_MS) return [];
   const [kind, verb] = expires < now ? (["expired", "expired"] as const) : (["expiring", "expires"] as const);
-  const remedy = `renew it, and run \`crm file push ${path}\``;
+  const remedy = `renew it, and run \`crm file push ${shellQuote(path)}\``;
   return [{ kind, path, text: `certificate ${path} ${verb} on ${formatExpiry(expires)}`, remedy }];
 }
 
@@ -82,7 +84,7 @@ function nodeProblems({ path, nodes }: FileRow): FileProblem[] {
     const text = `${path} ${state === "drifted" ? "has drifted" : "is outdated"} on ${node}${detail && `: ${detail}`}`;
     const remedy =
       state === "drifted"
-        ? `keep the change with \`crm file push ${path}\` on ${node}, or undo it with \`crm file restore ${path}\``
+        ? `keep the change with \`crm file push ${shellQuote(path)}\` on ${node}, or undo it with \`crm file restore ${shellQuote(path)}\``
         : `${node} cannot take over until it has installed the file, which it keeps trying`;
     return { kind: state, path, node, text, remedy };
   });

@@ -1,7 +1,9 @@
 /** The changes of the managed files in a revision: beginning and ending a rollout, unregistering, and renames. */
+
 import { deepEqual } from "../model/deep-equal.js";
 import type { ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
+import { shellQuote } from "../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
 import {
   FILE_LIMITS,
@@ -105,7 +107,7 @@ function checkSettings(configuration: Configuration, path: string, settings: Fil
 
 /** What to do about a file that is registered for the wrong resource, or for one that no longer exists. */
 export function registrationRemedy(path: string): string {
-  return `name its resource with \`crm file add ${path} --resource RSC\`, or run \`crm file remove ${path}\``;
+  return `name its resource with \`crm file add ${shellQuote(path)} --resource RSC\`, or run \`crm file remove ${shellQuote(path)}\``;
 }
 
 /**

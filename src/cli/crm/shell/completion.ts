@@ -9,6 +9,7 @@
 import { allResources } from "../../../core/cib/configuration.js";
 import { definedNames } from "../../../core/cib/options/attribute-sets.js";
 import { sortedNames } from "../../../core/model/names.js";
+import { isPrintable } from "../../../core/model/printable.js";
 import { splitStatements } from "../../../formats/crm/lexer.js";
 import { CommandError } from "../../common/command-error.js";
 import type { Command } from "../command.js";
@@ -26,10 +27,17 @@ export async function complete(
   const prefix = /[^\s"']*$/.exec(line)?.[0] ?? "";
   const previousWords = splitWords(line.slice(0, line.length - prefix.length));
   const candidates = previousWords ? await candidatesAfter(previousWords, prefix, level, loadSource) : [];
-  const matches = sortedNames(new Set(candidates.filter((candidate) => candidate.startsWith(prefix))));
+  const matches = sortedNames(
+    new Set(candidates.filter((candidate) => candidate.startsWith(prefix) && isInert(candidate))),
+  );
   const [firstMatch = "", ...otherMatches] = matches;
   const isComplete = firstMatch !== "" && otherMatches.length === 0 && !/[=:./]$/.test(firstMatch);
   return [isComplete ? [`${firstMatch} `] : matches, prefix];
+}
+
+/** A candidate is inserted into the command line as it is, and some come from agents and other users. */
+function isInert(candidate: string): boolean {
+  return isPrintable(candidate) && !/[$`;&|<>(){}!'"\\]/.test(candidate);
 }
 
 /** Returns undefined if the text ends inside quotes. */

@@ -140,3 +140,8 @@ test("the names of commands are completed without asking the cluster", async () 
   const [candidates] = await complete("resource stat", undefined, () => assert.fail("the source was loaded"));
   assert.deepEqual(candidates, ["status "]);
 });
+
+test("does not offer names that a shell or a terminal would interpret", async () => {
+  const source = { ...NAMES, shadows: async () => ["trial", "$(id)", "a;id", "\u001b[2J"] };
+  assert.deepEqual(await complete("cib use ", undefined, async () => source), [["trial "], ""]);
+});
