@@ -250,7 +250,7 @@ xml '<rsc_location id="x" rsc="f" node="a" score="6"/>'
   const { stdout, stderr } = await run("crm -f -", { CIB_file: file }, script);
   assert.equal(
     stdout,
-    "primitive f ocf:quorate:Dummy \\\n\top monitor interval=9s\nlocation x f 5: a\nacl_target ann look\n",
+    "primitive f ocf:quorate:Dummy \\\n\top monitor interval=9\nlocation x f 5: a\nacl_target ann look\n",
   );
   assert.match(stderr, /ERROR: configure.xml: x already exists/);
 });

@@ -6,7 +6,7 @@ import type { NodeName } from "../../core/model/names.js";
 import { readCrmText } from "./parser.js";
 import { printCrmText } from "./printer.js";
 
-export interface CheckedText {
+interface CheckedText {
   readonly text: string;
   /** The objects in the whole configuration that do not parse back to their value. */
   readonly misread: readonly Path[];

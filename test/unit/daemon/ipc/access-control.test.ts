@@ -175,7 +175,7 @@ test("a nodeattr permission allows setting an attribute on a node that has none 
 /** Adds a constraint to the XML that the user sees, as cibadmin does, and returns the decision. */
 function addLocationAsXml(name: string, rsc: string) {
   const seen = seenBy(name);
-  const location = element("rsc_location", { id: "new", rsc, node: "lb2", score: "+5" });
+  const location = element("rsc_location", { id: "new", rsc, node: "lb2", score: "+5", description: "noted" });
   const cib = createElement(stateElement(seen), [0, 3], location);
   const configuration = rebasedConfiguration(parseElement(cib).configuration, seen);
   return access.authorize({ name }, { kind: "replace-configuration", configuration, comment: "" });
@@ -191,7 +191,7 @@ test("writing back a filtered view as XML keeps hidden objects and passwords", (
 });
 
 test("only a user who may write everything can store XML notes", () => {
-  assert.match(JSON.stringify(addLocationAsXml("max", "g-web")), /"written":"\+5"/);
+  assert.match(JSON.stringify(addLocationAsXml("max", "g-web")), /"written":"noted"/);
   assert.doesNotMatch(JSON.stringify(addLocationAsXml("liz", "g-web")), /xmlNotes/);
 });
 

@@ -137,6 +137,7 @@ test("parses legacy role names, order scores and location rules", () => {
           id: "r",
           boolean: "or",
           scoreAttribute: "pingd",
+          spelling: { role: "Master" },
           role: "Promoted",
           conditions: [{ kind: "attribute", id: "e", attribute: "#uname", operation: "eq", value: "n1" }],
         },
