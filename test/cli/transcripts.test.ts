@@ -2,11 +2,13 @@
  * Transcripts of `crm` and `crm_mon`, run as processes against a fake daemon. Standard error starts with `!` and
  * requests to the cluster with `>`. A non-zero exit code comes last.
  */
+
 import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { optionsOf } from "../../src/core/cib/options/attribute-sets.js";
 import type { Request, Response } from "../../src/core/protocol/client-api.js";
 import { readCib } from "../../src/formats/cib-xml/reader.js";
 import { clusterState } from "../unit/status/cluster-states.js";
@@ -251,7 +253,7 @@ test("load sends its base version and reports a concurrent change", async () => 
   const [request] = daemon.requests.slice(earlierRequestCount);
   assert.ok(request?.kind === "replace-configuration");
   assert.deepEqual(request.base, { epoch: 1, number: 4 });
-  assert.deepEqual(request.configuration.nodes, { lb1: { attributes: { rack: "r1" } } });
+  assert.deepEqual(request.configuration.nodes, { lb1: { attributes: optionsOf({ rack: "r1" }) } });
   assert.equal(request.configuration.resources.length, 3);
 });
 
@@ -264,7 +266,10 @@ test("crm syntax can be loaded and shown", async () => {
   assert.deepEqual(request.configuration.constraints, [
     { kind: "location", id: "l-web", resource: "g-web", node: "lb2", score: 100 },
   ]);
-  assert.deepEqual(request.configuration.properties, { "stonith-enabled": "true", "no-quorum-policy": "freeze" });
+  assert.deepEqual(
+    request.configuration.properties,
+    optionsOf({ "stonith-enabled": "true", "no-quorum-policy": "freeze" }),
+  );
   assert.equal(request.configuration.resources.length, 3);
   await expectTranscript(`
 $ crm configure show g-web vip lb2

@@ -173,15 +173,10 @@ function printMembers(set: ResourceSet, suffixKind: SuffixKind): Token[] {
   return set.members.map((member) => withSuffix(member, suffixKind === "role" ? spell(set, "role") : set.action));
 }
 
-/** The options that crmsh has no syntax for, and those whose spelling the brackets do not convey. */
+/** The options that crmsh has no syntax for. */
 function rareOptions(set: ResourceSet, suffixKind: SuffixKind): Token[] {
-  const { ordering, action, score, kind, spelling } = set;
-  const flags = {
-    sequential: set.sequential === false ? spelling?.sequential && spell(set, "sequential") : undefined,
-    "require-all": set.requireAll === false ? spelling?.requireAll && spell(set, "requireAll") : undefined,
-  };
+  const { ordering, action, score, kind } = set;
   const options = {
-    ...flags,
     ordering,
     action,
     role: spell(set, "role"),

@@ -64,7 +64,10 @@ export function readSets(words: readonly Word[], suffixKind: SuffixKind, report:
   };
 }
 
-/** The spellings among the words of a constraint or set. As in crmsh, a role after a resource is capitalized. */
+/**
+ * The spellings among the words of a constraint or set. As in crmsh, a role after a resource is capitalized, and
+ * `symmetrical`, `sequential` and `require-all` become `true` or `false`.
+ */
 export function writtenIn(words: readonly Word[]): Written {
   const option = (name: string) => words.find((word) => isPairNamed(word, name))?.text.slice(name.length + 1);
   const [role, withRole] = words
@@ -79,9 +82,7 @@ export function writtenIn(words: readonly Word[]): Written {
     role: option("role") ?? role,
     withRole,
     score: cibScore(option("score")),
-    sequential: option("sequential"),
-    requireAll: option("require-all"),
-    symmetrical: option("symmetrical"),
+    symmetrical: parseBoolean(option("symmetrical") ?? "")?.toString(),
     influence: option("influence"),
   };
 }

@@ -39,9 +39,8 @@ const STATEMENTS = [
   ["location x a rule $role=Master 020: defined a", 'score="020" role="Master"'],
   ['location x a rule 020: #uname eq n and date lt "2030-01-01T00:00:00Z"', 'score="020"'],
   ["colocation x 0100: a:Slave b:Master influence=no", 'score="0100".*"Slave".*"Master" influence="no"'],
-  ["colocation x 5: ( a b sequential=no ) c:Master", 'sequential="no".*role="Master"'],
+  ["colocation x 5: ( a b ) c:Master", 'role="Master"'],
   ["order x Mandatory: a b symmetrical=true", 'symmetrical="true"'],
-  ["order x Optional: [ a b require-all=off ] c symmetrical=0", 'symmetrical="0".*require-all="off"'],
   ["rsc_ticket x t: a:Master", 'rsc-role="Master"'],
 ] as const;
 
@@ -58,11 +57,26 @@ for (const [text, attributes] of STATEMENTS)
 
 it("translates what crmsh translates", () => {
   assert.equal(statement(fromCrm("colocation x INFINITY: a:started b:master")), "colocation x inf: a:Started b:Master");
+  assert.equal(statement(fromCrm("order x Optional: a b symmetrical=no")), "order x Optional: a b symmetrical=false");
   assert.match(printCib(fromCrm("location x a -INF: n")), /score="-INFINITY"/);
   const yaml = "constraints:\n  x: { location: a, node: n, score: inf }\n";
   const configuration = valid(readClusterYaml(yaml, "yaml"));
   assert.equal(printClusterYaml(configuration), yaml);
   assert.match(printCib(configuration), /score="INFINITY"/);
+});
+
+it("keeps the spelling of booleans in YAML and XML", () => {
+  const yaml = `constraints:
+  x:
+    order:
+      sets:
+        - { resources: [a, b], sequential: no, require-all: off }
+    kind: Optional
+    symmetrical: 0
+`;
+  const xml = printCib(valid(readClusterYaml(yaml, "yaml")));
+  assert.match(xml, /symmetrical="0".*sequential="no" require-all="off"/s);
+  assert.equal(printClusterYaml(valid(readCib(xml, "xml", { notes: false }))).replace("id: x-0, ", ""), yaml);
 });
 
 it("does not print a spelling that means another value", () => {
