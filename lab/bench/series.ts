@@ -46,7 +46,7 @@ function pad(cell: string, column: number, widths: readonly number[]): string {
 }
 
 /** Rounds to about three significant digits. */
-export function formatNumber(value: number): string {
+function formatNumber(value: number): string {
   const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
   return value.toFixed(digits);
 }
