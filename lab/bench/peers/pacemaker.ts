@@ -1,7 +1,7 @@
 /**
  * The Pacemaker and corosync stack, using the host's Debian packages with separate state directories for each node.
  *
- * The service is configured with crmsh. Our HAProxy agent and the lab's fence agent are added to Pacemaker's agent
+ * The service is configured with crmsh. A minimal HAProxy agent and the lab's fence agent are added to Pacemaker's agent
  * paths.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
@@ -110,9 +110,9 @@ export class Pacemaker implements Stack {
   private async installAgents(): Promise<void> {
     const agents = join(this.settings.lab.settings.directory, "agents");
     const [fence, ocf] = [join(agents, "fence"), join(agents, "ocf")];
-    for (const folder of [fence, ocf]) mkdirSync(folder, { recursive: true });
+    for (const folder of [fence, join(ocf, "bench")]) mkdirSync(folder, { recursive: true });
     symlinkSync(join(PROJECT, "resource-agents", "fence_lab"), join(fence, "fence_lab"));
-    symlinkSync(join(PROJECT, "resource-agents"), join(ocf, "quorate"));
+    symlinkSync(join(PROJECT, "lab/bench/peers/haproxy-agent"), join(ocf, "bench", "haproxy"));
     for (const [source, mountPoint] of [
       [fence, "/usr/sbin"],
       [ocf, "/usr/lib/ocf/resource.d"],
@@ -128,7 +128,7 @@ function serviceLines({ lab, haproxyFile }: StackSettings): readonly string[] {
   const hosts = MACHINE_NAMES.join(" ");
   return [
     `primitive power stonith:fence_lab params switch="${lab.powerDirectory}" pcmk_host_list="${hosts}"`,
-    `primitive haproxy ocf:quorate:haproxy params conf="${haproxyFile}" ${monitor}`,
+    `primitive haproxy ocf:bench:haproxy params conf="${haproxyFile}" ${monitor}`,
     "clone proxies haproxy",
     `primitive vip ocf:heartbeat:IPaddr2 params ip=${SITE_ADDRESS} cidr_netmask=24 nic=eth0 ${monitor}`,
     "colocation vip-with-proxy inf: vip proxies",
