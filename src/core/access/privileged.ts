@@ -44,9 +44,7 @@ export function findPrivilegedChange(
   after: CibElement,
 ): PrivilegedChange | undefined {
   const [oldChains, newChains] = [allChains([before]), allChains([after])];
-  // The attributes that rules test are public (public-configuration.ts), and the placement reveals them.
-  const alreadyTested = new Set(oldChains.flatMap(testedAttributes));
-  const revealed = newChains.flatMap(testedAttributes).find((name) => name !== "#uname" && !alreadyTested.has(name));
+  const revealed = findRevealedAttribute(oldChains, newChains);
   if (revealed !== undefined && !canReadAll(permissions))
     return { action: `test the node attribute ${revealed} while a part of the CIB is hidden`, permission: "read cib" };
   if (canWriteCib(permissions)) return undefined;
@@ -192,6 +190,23 @@ function isSwitch(chain: Chain): boolean {
   const setIndex = chain.findIndex(({ tag }) => tag === "meta_attributes");
   const pairs = chain[setIndex]?.children.filter(({ tag }) => tag === "nvpair");
   return !pairs || pairs.some((pair) => optionAccess([...chain.slice(0, setIndex + 1), pair]) !== "always");
+}
+
+/**
+ * Finds an attribute about which the new rules reveal more than the old ones. Any test reveals through the placement
+ * whether the attribute is set, and a comparison also makes its value public (public-configuration.ts).
+ */
+function findRevealedAttribute(oldChains: readonly Chain[], newChains: readonly Chain[]): string | undefined {
+  const findNew = (attributesAt: (chain: Chain) => readonly string[]) => {
+    const known = new Set(["#uname", ...oldChains.flatMap(attributesAt)]);
+    return newChains.flatMap(attributesAt).find((name) => !known.has(name));
+  };
+  return findNew(testedAttributes) ?? findNew(publishedAttributes);
+}
+
+function publishedAttributes(chain: Chain): readonly string[] {
+  const { operation, "value-source": source } = chain.at(-1)?.attributes ?? {};
+  return source === "param" || operation === "defined" || operation === "not_defined" ? [] : testedAttributes(chain);
 }
 
 function testedAttributes(chain: Chain): readonly string[] {

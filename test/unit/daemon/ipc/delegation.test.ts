@@ -165,6 +165,14 @@ test("a rule cannot publish a node attribute that is hidden from its author", ()
   assert.equal(alice.submit(hidden), "read cib");
 });
 
+test("a rule cannot publish a node attribute that existing rules test without revealing its value", () => {
+  const alice = withRole("write location:web", "deny nodeattr:pingd", "deny nodeattr:licence");
+  for (const rule of ["1: pingd lt 5", "1: licence gt m", "pingd: defined pingd"])
+    assert.equal(alice.add(`location x web rule ${rule}`), "read cib", rule);
+  for (const rule of ["1: defined pingd", "1: rack eq 2"])
+    assert.equal(alice.add(`location x web rule ${rule}`), "allowed", rule);
+});
+
 test("node attributes that the cluster acts on, or that switch or probe a setting, are privileged", () => {
   const alice = withRole("write nodeattr", "write status");
   const switches = ["disk", "licence", "version-w", "site-name", "room", "pdu"];
