@@ -3,7 +3,15 @@ import { fileURLToPath } from "node:url";
 
 export const PROJECT = fileURLToPath(new URL("../../..", import.meta.url)).replace(/\/$/, "");
 
-export const PROGRAMS = ["quorated", "quorate-witness", "quorate-web", "crm", "crm_mon", "stonith_admin"] as const;
+export const PROGRAMS = [
+  "quorated",
+  "quorate-witness",
+  "quorate-web",
+  "crm",
+  "crm_mon",
+  "crm_simulate",
+  "stonith_admin",
+] as const;
 export type Program = (typeof PROGRAMS)[number];
 
 /** Returns the argv that runs a Quorate program with the current Node.js. */
