@@ -60,7 +60,11 @@ export function choice<const T extends string>(choices: readonly T[]) {
 }
 
 export function convert<Schema extends z.ZodMiniType, T>(schema: Schema, build: (value: z.output<Schema>) => T) {
-  return z.pipe(schema, z.transform(build)) as z.ZodMiniType<T>;
+  // zod goes on after an unknown key, although parts of the value can then be missing.
+  const buildIfValid = z.transform((value: z.output<Schema>, { issues }) =>
+    issues.length > 0 ? z.NEVER : build(value),
+  );
+  return z.pipe(schema, buildIfValid) as z.ZodMiniType<T>;
 }
 
 /** A mapping that may be omitted, or be a key without a value. */

@@ -156,6 +156,11 @@ constraints:
       "resources: { a: { clone: { b: { agent: x }, c: { agent: x } } } }",
       /1:26: clone must contain exactly one/,
     ],
+    [
+      "an unknown key in a nested value",
+      "resources: { a: { agent: x, op: { start: { meta: [{ b: 1 }] } } } }",
+      /1:53: unknown key "b"/,
+    ],
     ["an empty clone", "resources: { a: { clone: {} } }", /1:26: clone must contain exactly one/],
     ["a duplicate key", "resources: { a: { agent: x }, a: { agent: y } }", /1:31: "a" is already defined on line 1/],
     [
