@@ -153,6 +153,8 @@ function refusePlanted(file: fs.Stats, directory: fs.Stats): void {
   if (!isRoot() || (isTrusted(directory) && (directory.mode & WRITABLE_BY_OTHERS) === 0)) return;
   if (directory.mode & STICKY && !isTrusted(file) && file.uid !== directory.uid)
     throw new Error("the file belongs to another user and is in a shared directory: choose another name");
+  if (file.isFIFO())
+    throw new Error("the file is a FIFO in a directory that other users can change: choose another name");
   if (file.isFile() && file.nlink > 1)
     throw new Error("the file has several hard links in a directory that other users can change: choose another name");
 }

@@ -43,6 +43,8 @@ test("root does not write through a link in another user's directory", AS_ROOT, 
     assert.throws(attempt, /symbolic link that another user controls/);
   fs.linkSync(file, join(home, "hard"));
   assert.throws(() => writePrivateFile(join(home, "hard"), "x"), /several hard links/);
+  execFileSync("mkfifo", [join(home, "fifo")]);
+  assert.throws(() => writePrivateFile(join(home, "fifo"), "x"), /is a FIFO/);
   assertIntact();
 });
 
