@@ -6,7 +6,7 @@
 #   last good   the newest active copy that has served. Persistent, and never written by start.
 # A start that fails with the configuration file is repeated with the last good copy.
 #
-# The monitor compares the configuration file with the active copy:
+# When the monitor sees that a file may have changed, watch_configuration compares the configuration with the active copy:
 #   unchanged   nothing to do
 #   changed     validated and reloaded once two consecutive monitors see the same content
 #   invalid     the server keeps the active copy; monitor reports degraded
@@ -15,6 +15,7 @@
 # The agent has the parameters conf and watch_conf, and defines these functions. On failure, the last three set
 # $error_message and return 1.
 #   render_configuration       prints the whole configuration; fails if it cannot be read
+#   list_sources               prints the other files and directories on which that output depends
 #   check_configuration FILE   validates FILE
 #   launch_server FILE         starts the server from FILE
 #   reload_server              activates the configuration, or leaves the old one active
@@ -101,21 +102,31 @@ has_unsaved_configuration() {
   [ -s "$active_conf" ] && ! files_equal "$active_conf" "$good_conf"
 }
 
-# Call only when the server has been seen to serve. The old copy survives a full disk and a power failure.
-save_last_good() {
-  [ -d "${good_conf%/*}" ] || mkdir -p "${good_conf%/*}" 2>/dev/null
-  write_copy "$good_conf.new" cat "$active_conf" && sync "$good_conf.new" && mv -f "$good_conf.new" "$good_conf" &&
-    return 0
-  log_message "cannot save the last good configuration as $good_conf: check the free space"
-}
-
 # --- changes
 
-# Called by monitor. Reloads a changed configuration, or adds a warning if it cannot be activated.
+# An edit of a managed file must wait for its rollout, which validates it everywhere and tries the standbys first.
+is_watched() {
+  [ "$OCF_RESKEY_watch_conf" = true ] && ! is_managed_file "$OCF_RESKEY_conf"
+}
+
+# Prints the files that the configuration includes, and the directories in which a new file would be included too.
+# Needs a render_configuration that passes its arguments to awk.
+list_included() {
+  render_configuration -v list_patterns=1 2>/dev/null | sed -n 's/^#pattern //p' | while read -r pattern; do
+    for path in $pattern; do
+      if [ -d "$path" ]; then find -L "$path" 2>/dev/null; else printf '%s\n' "$path"; fi
+    done
+    while [ "${pattern#*[*?[]}" != "$pattern" ]; do
+      pattern=${pattern%/*}
+      # shellcheck disable=SC2086 # a pattern
+      printf '%s\n' ${pattern:-/}
+    done
+  done
+}
+
+# Reloads a changed configuration, or adds a warning if it cannot be activated.
 watch_configuration() {
-  ! is_probe || return 0
-  # An edit of a managed file must wait for its rollout, which validates it everywhere and tries the standbys first.
-  if [ "$OCF_RESKEY_watch_conf" = true ] && ! is_managed_file "$OCF_RESKEY_conf" && [ -s "$active_conf" ]; then
+  if is_watched && [ -s "$active_conf" ]; then
     reload_if_changed || add_warning "$error_message; still using the last good configuration"
   elif load_state fallback; then
     add_warning "$state_value"

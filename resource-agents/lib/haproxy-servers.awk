@@ -4,7 +4,6 @@
 # file is HAProxy's configuration. The variable `mode` selects the output:
 #   render    the configuration, with the overrides added to the server lines
 #   commands  the runtime commands that are still needed. The second file is the reply to `show servers state`
-#   report    the node attributes of `resource`. The only file is that reply, followed by replies to `show stat`
 
 BEGIN {
   parse_states(ENVIRON["STATES"], state, weight)
@@ -96,20 +95,10 @@ function define_server(name, first_option,    options, count, i) {
   return (name in weight ? " weight " weight[name] : "") (state[name] == "maint" ? " disabled" : "")
 }
 
-# --- replies (Management Guide, "show servers state" and "CSV format")
+# --- the reply (Management Guide, "show servers state")
 
-/^# pxname/ { in_statistics = 1 }
-/^#/ { next }
-
-in_statistics {
-  split($0, fields, ",")
-  sessions[fields[1] "/" fields[2]] += fields[3] + fields[5]
-  next
-}
-
-NF >= 14 && ($2 "/" $4) ~ "^[A-Za-z0-9_.:-]+/[A-Za-z0-9_.:-]+$" {
-  if (mode == "commands") print_commands($2 "/" $4, has_flag($7, 1) ? "maint" : has_flag($7, 8) ? "drain" : "ready", $8)
-  else add_to_report($2, $4, $6, $7, $8, $14)
+!/^#/ && NF >= 14 && ($2 "/" $4) ~ "^[A-Za-z0-9_.:-]+/[A-Za-z0-9_.:-]+$" {
+  print_commands($2 "/" $4, has_flag($7, 1) ? "maint" : has_flag($7, 8) ? "drain" : "ready", $8)
 }
 
 function has_flag(flags, flag) {
@@ -127,21 +116,4 @@ function print_commands(name, current_state, current_weight,    new_state, new_w
   if (new_state != "" && new_state != "ready") print "set server " name " state " new_state
   if (new_weight != "" && new_weight + 0 != current_weight + 0) print "set server " name " weight " new_weight
   if (new_state == "ready") print "set server " name " state ready"
-}
-
-function add_to_report(proxy, server, operational, flags, current_weight, check,    admin, health) {
-  admin = flags % 4 || flags >= 32 ? "maint" : flags >= 8 ? "drain" : "ready"
-  health = admin == "maint" ? "unchecked" : operational == 0 ? "down" : has_flag(check, 4) ? "up" : "unchecked"
-  proxies[++server_count] = proxy
-  names[server_count] = proxy "/" server
-  entries[server_count] = server "," admin "," health "," current_weight
-}
-
-# Sessions are reported only for servers that are out of service, because every new value is a cluster-wide update.
-END {
-  for (i = 1; i <= server_count; i++) {
-    is_counted = state[names[i]] != "" && names[i] in sessions
-    values[proxies[i]] = values[proxies[i]] " " entries[i] (is_counted ? "," sessions[names[i]] : "")
-  }
-  for (proxy in values) print "servers." resource "." proxy, proxy values[proxy]
 }

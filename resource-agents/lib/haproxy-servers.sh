@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Applies the server_states parameter of the haproxy agent, and reports the state of each server.
+# Applies the server_states parameter of the haproxy agent.
 #
 # HAProxy forgets runtime changes at every reload, and serves before a command could repeat them. It therefore reads
 # $launch_file, which is the active configuration with the overrides added to the server lines. A running HAProxy is
@@ -25,13 +25,6 @@ set_server_paths() {
 run_servers_awk() {
   load_state released
   STATES=$server_states RELEASED=$state_value awk -f "${self%/*}/lib/haproxy-servers.awk" "$@"
-}
-
-# Sets $malformed_entry to an entry that haproxy-servers.awk skips, or returns 1.
-find_malformed_entry() {
-  [ -n "$server_states" ] || return 1
-  malformed_entry=$(printf '%s\n' "$server_states" | tr ' ' '\n' |
-    grep -m 1 -vxE '[A-Za-z0-9_.:-]+/[A-Za-z0-9_.:-]+=(drain|maint|1?[1-9]?[0-9]|10[0-9]|2[0-4][0-9]|25[0-6])')
 }
 
 # Makes the parameter the value to enforce. The previous value is remembered until it has been undone.
@@ -103,21 +96,16 @@ finish_server_states() {
   apply_server_states || :
 }
 
-monitor_server_states() {
-  if is_probe; then store_server_states; else use_stored_server_states; fi
-  apply_server_states || add_warning "server_states is not in force: $error_message"
-  ! find_malformed_entry || add_warning "parameter server_states: ignoring the invalid entry '$malformed_entry'"
+# --- steps of the monitor
+
+internal_store_server_states() {
+  setup_step
+  store_server_states
 }
 
-# Prints one `NAME VALUE` line per backend, in the format that src/status/backends.ts reads. If a worker does not answer,
-# the sessions are left out rather than underestimated.
-print_server_attributes() {
-  read_server_table || return 0
-  statistics=
-  if [ -n "$server_states" ]; then
-    request='@1 show stat -1 4 -1'
-    for worker in $old_workers; do request="$request; @!$worker show stat -1 4 -1"; done
-    statistics=$(echo "$request" | query_socket "$master_socket") || statistics=
-  fi
-  printf '%s\n' "$server_table" "$statistics" | run_servers_awk mode=report resource="${ocf_instance%%:*}" -
+internal_apply_server_states() {
+  setup_step
+  use_stored_server_states
+  apply_server_states || add_warning "server_states is not in force: $error_message"
+  exit_with_warnings
 }

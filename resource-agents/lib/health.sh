@@ -1,12 +1,10 @@
 # shellcheck shell=sh
-# The monitor and ready actions of haproxy, nginx and httpd.
-#
-# A monitor fails only if a restart or a failover could help. Everything else is a warning, which degrades the resource.
+# The ready action of haproxy, nginx and httpd, and their connection to the monitor (src/agents/builtin/servers).
 #
 # The agent has the parameters url and unit, and defines:
-#   has_backends        true if the active configuration passes requests to other servers
+#   setup               sets the variables that the libraries need
 #   list_certificates   a filter that prints the certificate files or directories of a configuration
-# It may redefine check_server, check_paths and server_has_served.
+# It may redefine check_paths.
 #
 # Variables are shared with the agent and the other libraries:
 # shellcheck disable=SC2034,SC2154
@@ -15,108 +13,47 @@ CERTIFICATE_WARNING_DAYS=14
 
 # --- monitor
 
-# Fails the action if the server is not working. Otherwise the caller must end with exit_with_warnings.
-monitor_server() {
-  read_check_level 20
-  server_monitor
-  find_active_copy
-  check_health
-  [ -n "$warnings" ] || is_probe || save_if_served
-  watch_configuration
-  # No later result would replace a probe's warning.
-  ! is_probe || exit "$OCF_SUCCESS"
-  ports_are_exclusive || add_warning "$error_message"
-  check_unit "$OCF_RESKEY_unit"
+# quorated runs the monitor within its own process. This runs the same code for other callers, such as ocf-tester.
+agent_monitor() {
+  exec "$ocf_nodejs" "${self%/*}/../bin/tool.js" built-in-agent "${self##*/}" monitor
 }
 
-check_health() {
-  responsive=false
-  check_server
-  [ -z "$OCF_RESKEY_url" ] || [ "$level" -lt 10 ] || check_url
-}
-
-# Checks the server without involving its backends, and sets $responsive to true if it responds.
-check_server() {
-  :
-}
-
-# An additional condition for the active configuration to become the last good one.
-server_has_served() {
-  :
-}
-
-save_if_served() {
-  ! has_unsaved_configuration || ! server_has_served || save_last_good
+# run_built_in ACTION
+run_built_in() {
+  "$ocf_nodejs" "${self%/*}/../bin/tool.js" built-in-agent "${self##*/}" "$1"
 }
 
 # Called by stop, for a resource that has no monitor or is stopped before its next one.
 save_before_stop() {
   server_runs && has_unsaved_configuration || return 0
-  (level=20 && check_health && [ -z "$warnings" ] && save_if_served) 2>/dev/null || :
+  run_built_in save-if-served 2>/dev/null || :
 }
 
-# read_check_level DEFAULT: sets $level to the monitor depth, OCF_CHECK_LEVEL.
-read_check_level() {
-  level=${OCF_CHECK_LEVEL:-$1}
-  is_integer "$level" || fail_configured "OCF_CHECK_LEVEL: '$level' is not 0, 10 or 20"
+# Prepares a step that the monitor has asked for.
+setup_step() {
+  setup
+  server_runs || fail "$OCF_NOT_RUNNING" "$server_name has exited during the monitor"
+  find_active_copy
 }
 
-# Level 10 accepts any response; level 20 needs a status below 400. A proxy is not to blame for its backends: restarting
-# it would ban it from one node after another, and no proxy would be running when the backends return.
-check_url() {
-  request_url
-  case $response in
-    [123]??) return 0 ;;
-    [0-9]*) problem="returned status $response" ;;
-    refused) problem="does not accept connections" ;;
-    timeout) problem="did not respond within 1 s" ;;
-    *) problem="gave no valid response" ;;
-  esac
-  case $response in
-    [0-9]*) [ "$level" -ge 20 ] || return 0 ;;
-  esac
-  backends_are_at_fault || fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is running, but $OCF_RESKEY_url $problem"
-  add_warning "$server_name is working, but $OCF_RESKEY_url $problem: check the backends"
+# Prints the files and directories whose change the monitor must report to internal_watch_configuration.
+internal_list_sources() {
+  setup_step
+  is_watched || return 0
+  printf '%s\n' "$OCF_RESKEY_conf"
+  list_sources
 }
 
-backends_are_at_fault() {
-  case $response in
-    50[234]) return 0 ;;
-    refused) return 1 ;;
-  esac
-  has_backends || return 1
-  [ "$response" = timeout ] && [ "$responsive" = false ] || return 0
-  # A proxy rejects this request by itself (RFC 9112, section 6.3), unless it hangs.
-  request_url Content-Length invalid
-  [ "$response" != timeout ] && [ "$response" != refused ]
+internal_watch_configuration() {
+  setup_step
+  watch_configuration
+  exit_with_warnings
 }
 
-# request_url [HEADER VALUE]: sets $response to the HTTP status, or to refused, timeout or invalid.
-request_url() {
-  if have_command curl; then
-    response=$(curl -gs -m 1 -o /dev/null -w '%{http_code}' ${1:+--http1.1 -H "$1: $2"} "$OCF_RESKEY_url")
-  else
-    response=$("$ocf_nodejs" -e 'const [, url, name, value] = process.argv;
-      setTimeout(() => process.exit(28), 1000);
-      require(url.split(":")[0])
-        .get(url, { headers: name ? { [name]: value } : {} }, (r) => { console.log(r.statusCode); process.exit() })
-        .on("error", (error) => process.exit(error.syscall === "connect" ? 7 : 1))' "$OCF_RESKEY_url" "$@" 2>/dev/null)
-  fi
-  # The exit codes are those of curl(1).
-  case $? in
-    0) ;;
-    7) response=refused ;;
-    28) response=timeout ;;
-    *) response=invalid ;;
-  esac
-}
-
-url_is_served() {
-  request_url
-  case $response in
-    [123]??) ;;
-    *) return 1 ;;
-  esac
+internal_check_ports() {
+  setup_step
+  ! find_foreign_listener running || add_warning "$server_name shares $foreign_address with $foreign_process"
+  exit_with_warnings
 }
 
 # --- ready

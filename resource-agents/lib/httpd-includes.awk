@@ -2,6 +2,7 @@
 #
 # Relative paths start at ServerRoot, which defaults to DIR. An include is left in place for Apache if it matches no
 # file or contains a variable.
+# With `-v list_patterns=1`, each include also gives a line `#pattern PATTERN`.
 
 BEGIN {
   copy(conf, 0)
@@ -23,6 +24,7 @@ function copy(file, depth,   line, words, status) {
 function include(pattern, depth,   list, file, found) {
   if (pattern !~ /^\//) pattern = root "/" pattern
   if (pattern !~ /^\// || pattern ~ /[^A-Za-z0-9_.\/*?\[\]@:+,=%~-]/) return 0
+  if (list_patterns) print "#pattern " pattern
   list = "for each in " pattern "; do if [ -d \"$each\" ]; then find -L \"$each\" -type f | sort; " \
     "elif [ -f \"$each\" ]; then echo \"$each\"; fi; done # " depth
   while ((list | getline file) > 0) {

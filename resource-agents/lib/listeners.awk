@@ -1,5 +1,4 @@
 # Compares listening sockets, for ports.sh. Reads the output of `ss -Hltn`. The variable `mode` selects the result:
-#   overlapping   the inodes of sockets that overlap another one, on one line (needs `ss -e`)
 #   running       "ADDRESS:PORT PID" of a foreign socket that takes connections from an own one (needs `ss -p`)
 #   configured    the same for a foreign socket that overlaps a listener in the environment variable WANTED
 #   candidates    like configured, but any socket counts as foreign
@@ -13,7 +12,6 @@
   addresses[NR] = address
   ports[NR] = port
   on_port[port] = on_port[port] " " NR
-  inodes[NR] = match($0, /ino:[0-9]+/) ? substr($0, RSTART + 4, RLENGTH - 4) : ""
   owners[NR] = 0
   for (rest = $0; match(rest, /pid=[0-9]+/); rest = substr(rest, RSTART + RLENGTH)) {
     owners[NR] = substr(rest, RSTART + 4, RLENGTH - 4)
@@ -22,7 +20,7 @@
 }
 
 END {
-  if (mode == "overlapping" || mode == "running") compare_sockets()
+  if (mode == "running") compare_sockets()
   else compare_with_configuration()
 }
 
@@ -31,14 +29,8 @@ function compare_sockets(   i, j, k, count, others) {
     count = split(on_port[ports[i]], others, " ")
     for (k = 1; k <= count; k++) {
       j = others[k] + 0
-      if (i == j) continue
-      if (mode == "running") {
-        # The kernel prefers the more specific address, and IPv4 sockets to dual-stack ones.
-        if (is_own[i] && !is_own[j] && covers(addresses[i], addresses[j])) report(j)
-      } else if (overlap(addresses[i], addresses[j])) {
-        printf "%s,", inodes[i]
-        break
-      }
+      # The kernel prefers the more specific address, and IPv4 sockets to dual-stack ones.
+      if (is_own[i] && !is_own[j] && covers(addresses[i], addresses[j])) report(j)
     }
   }
 }

@@ -4,6 +4,7 @@
 # paths start at FILE's directory. An include of a missing file is left in place for nginx to report.
 #
 # So that nginx can run from the result, paths relative to FILE become absolute, and the `pid` directive is dropped.
+# With `-v list_patterns=1`, each include also gives a line `#pattern PATTERN`.
 
 BEGIN {
   FILE_DIRECTIVE = "(^|[ \t;{])(([a-z]+_)?ssl_((client_|trusted_)?certificate(_key)?|crl|dhparam|password_file|" \
@@ -52,6 +53,7 @@ function relocate(line,   done) {
 function include(pattern, depth,   list, file, found) {
   if (pattern !~ /^\//) pattern = directory "/" pattern
   if (pattern ~ /[^A-Za-z0-9_.\/*?\[\]@:+,=%~-]/) exit 1
+  if (list_patterns) print "#pattern " pattern
   list = "for each in " pattern "; do [ -f \"$each\" ] && echo \"$each\"; done"
   while ((list | getline file) > 0) {
     found = 1

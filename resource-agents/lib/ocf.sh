@@ -12,6 +12,7 @@
 #   not in OCF     agent_announce (run by quorated when the network recovers)
 #                  agent_ready (could the resource start on this node? No side effects. Exits with 0 if so, with
 #                  OCF_DEGRADED and an exit reason to warn, and with any other code and an exit reason if not)
+#                  internal_NAME (a step that the built-in part of the agent runs as the action internal-NAME)
 #
 # The meta-data action prints the parameter table. Every other action validates against it and fills in defaults, so
 # each OCF_RESKEY_name is then either empty or of the declared type. Descriptions go into the XML unescaped: write &lt;
@@ -368,29 +369,6 @@ set_promotion_score() {
   fi || log_message "cannot update the promotion score"
 }
 
-# Replaces this resource's node attributes with the `NAME VALUE` lines on standard input, asynchronously. A probe
-# resends all of them, because the cluster may have restarted.
-publish_attributes() {
-  in_cluster && have_command attrd_updater || return 0
-  attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
-  cat >"$attribute_file.new" && mv -f "$attribute_file.new" "$attribute_file.want" || return 0
-  ! is_probe || rm -f "$attribute_file.have"
-  cmp -s "$attribute_file.want" "$attribute_file.have" || start_publisher
-}
-
-# Deletes this resource's node attributes. Runs in the background, because stop time adds to an outage.
-clear_attributes() {
-  attribute_file=$ocf_state_dir/${0##*/}-$ocf_instance.attributes
-  [ -s "$attribute_file.want" ] || return 0
-  # Not `:`, a special built-in, whose failed redirection would end the agent.
-  true >"$attribute_file.want" || return 0
-  start_publisher
-}
-
-start_publisher() {
-  setsid "${self%/*}/lib/publish-attributes" "$attribute_file" </dev/null >/dev/null 2>&1 &
-}
-
 # --- dispatch
 
 have_command() {
@@ -431,6 +409,7 @@ ocf_main() {
     promote | demote | notify | migrate_to | migrate_from | announce | ready)
       have_command "agent_$ocf_action" || exit_unimplemented "$ocf_action"
       ;;
+    internal-*) ;;
     *) exit_unimplemented "$ocf_action" ;;
   esac
   case $ocf_instance in
@@ -458,6 +437,11 @@ ocf_main() {
       agent_validate
       make_state_dir
       "agent_$ocf_action"
+      ;;
+    internal-*)
+      step=$(printf '%s' "$ocf_action" | tr - _)
+      have_command "$step" || exit_unimplemented "$ocf_action"
+      "$step"
       ;;
     *) "agent_$ocf_action" ;;
   esac

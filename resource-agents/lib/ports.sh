@@ -47,20 +47,6 @@ listener_addresses() {
   tr 'A-F' 'a-f' | sed -e 's/:\{0,1\}[0-9-]*$//' -e 's/[][]//g' -e 's/^\*\{0,1\}$/0.0.0.0/'
 }
 
-# False, with $error_message, if another process takes connections from the running server.
-ports_are_exclusive() {
-  # Finding a socket's owner reads every descriptor of every process. So do it only for sockets that overlap, and only
-  # once if they turn out to be harmless.
-  overlapping=$(ss -Hltne 2>/dev/null | match_listeners overlapping)
-  [ -n "$overlapping" ] || return 0
-  ! load_state sockets || [ "$state_value" != "$overlapping" ] || return 0
-  if find_foreign_listener running; then
-    error_message="$server_name shares $foreign_address with $foreign_process"
-    return 1
-  fi
-  try_save_state sockets "$overlapping"
-}
-
 match_listeners() {
   WANTED=${wanted:-} awk -v mode="$1" -v own="${2:-}" -f "${self%/*}/lib/listeners.awk"
 }

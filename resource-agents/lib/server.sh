@@ -98,22 +98,6 @@ kill_leftover() {
     fail "$OCF_ERR_GENERIC" "cannot kill the orphaned workers of $server_name (process group $pid)"
 }
 
-# Exits with the appropriate OCF code unless the main process is running.
-server_monitor() {
-  read_server_state
-  # Some workers exit by themselves shortly after their main process.
-  [ "$server_state" != leftover ] || ! wait_until 10 server_gone || server_state=stopped
-  case $server_state in
-    stopped) exit "$OCF_NOT_RUNNING" ;;
-    leftover)
-      fail "$OCF_ERR_GENERIC" \
-        "the main process $pid of $server_name has exited, but its workers are still running: stop the resource to kill them"
-      ;;
-    suspended) fail "$OCF_ERR_GENERIC" "$server_name (pid $pid) is suspended by a signal: resume it with 'kill -CONT $pid'" ;;
-  esac
-  write_watch_file "$pid"
-}
-
 # server_stop SIGNAL: requests a graceful stop with SIGNAL, sends SIGTERM after drain_timeout and SIGKILL 2 s later.
 server_stop() {
   save_before_stop
@@ -227,18 +211,6 @@ has_new_worker() {
     esac
   done
   return 1
-}
-
-# Terminates the oldest workers in excess of max_old_workers. $old_workers lists, oldest first, the workers that are
-# still draining after a reload.
-limit_old_workers() {
-  # shellcheck disable=SC2086 # pids
-  set -- $old_workers
-  while [ "$#" -gt "$OCF_RESKEY_max_old_workers" ]; do
-    log_message "terminating old $server_name worker $1: max_old_workers=$OCF_RESKEY_max_old_workers is exceeded"
-    kill -s TERM "$1" 2>/dev/null
-    shift
-  done
 }
 
 # wait_for_backend COMMAND...: waits up to backend_wait for COMMAND to succeed. A timeout does not fail the start: that

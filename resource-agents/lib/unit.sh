@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Detects a systemd unit that competes with the cluster for a service. Debian enables and starts such a unit when the
 # package is installed.
+# The monitor of the servers follows the same rules (src/agents/builtin/servers/competitors.ts).
 #
 # Reads systemd's files instead of running systemctl, which would block the monitor whenever systemd is busy.
 

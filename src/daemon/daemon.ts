@@ -131,7 +131,10 @@ export class Daemon {
     });
     const links = await this.openLinks(loop, store.incarnation);
     const leases = this.openLeases(loop);
-    const executor = this.startExecutor(loop, leases);
+    const executor = this.startExecutor(loop, leases, async (set, remove) => {
+      const response = await ipc.request("quorated", { kind: "set-status-attributes", node: self, set, remove });
+      return response.kind === "done";
+    });
     store.openArchive(config.stateDir, config.runDir);
     const host: IpcProxyHost = {
       request: (id, author, request) => loop.input({ kind: "request", id, author, request }),
@@ -141,7 +144,7 @@ export class Daemon {
       journal: () => loop.journal(),
       invite: () => newToken({ ...config, self }, loop.state().membership),
     };
-    const ipc = await this.register(IpcProxy.open(config.runDir, host, this.logger));
+    const ipc: IpcProxy = await this.register(IpcProxy.open(config.runDir, host, this.logger));
     await executor.open();
     const joinHost = {
       membership: () => loop.state().membership,
@@ -191,8 +194,13 @@ export class Daemon {
   }
 
   /** Agents run in a worker process. Lease renewals are as urgent as heartbeats, so they stay in the main process. */
-  private startExecutor(loop: Loop, { lifetimes, gate }: Pick<Components, "lifetimes" | "gate">): ExecutorProxy {
+  private startExecutor(
+    loop: Loop,
+    { lifetimes, gate }: Pick<Components, "lifetimes" | "gate">,
+    writeAttributes: ExecutorEvents["writeAttributes"],
+  ): ExecutorProxy {
     const events: ExecutorEvents = {
+      writeAttributes,
       processGone: (resource) => loop.input({ kind: "process-exited", resource }),
       addressGone: (resource, description) => loop.input({ kind: "address-removed", resource, description }),
       carrierLost: (resource) => loop.input({ kind: "address-lost-carrier", resource }),

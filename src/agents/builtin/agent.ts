@@ -2,10 +2,12 @@
  * What a built-in agent sees of its caller. It gets the same environment and files as any OCF agent, and returns the same
  * exit codes, but it runs within the caller's process: the executor, or the launcher in main.ts.
  */
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorSummary } from "../../core/model/invariant.js";
+import type { Values } from "../../core/cib/configuration.js";
+import { errorSummary, invariant } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import { PACKAGE_ROOT } from "../agent-files.js";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -15,6 +17,14 @@ export interface BuiltInAgent {
   run(call: AgentCall): Promise<void>;
   /** Ends the work that continues in the background after an action. */
   close(): void;
+}
+
+/** What the caller does for an agent that is only partly built in. */
+export interface AgentHost {
+  /** Runs the agent's script in the action's environment, and ends it when the action times out. Never rejects. */
+  runScript(action: string): Promise<{ readonly rc: number; readonly stdout: string; readonly stderr: string }>;
+  /** Replaces the resource's node attributes in the background. Absent outside quorated. */
+  publishAttributes?(values: Values, isProbe: boolean): void;
 }
 
 /** Ends an action with an exit code other than success. The message, if any, is the exit reason. */
@@ -44,6 +54,7 @@ export class AgentCall {
     readonly environment: Environment,
     /** Aborts when the action has timed out. */
     readonly signal: AbortSignal,
+    private readonly host?: AgentHost,
   ) {
     this.instance = environment.OCF_RESOURCE_INSTANCE || "default";
     this.stateDirectory = environment.HA_RSCTMP || "/run/quorate/agents";
@@ -64,6 +75,28 @@ export class AgentCall {
   /** The path of a file that is kept between actions, until the next boot. */
   stateFile(key: string): string {
     return join(this.stateDirectory, `${this.type}-${this.instance}.${key}`);
+  }
+
+  /** A value that the script has stored with `save_state`, or undefined. */
+  loadState(key: string): string | undefined {
+    const file = this.stateFile(key);
+    return existsSync(file) ? readIfPresent(file).split("\n", 1)[0]?.trim() : undefined;
+  }
+
+  /** Runs the function `internal_NAME` of the agent's script. If that does not succeed, `warning` is its exit reason. */
+  async runScript(name: string): Promise<{ readonly stdout: string; readonly warning: string | undefined }> {
+    invariant(this.host, `${this.type} has no script`);
+    this.signal.throwIfAborted();
+    const { rc, stdout, stderr } = await this.host.runScript(`internal-${name}`);
+    const reason = /^ocf_exit_reason:(.*)\n?/gm;
+    this.stderr += stderr.replace(reason, "");
+    this.signal.throwIfAborted();
+    const warning = [...stderr.matchAll(reason)].at(-1)?.[1] ?? `the agent's step ${name} failed with exit code ${rc}`;
+    return { stdout, warning: rc === OcfRc.ok ? undefined : warning };
+  }
+
+  publishAttributes(values: Values): void {
+    this.host?.publishAttributes?.(values, this.isProbe);
   }
 
   log(text: string): void {
@@ -90,6 +123,15 @@ export class AgentCall {
       this.log(`cannot write the watch file ${file}: ${errorSummary(error)}`);
     }
   }
+}
+
+export function scriptPath(type: string): string {
+  return join(PACKAGE_ROOT, "resource-agents", type);
+}
+
+/** Whether the error is a shortage in this process or the kernel, which says nothing about the resource. */
+export function isShortage(error: unknown): boolean {
+  return ["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN"].includes((error as NodeJS.ErrnoException).code ?? "");
 }
 
 /** Empty if the file does not exist. */

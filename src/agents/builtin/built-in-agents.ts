@@ -6,19 +6,38 @@ import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
 import { OWN_PROVIDER } from "../agent-files.js";
-import { AgentCall, AgentFailure, type BuiltInAgent, type Environment, notConfigured } from "./agent.js";
+import {
+  AgentCall,
+  AgentFailure,
+  type AgentHost,
+  type BuiltInAgent,
+  type Environment,
+  isShortage,
+  notConfigured,
+} from "./agent.js";
+import { Haproxy } from "./servers/haproxy.js";
+import { ServerAgent } from "./servers/server-agent.js";
+import { HTTPD, NGINX } from "./servers/web-servers.js";
 import { VipAgent } from "./vip/vip-agent.js";
 
 interface Registration {
   readonly create: () => BuiltInAgent;
   /** The actions that are built in. The default is all. */
   readonly actions?: readonly string[];
+  /** The actions of the script that, after they succeed, also run as built-in actions, whose result does not count. */
+  readonly followUps?: readonly string[];
 }
 
-const AGENTS: ReadonlyMap<string, Registration> = new Map([["vip", { create: () => new VipAgent() }]]);
+const SERVER_ACTIONS = { actions: ["monitor"], followUps: ["stop", "reload", "reload-agent"] };
 
-/** Shortages that say nothing about the resource. A failed stop would get the node fenced. */
-const TRANSIENT_ERRORS = ["EMFILE", "ENFILE", "ENOMEM", "ENOBUFS", "EAGAIN"];
+const AGENTS: ReadonlyMap<string, Registration> = new Map<string, Registration>([
+  ["vip", { create: () => new VipAgent() }],
+  ["haproxy", { create: () => new ServerAgent(new Haproxy()), ...SERVER_ACTIONS }],
+  ["nginx", { create: () => new ServerAgent(NGINX), ...SERVER_ACTIONS }],
+  ["httpd", { create: () => new ServerAgent(HTTPD), ...SERVER_ACTIONS }],
+]);
+
+/** These wait for a shortage to pass. A failed stop would get the node fenced. */
 const REPEATABLE_ACTIONS = ["monitor", "stop"];
 const RETRY_MS: Millis = 200;
 
@@ -27,6 +46,7 @@ export interface BuiltInRun {
   readonly action: string;
   readonly environment: Environment;
   readonly timeoutMs: Millis;
+  readonly host?: AgentHost;
 }
 
 export type BuiltInResult = { readonly stdout: ""; readonly stderr: string } & (
@@ -34,20 +54,28 @@ export type BuiltInResult = { readonly stdout: ""; readonly stderr: string } & (
   | { readonly kind: "timed-out" }
 );
 
-export function isBuiltIn({ class: agentClass, provider, type }: AgentName, action: string): boolean {
-  const registration = agentClass === "ocf" && provider === OWN_PROVIDER ? AGENTS.get(type) : undefined;
+export function isBuiltIn(agent: AgentName, action: string): boolean {
+  const registration = registrationOf(agent);
   return registration !== undefined && (registration.actions?.includes(action) ?? true);
+}
+
+export function hasFollowUp(agent: AgentName, action: string): boolean {
+  return registrationOf(agent)?.followUps?.includes(action) ?? false;
+}
+
+function registrationOf({ class: agentClass, provider, type }: AgentName): Registration | undefined {
+  return agentClass === "ocf" && provider === OWN_PROVIDER ? AGENTS.get(type) : undefined;
 }
 
 export class BuiltInAgents {
   private readonly instances = new Map<string, BuiltInAgent>();
 
   /** Never rejects. An action that has timed out has also ended, so the next one cannot overlap with it. */
-  async run({ type, action, environment, timeoutMs }: BuiltInRun): Promise<BuiltInResult> {
+  async run({ type, action, environment, timeoutMs, host }: BuiltInRun): Promise<BuiltInResult> {
     const timeout = new AbortController();
     // Deferred, so that a process that was paused first sees what has finished in the meantime.
     const timer = setTimeout(() => setImmediate(() => timeout.abort()), timerDelay(timeoutMs));
-    const call = new AgentCall(type, action, environment, timeout.signal);
+    const call = new AgentCall(type, action, environment, timeout.signal, host);
     try {
       await this.runWithRetries(call);
       return { kind: "exited", rc: OcfRc.ok, stdout: "", stderr: call.stderr };
@@ -74,8 +102,7 @@ export class BuiltInAgents {
       try {
         return await this.instanceOf(call).run(call);
       } catch (error) {
-        const { code = "" } = error as NodeJS.ErrnoException;
-        if (!TRANSIENT_ERRORS.includes(code) || !REPEATABLE_ACTIONS.includes(call.action)) throw error;
+        if (!isShortage(error) || !REPEATABLE_ACTIONS.includes(call.action)) throw error;
         call.setExitReason(errorSummary(error));
         await delay(RETRY_MS, undefined, { signal: call.signal });
         call.stderr = "";

@@ -12,7 +12,7 @@ export interface AgentDescription {
 
 interface ParameterDescription {
   readonly name: string;
-  readonly type: "string" | "integer" | "time";
+  readonly type: "string" | "integer" | "boolean" | "time";
   readonly default?: string;
   readonly flags?: readonly ("required" | "unique" | "reloadable")[];
   readonly summary: string;

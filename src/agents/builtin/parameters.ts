@@ -1,11 +1,17 @@
 /** Reads parameters by the types in an agent's description, with the rules of resource-agents/lib/ocf.sh. */
 import type { Millis } from "../../core/model/duration.js";
 import { type AgentCall, notConfigured } from "./agent.js";
-import type { AgentDescription } from "./description.js";
+import type { ParameterDescription } from "./description.js";
+
+export type ParameterRule = Omit<ParameterDescription, "summary" | "description">;
 
 const TYPES = {
   string: { pattern: /^/, expected: "" },
   integer: { pattern: /^(0|[1-9]\d{0,8})$/, expected: "a whole number" },
+  boolean: {
+    pattern: /^([Tt]rue|TRUE|[Yy]es|YES|[Oo]n|ON|[Yy1]|[Ff]alse|FALSE|[Nn]o|NO|[Oo]ff|OFF|[Nn0])$/,
+    expected: "true or false",
+  },
   time: { pattern: /^(0|[1-9]\d{0,8})(ms|(\.\d*)?s?)$/, expected: "a time in seconds, as in 5, 0.5, 5s or 500ms" },
 };
 
@@ -13,7 +19,10 @@ const TYPES = {
  * The values by name, with defaults. Each is empty or of its type. Throws an AgentFailure otherwise, except in a stop,
  * which must work even with an invalid parameter.
  */
-export function readParameters(call: AgentCall, { parameters }: AgentDescription): Readonly<Record<string, string>> {
+export function readParameters(
+  call: AgentCall,
+  { parameters }: { readonly parameters: readonly ParameterRule[] },
+): Readonly<Record<string, string>> {
   const entries = parameters.map(({ name, type, flags, default: byDefault = "" }) => {
     const value = call.parameter(name) || byDefault;
     if (value === "" && flags?.includes("required")) throw notConfigured(`parameter ${name} is required and not set`);

@@ -59,6 +59,7 @@ export function runExecutorWorker(): void {
     addressGone: (...args) => main.notify("addressGone", ...args),
     handoverData: (...args) => main.notify("handoverData", ...args),
     addressesChanged: (...args) => main.call("addressesChanged", ...args),
+    writeAttributes: (...args) => main.call("writeAttributes", ...args),
     warn: (message) => logger.warn(message),
   };
 }

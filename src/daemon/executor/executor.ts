@@ -21,7 +21,8 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
-import { BuiltInAgents, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
+import type { AgentHost } from "../../agents/builtin/agent.js";
+import { BuiltInAgents, hasFollowUp, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import { releasesResource } from "../../core/cib/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
@@ -37,8 +38,9 @@ import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
 import { validationOperation } from "../files/validator.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
+import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { setLauncherLockFile } from "./agent-launcher.js";
-import { type AgentResult, type AgentRun, terminateRunningAgents } from "./agent-process.js";
+import { type AgentResult, type AgentRun, runAgent, terminateRunningAgents } from "./agent-process.js";
 import { AgentSbin } from "./agent-sbin.js";
 import { exitReason } from "./exit-reason.js";
 import { invokeFenceAgent, runFenceAgent } from "./fence-agent.js";
@@ -56,6 +58,8 @@ import { AgentThrottle } from "./throttle.js";
 import type { ToolProcess } from "./tool-process.js";
 import { readWatchFile } from "./watch-file.js";
 
+/** Enough for the names of ten thousand configuration files. */
+const SCRIPT_OUTPUT_BYTES = 1024 * 1024;
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(["monitor", "notify", "validate-all", "announce"]);
 const RUNNING_CODES: ReadonlySet<number> = new Set([
   ...[OcfRc.ok, OcfRc.promoted],
@@ -73,6 +77,8 @@ export interface ExecutorCallbacks {
   readonly handoverData: (resource: ResourceId, text: string) => void;
   /** Replaces the resource's addresses whose leases may be renewed. Resolves once the change has taken effect. */
   readonly addressesChanged?: (resource: ResourceId, addresses: readonly WatchedAddress[]) => Promise<void>;
+  /** Without it, the attributes of built-in agents are not published. */
+  readonly writeAttributes?: AttributeWriter;
   /** A trace or another auxiliary file could not be written. */
   readonly warn: (message: string) => void;
 }
@@ -104,6 +110,9 @@ export class Executor {
   private readonly traces: RunTraces;
   private readonly throttle = new AgentThrottle();
   private readonly builtIns = new BuiltInAgents();
+  private readonly attributes = new AgentAttributes(
+    async (set, remove) => (await this.callbacks.writeAttributes?.(set, remove)) ?? true,
+  );
   private readonly systemd = new SystemdExecutor();
   /** For each busy resource, the completion of its last queued operation. */
   private readonly queues = new Map<ResourceId, Promise<unknown>>();
@@ -292,6 +301,8 @@ export class Executor {
     const result = await (inView || !isBuiltIn(spec.agent, operation)
       ? this.traces.run(inView?.(run) ?? run, spec)
       : this.traces.run(run, spec, (traced) => this.runBuiltIn(spec, traced)));
+    if (result.kind === "exited" && result.rc === OcfRc.ok && hasFollowUp(spec.agent, operation))
+      await this.runBuiltIn(spec, run);
     const handoverData = this.handoverFiles.readIfChanged(spec.resource);
     if (handoverData !== undefined) this.callbacks.handoverData(spec.resource, handoverData);
     return result.kind === "not-run" && result.code === "ENOENT"
@@ -299,8 +310,18 @@ export class Executor {
       : result;
   }
 
-  private runBuiltIn({ agent, operation }: OperationSpec, { environment, timeoutMs }: AgentRun): Promise<AgentResult> {
-    return this.builtIns.run({ type: agent.type, action: operation, environment, timeoutMs });
+  private runBuiltIn({ agent, operation, resource }: OperationSpec, run: AgentRun): Promise<AgentResult> {
+    const { environment, timeoutMs } = run;
+    const deadline = performance.now() + timeoutMs;
+    const host: AgentHost = {
+      runScript: async (action) => {
+        const limits = { timeoutMs: Math.ceil(deadline - performance.now()), keptBytes: SCRIPT_OUTPUT_BYTES };
+        const result = await runAgent({ ...run, ...limits, args: [action] });
+        return { stdout: "", stderr: "", ...result, rc: toOutcome(result).rc };
+      },
+      publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
+    };
+    return this.builtIns.run({ type: agent.type, action: operation, environment, timeoutMs, host });
   }
 
   private runScript(spec: OperationRun): Promise<AgentResult> {

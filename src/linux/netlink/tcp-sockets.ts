@@ -30,6 +30,7 @@ export interface TcpSocket {
   readonly state: TcpState;
   readonly local: Endpoint;
   readonly peer: Endpoint;
+  readonly inode: number;
   /** A listener on `::` that accepts no IPv4 connections. */
   readonly isIpv6Only: boolean;
   /** The request that aborts the socket, and resets its connection. It needs CONFIG_INET_DIAG_DESTROY. */
@@ -60,6 +61,7 @@ export function tcpSockets(
         state,
         local: { address, port: payload.readUInt16BE(4) },
         peer: { address: decodeAddress(family, payload, 24), port: payload.readUInt16BE(6) },
+        inode: payload.readUInt32LE(68),
         isIpv6Only: state === "listening" && new Attributes(payload, REPLY_BYTES).get(INET_DIAG_SKV6ONLY)?.[0] === 1,
         abort: request(SOCK_DESTROY, 0, payload.subarray(4, 4 + SOCKET_ID_BYTES)),
       };

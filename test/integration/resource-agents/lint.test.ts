@@ -24,7 +24,6 @@ test("the agents pass shellcheck as POSIX sh", { skip: missing("shellcheck") }, 
     "lib/configuration.sh",
     "lib/ocf.sh",
     "lib/process.sh",
-    "lib/publish-attributes",
     "lib/server.sh",
   ];
   const files = [...RESOURCE_AGENTS, ...lib];

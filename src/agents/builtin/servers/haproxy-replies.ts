@@ -1,0 +1,105 @@
+/** Interprets HAProxy's replies (Management Guide, "CSV format" and "show servers state"). */
+import { isServerName, type ServerOverrides } from "../../../core/cib/server-states.js";
+
+/** A server in the reply to `show stat`. */
+export interface ServerStatistics {
+  readonly backend: string;
+  readonly server: string;
+  /** The first word, such as UP, DOWN, or `no` for "no check". */
+  readonly status: string;
+  /** The result of the last health check. Empty if the server has none. */
+  readonly check: string;
+  /** Includes queued requests. */
+  readonly sessions: number;
+}
+
+/** A server in the reply to `show servers state`. */
+export interface ServerState {
+  readonly backend: string;
+  readonly server: string;
+  readonly admin: "ready" | "drain" | "maint";
+  readonly adminFlags: number;
+  readonly health: "up" | "down" | "unchecked";
+  readonly weight: string;
+}
+
+const TYPE_SERVER = "2";
+/** Bits of srv_admin_state: forced, inherited, and caused by name resolution. */
+const MAINTENANCE = 0x01 | 0x02 | 0x20 | 0x40;
+const DRAIN = 0x08 | 0x10;
+/** A bit of srv_check_state. */
+const CHECK_ENABLED = 0x04;
+
+export function parseStatistics(reply: string): ServerStatistics[] {
+  return reply.split("\n").flatMap((line) => {
+    const fields = line.split(",", 37);
+    if (fields[32] !== TYPE_SERVER) return [];
+    const [backend = "", server = "", queued, , current] = fields;
+    const [status = ""] = (fields[17] ?? "").split(" ");
+    return { backend, server, status, check: fields[36] ?? "", sessions: Number(queued) + Number(current) };
+  });
+}
+
+export function parseServerTable(reply: string): ServerState[] {
+  return reply.split("\n").flatMap((line) => {
+    const fields = line.split(" ", 14);
+    const [, backend = "", , server = "", , operational, flags, weight = ""] = fields;
+    if (line.startsWith("#") || fields.length < 14 || !isServerName(`${backend}/${server}`)) return [];
+    const adminFlags = Number(flags);
+    const admin = adminFlags & MAINTENANCE ? "maint" : adminFlags & DRAIN ? "drain" : "ready";
+    const checked = Number(fields[13]) & CHECK_ENABLED ? "up" : "unchecked";
+    const health = admin === "maint" ? "unchecked" : operational === "0" ? "down" : checked;
+    return { backend, server, admin, adminFlags, health, weight };
+  });
+}
+
+/** True if a server has passed a health check, or none has one. HAProxy reports UP before the first check completes. */
+export function isBackendKnownUp(servers: readonly ServerStatistics[]): boolean {
+  const checked = servers.filter(({ check }) => check !== "");
+  return checked.length === 0 || checked.some(({ status, check }) => status === "UP" && !check.endsWith("INI"));
+}
+
+/** The attributes servers-up.* and servers-down.*, which src/status/backends.ts reads. */
+export function countAttributes(resource: string, servers: readonly ServerStatistics[]): Record<string, string> {
+  const entries = [...byBackend(servers)].flatMap(([backend, all]) => {
+    const up = all.filter(({ status }) => status === "UP" || status === "no").length;
+    return [
+      [`servers-up.${resource}.${backend}`, String(up)],
+      [`servers-down.${resource}.${backend}`, String(all.length - up)],
+    ];
+  });
+  return Object.fromEntries(entries);
+}
+
+/**
+ * The attributes servers.*, which src/status/backends.ts reads. `statistics` has each server once per worker. Sessions
+ * are reported only for servers that are out of service, because every new value is a cluster-wide update.
+ */
+export function serverAttributes(
+  resource: string,
+  table: readonly ServerState[],
+  overrides: ServerOverrides,
+  statistics: readonly ServerStatistics[],
+): Record<string, string> {
+  const sessions = new Map<string, number>();
+  for (const each of statistics) {
+    const name = `${each.backend}/${each.server}`;
+    if (overrides.get(name)?.state) sessions.set(name, (sessions.get(name) ?? 0) + each.sessions);
+  }
+  const describe = ({ backend, server, admin, health, weight }: ServerState) =>
+    [server, admin, health, weight, sessions.get(`${backend}/${server}`) ?? []].flat().join();
+  const entries = [...byBackend(table)].map(([backend, all]) => {
+    return [`servers.${resource}.${backend}`, [backend, ...all.map(describe)].join(" ")];
+  });
+  return Object.fromEntries(entries);
+}
+
+function byBackend<T extends { readonly backend: string }>(servers: readonly T[]): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const server of servers) {
+    const group = groups.get(server.backend);
+    if (group) group.push(server);
+    else groups.set(server.backend, [server]);
+  }
+  return groups;
+}

@@ -1,0 +1,92 @@
+/** Finds a server's processes in /proc (proc(5)). resource-agents/lib/server.sh describes the states of a server. */
+import { closeSync, constants, existsSync, openSync, readdirSync, readFileSync, readSync, statSync } from "node:fs";
+
+export interface ServerProcess {
+  readonly pid: number;
+  /** At most 15 characters. */
+  readonly name: string;
+  /** Stopped by a signal or a debugger. */
+  readonly isSuspended: boolean;
+  readonly parent: number;
+  readonly group: number;
+  readonly startTicks: number;
+}
+
+/** Undefined if the process is gone or a zombie. */
+export function readProcess(pid: number): ServerProcess | undefined {
+  const stat = readProcessFile(pid, "stat");
+  const nameEnd = stat.lastIndexOf(")");
+  const [state = "", parent, group, ...rest] = stat.slice(nameEnd + 2).split(" ");
+  if (["", "Z", "X"].includes(state)) return undefined;
+  return {
+    pid,
+    name: stat.slice(stat.indexOf("(") + 1, nameEnd),
+    isSuspended: state === "T" || state === "t",
+    parent: Number(parent),
+    group: Number(group),
+    startTicks: Number(rest[16]),
+  };
+}
+
+/** Empty if the process is gone. */
+export function readProcessFile(pid: number, name: string): string {
+  return unlessGone(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
+}
+
+/** Undefined if the file is missing or invalid. Another user may have replaced it with a FIFO or a huge file. */
+export function readPidFile(path: string): number | undefined {
+  return unlessGone(() => {
+    if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
+    const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
+    try {
+      const buffer = Buffer.alloc(64);
+      const pid = Number(
+        /^[ \t]*(\d{1,9})[ \t]*(\n|$)/.exec(buffer.toString("latin1", 0, readSync(file, buffer)))?.[1],
+      );
+      return pid > 1 ? pid : undefined;
+    } finally {
+      closeSync(file);
+    }
+  });
+}
+
+/** Most kernels list each thread's children (CONFIG_PROC_CHILDREN). Otherwise all processes have to be read. */
+export function listChildren(pid: number): number[] {
+  if (!existsSync(`/proc/${pid}/task/${pid}/children`))
+    return listPids().filter((each) => readProcess(each)?.parent === pid);
+  const threads = unlessGone(() => readdirSync(`/proc/${pid}/task`)) ?? [];
+  return threads.flatMap((thread) => readProcessFile(pid, `task/${thread}/children`).match(/\d+/g) ?? []).map(Number);
+}
+
+/** Whether the group has a live process of that name. Without `candidates`, all processes are read. */
+export function isGroupAlive(group: number, name: string, candidates?: readonly number[]): boolean {
+  if (!sendSignal(-group, 0)) return false;
+  return (candidates ?? listPids()).some((pid) => {
+    const member = readProcess(pid);
+    return member?.group === group && member.name === name;
+  });
+}
+
+/** Returns false if there is no such process, or it may not be signalled. */
+export function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(pid, signal);
+  } catch {
+    return false;
+  }
+}
+
+function listPids(): number[] {
+  return readdirSync("/proc").map(Number).filter(Number.isInteger);
+}
+
+/** Other errors, such as a lack of descriptors, must not make a running server look stopped. */
+function unlessGone<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (["ENOENT", "ESRCH", "ENOTDIR", "ELOOP", "EACCES", "EPERM"].includes(code)) return undefined;
+    throw error;
+  }
+}

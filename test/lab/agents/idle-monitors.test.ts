@@ -1,0 +1,123 @@
+/** The recurring monitors of the servers, as the executor runs them: within its process, with memory between runs. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { signalProcess } from "../../../lab/namespaces/processes.js";
+import type { AgentHost } from "../../../src/agents/builtin/agent.js";
+import { BuiltInAgents } from "../../../src/agents/builtin/built-in-agents.js";
+import { parseParameterTable } from "../../../src/agents/builtin/servers/settings.js";
+import { parseMetadata } from "../../../src/agents/metadata.js";
+import type { Values } from "../../../src/core/cib/configuration.js";
+import { AGENTS, alive, listChildPids, type Params, runAgent } from "../../unit/resource-agents/agent-under-test.js";
+import { eventually } from "../support/eventually.js";
+import { inLab } from "../support/in-lab.js";
+import { httpGet } from "./http-client.js";
+import { SERVERS, type ServerKind, ServerUnderTest } from "./server-fixtures.js";
+
+class MonitoredServer extends ServerUnderTest {
+  private readonly agents = new BuiltInAgents();
+  attributes: Values = {};
+
+  /** Resolves with the exit code, and with whether any child process has run meanwhile. */
+  async monitor(params: Params = {}): Promise<{ rc: number; hasForked: boolean }> {
+    const environment = this.environment({ url: this.url, watch_conf: "true", CRM_meta_interval: "1000", ...params });
+    const host: AgentHost = {
+      runScript: (action) => runAgent([join(AGENTS, this.agent), action], environment),
+      publishAttributes: (values) => {
+        this.attributes = values;
+      },
+    };
+    const before = childPageFaults();
+    const result = await this.agents.run({ type: this.agent, action: "monitor", environment, timeoutMs: 60_000, host });
+    assert.ok(result.kind === "exited");
+    return { rc: result.rc, hasForked: childPageFaults() !== before };
+  }
+
+  async settle(params: Params = {}): Promise<void> {
+    await eventually("a monitor starts no process", async () => !(await this.monitor(params)).hasForked);
+  }
+}
+
+const QUIET = { rc: 0, hasForked: false };
+
+await inLab(import.meta.url, () => {
+  for (const kind of SERVERS) {
+    serverTest(kind, "a recurring monitor starts no process, whether the server runs or has died", async (subject) => {
+      assert.equal((await subject.run("start")).rc, 0);
+      assert.deepEqual(await subject.monitor(), { rc: 0, hasForked: true });
+      for (let run = 0; run < 3; run++) assert.deepEqual(await subject.monitor(), QUIET);
+      const pids = [subject.watchedPid(), ...listChildPids(subject.watchedPid())];
+      signalProcess(-subject.watchedPid(), "SIGKILL");
+      for (const pid of pids) signalProcess(pid, "SIGKILL");
+      await eventually("the server has exited", () => !pids.some(alive));
+      assert.deepEqual(await subject.monitor(), { rc: 7, hasForked: false });
+    });
+
+    serverTest(kind, "a quiet monitor notices an edit", async (subject) => {
+      await subject.run("start");
+      await subject.settle();
+      subject.configure("other");
+      await subject.settle();
+      await eventually("the edit is active", async () => (await httpGet(subject.url).catch(() => "")) === "other");
+    });
+
+    test(`${kind.agent}: the monitor has the parameters of the metadata`, () => {
+      const script = join(AGENTS, kind.agent);
+      const lookup = parseMetadata(execFileSync(script, ["meta-data"], { encoding: "utf8" }));
+      assert.ok(lookup.kind === "metadata");
+      const table = parseParameterTable(
+        readFileSync(script, "utf8")
+          .replaceAll("$ocf_state_dir", "$HA_RSCTMP")
+          .replaceAll("$ocf_instance", "$OCF_RESOURCE_INSTANCE"),
+      );
+      assert.deepEqual(
+        table.map((each) => [each.name, each.default]),
+        lookup.metadata.parameters.map((each) => [each.name, each.defaultValue ?? ""]),
+      );
+    });
+  }
+
+  const [haproxy, nginx] = SERVERS;
+  assert.ok(haproxy && nginx);
+
+  serverTest(nginx, "a quiet monitor notices a new file that matches an include", async (subject) => {
+    const sites = join(subject.directory, "sites");
+    mkdirSync(join(sites, "one"), { recursive: true });
+    const original = readFileSync(subject.conf, "utf8");
+    writeFileSync(subject.conf, original.replace("return 200 first;", "include sites/*/*.part; $&"));
+    await subject.run("start");
+    await subject.settle();
+    writeFileSync(join(sites, "one", "new.part"), "return 200 new;");
+    await subject.settle();
+    await eventually("the file is active", async () => (await httpGet(subject.url).catch(() => "")) === "new");
+  });
+
+  serverTest(haproxy, "a quiet monitor restores a server state that was changed by hand", async (subject) => {
+    appendFileSync(subject.conf, "backend app\n  server one 127.0.0.1:1\n  server two 127.0.0.1:2\n");
+    const params = { server_states: "app/one=maint" };
+    await subject.run("start", params);
+    await subject.settle(params);
+    const master = join(subject.directory, "state", "haproxy-web:0.sock");
+    execFileSync("socat", ["-", `UNIX-CONNECT:"${master}"`], { input: "@1 set server app/one state ready\n" });
+    assert.deepEqual(await subject.monitor(params), { rc: 0, hasForked: true });
+    assert.deepEqual(subject.attributes, {
+      "servers-up.web.app": "1",
+      "servers-down.web.app": "1",
+      "servers.web.app": "app one,maint,unchecked,1,0 two,ready,unchecked,1",
+    });
+  });
+});
+
+function serverTest(kind: ServerKind, title: string, body: (subject: MonitoredServer) => Promise<void>): void {
+  test(`${kind.agent}: ${title}`, { skip: kind.skipReason }, async () => {
+    const subject = new MonitoredServer(kind);
+    await body(subject).finally(() => subject.dispose());
+  });
+}
+
+/** The field cminflt of proc_pid_stat(5), which grows with every child that this process has waited for. */
+function childPageFaults(): string | undefined {
+  return readFileSync("/proc/self/stat", "utf8").split(") ")[1]?.split(" ")[8];
+}
