@@ -9,6 +9,17 @@ import { AGENTS, AgentUnderTest, missing, type Params } from "../../unit/resourc
 import { inLab, openLabForFile } from "../support/in-lab.js";
 import { SERVERS, ServerUnderTest, singleUserSkipReason } from "./server-fixtures.js";
 
+/** The agents, and what the launchers of the built-in ones load. */
+const PACKAGE_FILES = [
+  "resource-agents",
+  "bin",
+  "package.json",
+  "dist/src",
+  "node_modules/re2js",
+  "node_modules/koffi",
+  "node_modules/@koromix",
+];
+
 /** When run as root, ocf-tester briefly switches to the user `nobody`. */
 const missingTools = missing("ocf-tester", "xmllint");
 const skip =
@@ -16,17 +27,18 @@ const skip =
 
 await inLab(import.meta.url, () => {
   const lab = openLabForFile();
-  const agentsCopy = mkdtempSync(join(tmpdir(), "quorate-agents-"));
+  const packageCopy = mkdtempSync(join(tmpdir(), "quorate-agents-"));
 
   before(() => {
-    chmodSync(agentsCopy, 0o755);
-    cpSync(AGENTS, agentsCopy, { recursive: true });
+    chmodSync(packageCopy, 0o755);
+    for (const path of PACKAGE_FILES)
+      cpSync(join(AGENTS, "..", path), join(packageCopy, path), { recursive: true, dereference: true });
   });
-  after(() => rmSync(agentsCopy, { recursive: true }));
+  after(() => rmSync(packageCopy, { recursive: true }));
 
   function command(agent: string, params: Params): string[] {
     const options = Object.entries(params).flatMap(([name, value]) => ["-o", `${name}=${value}`]);
-    return ["ocf-tester", "-n", "tested", ...options, join(agentsCopy, agent)];
+    return ["ocf-tester", "-n", "tested", ...options, join(packageCopy, "resource-agents", agent)];
   }
 
   function assertPassed({ code, stdout, stderr }: { code: number; stdout: string; stderr: string }): void {
