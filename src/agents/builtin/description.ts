@@ -10,7 +10,7 @@ export interface AgentDescription {
   readonly actions: readonly { readonly name: string; readonly timeout: number; readonly interval?: number }[];
 }
 
-interface ParameterDescription {
+export interface ParameterDescription {
   readonly name: string;
   readonly type: "string" | "integer" | "boolean" | "time";
   readonly default?: string;
