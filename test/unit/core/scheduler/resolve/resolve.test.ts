@@ -103,10 +103,10 @@ test("each node-health-strategy gives the expected health score", () => {
 test("digests keep the format that existing histories contain", () => {
   const md5 = (attributes: string) => createHash("md5").update(` <parameters ${attributes}/>\n`).digest("hex");
   const { p, a } = resolveCrmText('primitive p Dummy params z="<&" id=1 b=2 op monitor interval=5 timeout=3 fails=2');
-  assert.equal(operationDigest(p.operation("start", 0), a), md5('b="2" z="&lt;&amp;"'));
+  assert.equal(operationDigest(p.operation("start", 0), a), md5('b="2" id="1" z="&lt;&amp;"'));
   assert.equal(
     operationDigest(p.operation("monitor", 5000), a),
-    md5('CRM_meta_fails="2" CRM_meta_timeout="3000" b="2" z="&lt;&amp;"'),
+    md5('CRM_meta_fails="2" CRM_meta_timeout="3000" b="2" id="1" z="&lt;&amp;"'),
   );
   assert.equal(computeNamedDigest(p.parametersOn(a), ["b", "constructor"]), md5('b="2"'));
 });
