@@ -6,6 +6,14 @@ import type { TestContext } from "node:test";
 /** Creates an empty directory that is removed after the test. */
 export function temporaryDirectory(context: TestContext): string {
   const path = mkdtempSync(join(tmpdir(), "quorate-test-"));
-  context.after(() => rmSync(path, { recursive: true, force: true }));
+  const remove = () => rmSync(path, { recursive: true, force: true });
+  context.after(() => {
+    try {
+      remove();
+    } catch {
+      // A daemon that a later hook kills is still writing to the directory.
+      process.once("exit", remove);
+    }
+  });
   return path;
 }
