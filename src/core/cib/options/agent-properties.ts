@@ -39,15 +39,13 @@ export function changeProperties(properties: Options, changes: ValueChanges, age
   return agentSets.length === 0 ? after : [...withDefaultId(after, BOOTSTRAP_SET), ...agentSets];
 }
 
-/** Removes the set if it becomes empty. */
+/** Removes the set if it becomes empty. Otherwise it keeps its position, because that affects precedence. */
 function changeAgentSet(properties: Options, setId: string, changes: ValueChanges): Options {
   const sets = withDefaultId(properties, BOOTSTRAP_SET);
   const agentSet = sets.find(({ id }) => id === setId) ?? { id: setId, score: 0, values: {} };
   const values = applyValueChanges(agentSet.values, changes);
   if (values === agentSet.values) return properties;
-  const otherSets = sets.filter(({ id }) => id !== setId);
-  return withoutDefaultId(
-    Object.keys(values).length > 0 ? [...otherSets, { ...agentSet, values }] : otherSets,
-    BOOTSTRAP_SET,
-  );
+  const replacement = Object.keys(values).length > 0 ? [{ ...agentSet, values }] : [];
+  const index = sets.indexOf(agentSet);
+  return withoutDefaultId(sets.toSpliced(index < 0 ? sets.length : index, 1, ...replacement), BOOTSTRAP_SET);
 }

@@ -66,3 +66,12 @@ test("a custom property may be in any set, but the set needs a valid id", () => 
     /is not a valid id/,
   );
 });
+
+test("writing to a named set keeps the order of the sets, which decides among equal scores", () => {
+  const properties = [
+    { id: "old", score: 0, values: { "maintenance-mode": "false" } },
+    { id: "new", score: 0, values: { "maintenance-mode": "true" } },
+  ];
+  const changed = withEdits({ ...BASE, properties }, { ...replicationEdit("lb1"), propertySet: "old" });
+  assert.deepEqual(effectiveValues(changed.properties), { "maintenance-mode": "true", db_REPL: "lb1" });
+});
