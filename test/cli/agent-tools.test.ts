@@ -64,6 +64,14 @@ test("an agent stores values in its own property set", async () => {
   );
 });
 
+test("a set name is refused where it would be ignored", async () => {
+  for (const target of ["-N lb2 -n site", "-N lb2 -z -n cpu", "-t rsc_defaults -n priority", "-p db"])
+    assert.match(
+      await runCommandLine(`crm_attribute ${target} -s mine -v 1`),
+      /^crm_attribute: --set-name outside crm_config is not supported.*\nexit 3$/,
+    );
+});
+
 test("queries print scores, attributes and node information", async () => {
   const cases: readonly (readonly [line: string, expected: string])[] = [
     ["crm_attribute -p db -G -N lb2", "scope=status  name=master-db value=10\nexit 0"],

@@ -92,6 +92,8 @@ type AttributeTarget =
 
 async function run(options: ParsedOptions, session: Session): Promise<CommandOutput | number> {
   const target = readTarget(options, session.environment);
+  if (options.get("set-name") && target.kind !== "option")
+    throw notSupported("--set-name outside crm_config", "omit it to use the set that supplies the value");
   const command = lastCommand(options, COMMANDS) ?? "query";
   if (command === "query") return query(options, target, session);
   await changeTarget(options, target, command === "update" ? options.get("update") : undefined, session);
