@@ -25,14 +25,34 @@ export async function probeNeighbours(
 ): Promise<NeighbourEntry[]> {
   if (targets.length === 0) return [];
   const kernel = sharedSocket(NETLINK_ROUTE);
+  // This probe resets entries that a running one has yet to read.
+  if (runningProbes.size > 0) collectAnswers();
   kernel.request(targets.flatMap((target) => [setNeighbourState(target, "failed"), useNeighbour(target)]));
+  const probe: RunningProbe = { wanted: new Set(targets.map(keyOf)), answers: new Map() };
+  runningProbes.add(probe);
   try {
     await delay(waitMs, undefined, signal && { signal });
-    const wanted = new Set(targets.map(keyOf));
-    return kernel.dump(NEIGHBOURS).filter((entry) => wanted.has(keyOf(entry)) && ANSWERED.includes(entry.state));
+    collectAnswers();
+    return [...probe.answers.values()];
   } finally {
-    kernel.request(targets.map(removeNeighbour));
+    runningProbes.delete(probe);
+    const unwanted = targets.filter((target) => ![...runningProbes].some(({ wanted }) => wanted.has(keyOf(target))));
+    if (unwanted.length > 0) kernel.request(unwanted.map(removeNeighbour));
   }
+}
+
+interface RunningProbe {
+  readonly wanted: ReadonlySet<string>;
+  readonly answers: Map<string, NeighbourEntry>;
+}
+
+/** Probes of the same address share one entry in the kernel, which the last of them removes. */
+const runningProbes = new Set<RunningProbe>();
+
+function collectAnswers(): void {
+  const entries = sharedSocket(NETLINK_ROUTE).dump(NEIGHBOURS);
+  for (const entry of entries.filter(({ state }) => ANSWERED.includes(state)))
+    for (const { wanted, answers } of runningProbes) if (wanted.has(keyOf(entry))) answers.set(keyOf(entry), entry);
 }
 
 /** A reachable entry becomes `delay` when it is used after its time has run out. */

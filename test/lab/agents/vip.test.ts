@@ -95,6 +95,17 @@ await inLab(import.meta.url, () => {
     if (node) for (const { ip } of FAMILIES) await vip("stop", { ip });
   });
 
+  test("overlapping probes of one address do not erase each other's answer", async () => {
+    const script = `
+      import { probeNeighbours } from "${new URL("../../../src/linux/neighbour.js", import.meta.url)}";
+      const targets = [{ address: "198.18.0.51", index: Number(process.argv[1]) }];
+      const answers = await Promise.all([probeNeighbours(targets, 500), probeNeighbours(targets, 1000)]);
+      console.log(answers.map((each) => each.length).join());`;
+    const [index = ""] = (await node.runOrFail(["ip", "-o", "link", "show", "eth0"])).split(":");
+    const output = await node.runOrFail([process.execPath, "--input-type=module", "-e", script, index]);
+    assert.equal(output.trim(), "1,1");
+  });
+
   for (const { name, ip, foreignIp, hostPrefix, networkPrefix } of FAMILIES) {
     test(`${name}: start and stop are idempotent`, async () => {
       const actions = ["validate-all", "monitor", "start", "monitor", "start", "monitor", "stop", "monitor", "stop"];
