@@ -9,7 +9,7 @@ import type { AddressUse } from "../../cib/two-node.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { NodeSettings } from "../resolve/settings.js";
-import { type CompileContext, isActiveOn } from "./context.js";
+import type { CompileContext } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import { ban } from "./preference.js";
 
@@ -42,7 +42,9 @@ function withUseBan(
   const { observed, preferences } = instance;
   const use = getOwn(conditions.addresses, observed.resource.id)?.use ?? (awaitsAddressProbes ? "probing" : "free");
   const reason = BAN_REASONS[use];
-  if (reason === undefined || (use !== "yielding" && isActiveOn(observed, index))) return instance;
+  // A failed instance would need a new start, which must wait for the address like any other.
+  const isHolder = observed.active.some(({ node, failure }) => node === index && !failure);
+  if (reason === undefined || (use !== "yielding" && isHolder)) return instance;
   return { ...instance, preferences: [...preferences, ban({ kind: "not-ready", reason }, (node) => node === index)] };
 }
 
