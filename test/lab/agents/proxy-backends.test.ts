@@ -4,8 +4,10 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
-import { connect } from "node:net";
+import { type AddressInfo, connect } from "node:net";
 import { test } from "node:test";
+import { createServer as createTlsServer } from "node:tls";
+import { makeCertificate } from "../../unit/daemon/files/certificate.js";
 import type { Params } from "../../unit/resource-agents/agent-under-test.js";
 import { listChildPids } from "../../unit/resource-agents/agent-under-test.js";
 import { eventually } from "../support/eventually.js";
@@ -101,6 +103,17 @@ await inLab(import.meta.url, () => {
       assert.match(reason, /did not respond within 1 s: check the backends/);
       for (const worker of listChildPids(subject.watchedPid())) process.kill(worker, "SIGSTOP");
       assert.equal((await subject.run("monitor", url)).rc, 1);
+    });
+
+    proxyTest(kind, "an untrusted certificate degrades the proxy, and is named as the cause", async (subject) => {
+      const { certificate: cert, key } = makeCertificate("site", 1);
+      const server = createTlsServer({ cert, key }).listen(0, "127.0.0.1");
+      await once(server, "listening");
+      await subject.run("start", { backend_wait: "0" });
+      const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+      const { rc, reason } = await subject.run("monitor", { url }).finally(() => server.close());
+      assert.equal(rc, DEGRADED);
+      assert.match(reason, /has a certificate that is untrusted/);
     });
 
     proxyTest(kind, "the oldest workers beyond max_old_workers are terminated", async (subject) => {

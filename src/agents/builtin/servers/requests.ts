@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ClientRequest } from "node:http";
 import { connect } from "node:net";
-import type { SecureContext } from "node:tls";
+import type { SecureContext, TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/model/duration.js";
 import { isShortage } from "../agent.js";
 
@@ -14,23 +14,30 @@ export type NoReply = "refused" | "timeout" | "invalid";
 
 let secureContext: SecureContext | undefined;
 
-/** Resolves with the HTTP status, once the whole response has arrived. The scheme defaults to http. */
+/**
+ * Resolves with the HTTP status, once the whole response has arrived, or with "untrusted" if the server's certificate
+ * cannot be verified. The scheme defaults to http.
+ */
 export async function requestUrl(
   url: string,
   signal: AbortSignal,
   extraHeaders: Readonly<Record<string, string>> = {},
-): Promise<number | NoReply> {
+): Promise<number | "untrusted" | NoReply> {
   const target = url.includes("://") ? url : `http://${url}`;
   if (!/^https?:/i.test(target) || !URL.canParse(target)) return "invalid";
   const isSecure = /^https:/i.test(target);
   const { get } = await (isSecure ? import("node:https") : import("node:http"));
   const headers = { "User-Agent": "quorate", Accept: "*/*", ...extraHeaders };
   const tls = isSecure && { secureContext: await systemSecureContext() };
-  return exchange<number>(signal, (resolve, fail): ClientRequest => {
-    return get(target, { agent: false, headers, insecureHTTPParser: true, ...tls }, (response) => {
+  return exchange<number | "untrusted">(signal, (resolve, fail): ClientRequest => {
+    const request = get(target, { agent: false, headers, insecureHTTPParser: true, ...tls }, (response) => {
       response.on("error", fail).on("end", () => resolve(response.statusCode ?? 0));
       response.resume();
-    }).on("error", fail);
+    });
+    return request.on("error", (error) => {
+      if ((request.socket as TLSSocket | null)?.authorizationError) resolve("untrusted");
+      else fail(error);
+    });
   });
 }
 

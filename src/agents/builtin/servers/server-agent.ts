@@ -28,6 +28,9 @@ const URL_PROBLEMS: Readonly<Record<NoReply, string>> = {
   invalid: "gave no valid response",
 };
 
+const UNTRUSTED =
+  "has a certificate that is untrusted, expired or for another name: replace it, add its authority to the system's, or use an http URL";
+
 /** One action's view of a running server. */
 export interface Inspection {
   readonly call: AgentCall;
@@ -168,6 +171,7 @@ export class ServerAgent implements BuiltInAgent {
     const { url = "" } = settings;
     const response = await requestUrl(url, call.signal);
     if (typeof response === "number" && (response < 400 || level < FULL_CHECK_LEVEL)) return;
+    if (response === "untrusted") return void warnings.push(`${main.name} is working, but ${url} ${UNTRUSTED}`);
     const problem = typeof response === "number" ? `returned status ${response}` : URL_PROBLEMS[response];
     if (!(await this.areBackendsAtFault(inspection, response, health)))
       throw failure(`${main.name} (pid ${main.pid}) is running, but ${url} ${problem}`);
