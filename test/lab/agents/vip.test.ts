@@ -305,6 +305,19 @@ await inLab(import.meta.url, () => {
     assert.equal((await propose("198.18.0.255", { cidr_netmask: "23" })).code, 0);
   });
 
+  test("ready names a missing capability", async () => {
+    for (const [capability, expected] of [
+      ["NET_ADMIN", 4],
+      ["NET_RAW", 190],
+    ] as const) {
+      const drop = ["setpriv", "--bounding-set", `-${capability}`, "--inh-caps", "-all", "--ambient-caps", "-all"];
+      const env = { OCF_RESKEY_ip: "198.18.0.100" };
+      const { code, stderr } = await node.run([...drop, join(AGENTS, "vip"), "ready"], { env });
+      assert.equal(code, expected, stderr);
+      assert.match(stderr, new RegExp(`without the capability CAP_${capability}`));
+    }
+  });
+
   test("IPv6: ready fails exactly when the interface cannot have the address", async () => {
     const params = { ip: "fd00:19::101", nic: "noipv6" };
     await node.runOrFail(["ip", "link", "add", "noipv6", "up", "type", "veth", "peer", "name", "peer6"]);

@@ -2,6 +2,7 @@
 import type { Millis } from "../../../core/model/duration.js";
 import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
+import { hasCapability } from "../../../linux/capabilities.js";
 import { AF_INET, addressBytes, familyOf } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
 import { type AgentCall, AgentFailure } from "../agent.js";
@@ -16,7 +17,15 @@ const PROPOSAL_WAIT_MS: Millis = 500;
 export async function checkReadiness(call: AgentCall, settings: VipSettings): Promise<void> {
   const network = new Network();
   failOnFirst(assign(network, settings).map((each) => interfaceProblem(each) ?? ipv6Problem(each)));
+  if (!hasCapability("CAP_NET_ADMIN"))
+    throw new AgentFailure(OcfRc.insufficientPrivileges, `addresses cannot be added ${without("CAP_NET_ADMIN")}`);
   if (call.parameter("CRM_meta_proposed") === "true") await checkProposal(call, settings, network);
+  if (!hasCapability("CAP_NET_RAW"))
+    throw new AgentFailure(OcfRc.degraded, `addresses cannot be announced ${without("CAP_NET_RAW")}`);
+}
+
+function without(capability: string): string {
+  return `without the capability ${capability}: run quorated as root, and do not remove it from the bounding set`;
 }
 
 /** The addresses that are about to be configured must be unused (docs/internals/readiness.md). */
