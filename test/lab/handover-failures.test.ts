@@ -151,6 +151,18 @@ await inLab(import.meta.url, () => {
     }
   }
 
+  testMove("a readiness check replaces a drain process that has died on the old holder", async ({ source, target }) => {
+    const drainers = () => source.machine.processes().filter(({ command }) => /vip-drain/.test(command));
+    await setDrainTimeout(300);
+    await moveTo(target);
+    await cluster.waitUntilSettled();
+    await eventually(`${source.name} drains`, () => drainers().length > 0);
+    for (const { pid } of drainers()) signalProcess(pid, "SIGKILL");
+    await eventually("the process has exited", () => drainers().length === 0);
+    await source.command("crm", "cluster", "health");
+    await eventually(`${source.name} drains again`, () => drainers().length > 0);
+  });
+
   testMove("connections survive a crash of the daemons and drain processes on both nodes", async (move) => {
     const waitForConnectionCount = () =>
       cluster.waitFor("the old holder reports its connection count", ({ state }) => {

@@ -53,6 +53,8 @@ export class VipAgent implements BuiltInAgent {
       case "announce":
         return this.announce(call, settings, new Network().holders(settings.addresses));
       case "ready":
+        // No monitor runs on the old holder, so only this action can replace a drain process that has died there.
+        if (call.parameter("CRM_meta_proposed") !== "true") this.drain.resume(call);
         return checkReadiness(call, settings);
       // Reloadable parameters are read each time they are used.
       case "reload":
@@ -71,8 +73,7 @@ export class VipAgent implements BuiltInAgent {
 
   private async withoutDrainProcess(call: AgentCall, action: () => Promise<void>): Promise<void> {
     createStateDirectory(call);
-    await this.drain.pause(call);
-    await action().finally(() => this.drain.resume(call));
+    await this.drain.whilePaused(call, action);
   }
 
   private async start(call: AgentCall, settings: VipSettings): Promise<void> {

@@ -19,20 +19,24 @@ const EXIT_TIMEOUT_MS: Millis = 1000;
 
 export class DrainProcess {
   private pending: { readonly timer: NodeJS.Timeout; readonly call: AgentCall } | undefined;
+  private isPaused = false;
 
-  /** Keeps the process from changing anything until `resume`. */
-  async pause(call: AgentCall): Promise<void> {
+  /** Keeps the process from changing anything during `action`, even if a concurrent readiness check calls `resume`. */
+  async whilePaused(call: AgentCall, action: () => Promise<void>): Promise<void> {
     this.cancelStart();
-    const pid = findProcess(call);
-    if (pid === undefined) return;
-    killGroup(pid);
-    for (const end = performance.now() + EXIT_TIMEOUT_MS; findProcess(call) && performance.now() < end; )
-      await delay(1);
+    this.isPaused = true;
+    try {
+      await endProcess(call);
+      await action();
+    } finally {
+      this.isPaused = false;
+      this.resume(call);
+    }
   }
 
   /** Starts the process soon, if a handover is in progress. Never throws. */
   resume(call: AgentCall): void {
-    if (this.pending || !existsSync(handoverStateFile(call))) return;
+    if (this.isPaused || this.pending || !existsSync(handoverStateFile(call))) return;
     this.pending = { call, timer: setTimeout(() => this.close(), START_DELAY_MS) };
   }
 
@@ -52,6 +56,13 @@ export class DrainProcess {
 function findProcess(call: AgentCall): number | undefined {
   const [pid, startTime] = readIfPresent(call.stateFile("drainer")).trim().split(" ");
   return startTime !== undefined && processStartTime(Number(pid)) === startTime ? Number(pid) : undefined;
+}
+
+async function endProcess(call: AgentCall): Promise<void> {
+  const pid = findProcess(call);
+  if (pid === undefined) return;
+  killGroup(pid);
+  for (const end = performance.now() + EXIT_TIMEOUT_MS; findProcess(call) && performance.now() < end; ) await delay(1);
 }
 
 /** If this fails, the next action tries again. */
