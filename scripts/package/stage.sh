@@ -23,7 +23,7 @@ copy_programs() {
 copy_koffi() {
   local arch
   arch=$("$node" -p process.arch)
-  cp --parents node_modules/koffi/{package.json,index.cjs,src/koffi/index.cjs,src/koffi/src/*.cjs} \
+  cp --parents node_modules/koffi/{package.json,index.cjs,src/koffi/index.cjs,src/koffi/src/static.cjs} \
     node_modules/@koromix/koffi-linux-"$arch"/{package.json,index.js,linux_"$arch"/koffi.node} "$home"
 }
 
