@@ -11,6 +11,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { formatOutput } from "../../src/cli/common/output.js";
 import { readMonOptions } from "../../src/cli/crm-mon/options.js";
 import { renderStatus } from "../../src/cli/operations/render-status.js";
 import { nodeIdsByName } from "../../src/core/cib/membership-config.js";
@@ -180,7 +181,9 @@ function pacemakerOutput(cib: string, argv: readonly string[]): string {
 
 function quorateOutput(state: ClusterState, argv: readonly string[]): string {
   const { display, form } = readMonOptions(argv, false);
-  return `${renderStatus(state, NOW, { display, form, colour: false }).lines.join("\n")}\n`;
+  return renderStatus(state, NOW, { display, form, colour: false })
+    .lines.map((line) => formatOutput(line))
+    .join("");
 }
 
 function withoutKnownDifferences(text: string): string {
