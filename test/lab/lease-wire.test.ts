@@ -1,5 +1,6 @@
 /** Tests a cluster whose address is behind the lease gate. Conflicts are judged by who answers ARP on the wire. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { after, afterEach, before, beforeEach, describe, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
@@ -85,6 +86,18 @@ await inLab(import.meta.url, () => {
       await eventually("the old holder's gate has released the address", async () => !(await isGuarded(holder)));
       assert.equal(await held.countResponding(30_000), 4);
       await held.close();
+    });
+
+    test("the lease is renewed while a slow handover is being prepared", async () => {
+      const { machine } = holder;
+      const slowNft = `[ "$1" != -f ] || { sleep 4; ip -o address show dev eth0 >/run/seen; }; exec /usr/sbin/nft "$@"`;
+      await machine.runOrFail(["mount", "-t", "tmpfs", "tmpfs", "/usr/local/sbin"]);
+      writeFileSync(machine.pathInside("/usr/local/sbin/nft"), `#!/bin/sh\n${slowNft}\n`, { mode: 0o755 });
+      await cluster.crm("resource", "move", "vip", cluster.nodes.find((node) => node !== holder)?.name ?? "");
+      await untilMoved();
+      await cluster.waitUntilSettled();
+      await machine.runOrFail(["umount", "-l", "/usr/local/sbin"]);
+      assert.match(await machine.runOrFail(["cat", "/run/seen"]), / 198\.18\.0\.100\//);
     });
 
     test("two nodes never answer after a silent cut that follows a firewall reload", async () => {

@@ -19,12 +19,14 @@ export interface BuiltInAgent {
   close(): void;
 }
 
-/** What the caller does for an agent that is only partly built in. */
+/** What the caller does for an agent. */
 export interface AgentHost {
   /** Runs the agent's script in the action's environment, and ends it when the action times out. Never rejects. */
   runScript(action: string): Promise<{ readonly rc: number; readonly stdout: string; readonly stderr: string }>;
   /** Replaces the resource's node attributes in the background. Absent outside quorated. */
   publishAttributes?(values: Values, isProbe: boolean): void;
+  /** Ends the watch on the resource and the renewal of its addresses. Absent outside quorated. */
+  endWatch?(): Promise<void>;
 }
 
 /** Ends an action with an exit code other than success. The message, if any, is the exit reason. */
@@ -97,6 +99,11 @@ export class AgentCall {
 
   publishAttributes(values: Values): void {
     this.host?.publishAttributes?.(values, this.isProbe);
+  }
+
+  /** `migrate_to` must wait for this before it removes an address. For all other actions the caller has done it. */
+  async endWatch(): Promise<void> {
+    await this.host?.endWatch?.();
   }
 
   log(text: string): void {

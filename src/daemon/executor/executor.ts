@@ -252,7 +252,7 @@ export class Executor {
 
   private async execute(spec: OperationRun, queueMs: number): Promise<OperationResult> {
     const startedAt = performance.now();
-    if (mayChangeResource(spec)) await this.unwatch(spec.resource);
+    if (endsWatchFirst(spec)) await this.unwatch(spec.resource);
     // Read the metadata concurrently with the operation, which usually takes longer.
     const restartNames = STARTING_OPERATIONS.has(spec.operation) ? this.restartNames(spec) : undefined;
     const agentResult = await this.runByClass(spec).catch((error) => notRun(errorSummary(error)));
@@ -320,6 +320,7 @@ export class Executor {
         return { stdout: "", stderr: "", ...result, rc: toOutcome(result).rc };
       },
       publishAttributes: (values, isProbe) => this.attributes.publish(resource, values, isProbe),
+      endWatch: () => this.unwatch(resource),
     };
     return this.builtIns.run({ type: agent.type, action: operation, environment, timeoutMs, host });
   }
@@ -384,9 +385,13 @@ export class Executor {
   }
 }
 
-/** The lease of a routed address must be renewed without a pause while it migrates away. */
-function mayChangeResource(spec: OperationSpec): boolean {
-  return spec.operation === "migrate_to" ? releasesResource(spec) : !READ_ONLY_OPERATIONS.has(spec.operation);
+/**
+ * A lease must be renewed for as long as the address is needed during `migrate_to`. A routed address stays, and a
+ * built-in agent ends the watch itself once it has prepared the handover.
+ */
+function endsWatchFirst(spec: OperationSpec): boolean {
+  if (spec.operation !== "migrate_to") return !READ_ONLY_OPERATIONS.has(spec.operation);
+  return releasesResource(spec) && !isBuiltIn(spec.agent, spec.operation);
 }
 
 /** Whether the result of a start or probe shows that the resource is active with the operation's parameters. */

@@ -129,6 +129,7 @@ export class VipAgent implements BuiltInAgent {
     this.announcer.cancel();
     this.connections.forget();
     if (await releaseAddresses(call, settings)) return;
+    await call.endWatch();
     this.connections.recordAll(call, settings.addresses);
     await this.stop(call, settings);
   }

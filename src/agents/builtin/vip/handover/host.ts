@@ -6,7 +6,7 @@ import { type Effect, type HandoverState, IDLE, type Step } from "../../../../co
 import type { Millis } from "../../../../core/model/duration.js";
 import { assertNever } from "../../../../core/model/invariant.js";
 import type { NodeName } from "../../../../core/model/names.js";
-import { type Environment, readIfPresent, replaceRunFile } from "../../agent.js";
+import { type AgentCall, type Environment, readIfPresent, replaceRunFile } from "../../agent.js";
 import { removeAddresses } from "../addresses.js";
 import { Network } from "../network.js";
 import { runNft } from "./nft.js";
@@ -25,11 +25,11 @@ export class HandoverHost {
   readonly self: NodeName;
   private readonly offerFile: string;
 
-  /** `environment` is the agent's. */
+  /** `environment` is the agent's. The drain process has no `call`. */
   constructor(
     private readonly stateFile: string,
     private readonly environment: Environment,
-    private readonly signal?: AbortSignal,
+    private readonly call?: AgentCall,
   ) {
     this.state = JSON.parse(readIfPresent(stateFile) || JSON.stringify(IDLE));
     this.self = environment.OCF_RESKEY_CRM_meta_on_node || hostname();
@@ -72,6 +72,7 @@ export class HandoverHost {
       case "load-relay":
         return this.loadRules(effect.holds.map(relayRules));
       case "remove-addresses":
+        await this.call?.endWatch();
         return removeAddresses(new Network().holders(effect.holds.map(({ address }) => address)));
       case "load-forwards":
         return this.loadRules([
@@ -88,7 +89,7 @@ export class HandoverHost {
   }
 
   private async loadRules(rules: readonly string[]): Promise<void> {
-    if (rules.length > 0) await runNft(rules.join("\n"), this.environment, this.signal);
+    if (rules.length > 0) await runNft(rules.join("\n"), this.environment, this.call?.signal);
   }
 }
 

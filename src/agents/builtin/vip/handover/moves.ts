@@ -54,8 +54,7 @@ export function silenceLoopback(call: AgentCall, addresses: readonly Address[]):
 }
 
 async function withHost<T>(call: AgentCall, step: (host: HandoverHost) => Promise<T>): Promise<T | undefined> {
-  const result = await (async () =>
-    step(new HandoverHost(handoverStateFile(call), call.environment, call.signal)))().catch(
+  const result = await (async () => step(new HandoverHost(handoverStateFile(call), call.environment, call)))().catch(
     (error: Error) => void reportFallback(call, [error.message]),
   );
   call.signal.throwIfAborted();
