@@ -7,7 +7,7 @@
  *     sha256 HEX                     of the preceding lines
  *
  * The checksum tells damage from a wrong passphrase. Only encryption protects against deliberate changes, and only if
- * the reader insists on it: whoever can replace the file can also write a header that says "none".
+ * the reader insists on it: anyone who can replace the file can also write a header that says "none".
  *
  * Never: a backup is partly understood. Unknown fields and higher feature levels are refused.
  */

@@ -1,4 +1,4 @@
-/** What Node.js lacks of Unix sockets (unix(7)): the credentials of a peer, and datagrams. */
+/** The features of Unix sockets (unix(7)) that Node.js lacks: the credentials of a peer, and datagrams. */
 import { close, MSG_DONTWAIT, SOCK_CLOEXEC, SOCK_DGRAM, SOL_SOCKET, sendto, socket, systemCall } from "./libc.js";
 
 const AF_UNIX = 1;

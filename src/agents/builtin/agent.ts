@@ -1,5 +1,5 @@
 /**
- * What a built-in agent sees of its caller. It gets the same environment and files as any OCF agent, and returns the same
+ * The interface of built-in agents. Such an agent gets the same environment and files as any OCF agent, and returns the same
  * exit codes, but it runs within the caller's process: the executor, or the launcher in main.ts.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -19,7 +19,7 @@ export interface BuiltInAgent {
   close(): void;
 }
 
-/** What the caller does for an agent. */
+/** The services that the caller provides to an agent. */
 export interface AgentHost {
   /** Runs the agent's script in the action's environment, and ends it when the action times out. Never rejects. */
   runScript(action: string): Promise<{ readonly rc: number; readonly stdout: string; readonly stderr: string }>;
@@ -45,7 +45,7 @@ export function notConfigured(reason: string): AgentFailure {
 }
 
 export class AgentCall {
-  /** What a program would have written to standard error. */
+  /** The action's messages, as a program would write them to standard error. */
   stderr = "";
   readonly instance: string;
   readonly stateDirectory: string;

@@ -122,7 +122,7 @@ function settingsAt(chain: Chain, attributeAccess: AttributeAccess): readonly Se
   return [{ name: `${name} of ${describeOwner(chain.slice(0, -2))}`, content, chain, delegable }];
 }
 
-/** Who may change the option at the end of `chain`. An unknown one is privileged, because agents receive it. */
+/** The access needed to change the option at the end of `chain`. An unknown one is privileged, because agents receive it. */
 function optionAccess(chain: Chain): OptionSpec["delegable"] {
   const [owner, set, pair] = chain.slice(-3);
   const lookUp = (table: readonly OptionSpec[]) => findOption(table, pair?.attributes.name ?? "")?.delegable;
@@ -158,7 +158,7 @@ function limitsProbes({ attributes }: CibElement): boolean {
   return (attributes["resource-discovery"] ?? "always") !== "always";
 }
 
-/** The placement shows the result of a comparison, so whoever controls one side can read the other. */
+/** The placement shows the result of a comparison, so a user who controls one side can read the other. */
 function readsResource({ attributes, children }: CibElement): boolean {
   return (attributes["value-source"] ?? "literal") !== "literal" || children.some(readsResource);
 }

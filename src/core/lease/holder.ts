@@ -63,7 +63,7 @@ export type HolderEffect =
   | { readonly kind: "gate-failed"; readonly problem: string; readonly isRepeat: boolean }
   | { readonly kind: "gate-restored" };
 
-/** What the node knows at one moment. Times are monotonic. The functions are called only when needed. */
+/** The node's knowledge at one moment. Times are monotonic. The functions are called only when needed. */
 export interface HolderEnvironment {
   readonly now: Millis;
   readonly startedAt: Millis;

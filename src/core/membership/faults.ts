@@ -24,7 +24,7 @@ export interface FaultReport {
   readonly node: NodeName;
   /** A full sentence. */
   readonly message: string;
-  /** What the public view shows instead. It names no resource, because ACLs may hide those. */
+  /** The text for the public view. It names no resource, because ACLs may hide those. */
   readonly publicMessage?: PublicText;
 }
 

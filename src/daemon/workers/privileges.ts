@@ -1,4 +1,4 @@
-/** What a worker gives up, so that hostile input can harm neither the daemon nor the machine's services. */
+/** Drops a worker's privileges, so that hostile input can harm neither the daemon nor the machine's services. */
 import { statSync, writeFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { dieWithParent } from "../../linux/process.js";

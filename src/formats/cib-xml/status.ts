@@ -24,7 +24,7 @@ import { childOf, childrenOf, type XmlElement } from "../xml/element.js";
 import type { ElementConsumer } from "../xml/reader.js";
 import { optionalInteger } from "./attribute-values.js";
 
-/** What the `<lrm_resource>` elements of one node contain. */
+/** The content of one node's `<lrm_resource>` elements. */
 interface NodeHistory {
   readonly operations: Record<string, OperationRecord>;
   /** Shutdown locks, as transient attributes. */

@@ -103,7 +103,7 @@ export function setLocalRoute(address: string, table: number): Message {
   return message(RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, localRoute(address, table, RTPROT_BOOT, RT_SCOPE_HOST));
 }
 
-/** Removes the route on `lo`, whoever added it. */
+/** Removes the route on `lo`, regardless of its protocol. */
 export function removeLocalRoute(address: string, table: number): Message {
   return message(RTM_DELROUTE, 0, localRoute(address, table, 0, RT_SCOPE_NOWHERE));
 }

@@ -12,7 +12,7 @@ export class ServerConfiguration {
   private unchanged: { readonly sources: readonly string[]; readonly stamp: string } | undefined;
   private savedStamp = "";
 
-  /** What the server has loaded. A server has no active copy if that could not be written. */
+  /** The text that the server has loaded. There is no active copy if it could not be written. */
   async activeText(call: AgentCall): Promise<string> {
     const stamp = stampOfRunFile(call.stateFile("active"));
     if (this.active?.stamp === stamp && stamp) return this.active.text;

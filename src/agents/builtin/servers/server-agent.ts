@@ -45,7 +45,7 @@ export interface Inspection {
   readonly warnings: string[];
 }
 
-/** What a server says about itself. */
+/** The health that a server reports. */
 export interface ServerHealth {
   /** It has answered a request that involves no backend. */
   readonly isResponsive: boolean;
@@ -53,7 +53,7 @@ export interface ServerHealth {
   hasServed(): Promise<boolean>;
 }
 
-/** What differs between the servers. An instance belongs to one resource. */
+/** The checks that are specific to one kind of server. An instance belongs to one resource. */
 export interface ServerKind {
   locate(call: AgentCall, settings: Settings): Promise<{ readonly program: string; readonly pidFile: string }>;
   /** Whether the configuration passes requests to other servers. */

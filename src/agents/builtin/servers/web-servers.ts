@@ -1,4 +1,4 @@
-/** What the monitor needs to know about nginx and Apache. */
+/** The checks that are specific to nginx and Apache. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { SEARCH_PATH } from "../../agent-files.js";

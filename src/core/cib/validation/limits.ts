@@ -15,7 +15,7 @@ const MIB = 1024 * KIB;
 export const LIMITS = {
   /** A configuration with its secrets, or any request. */
   bytes: 4 * MIB,
-  /** What one request may add if its author's roles do not grant `write cib`. */
+  /** The amount that one request may add if its author's roles do not grant `write cib`. */
   delegatedBytes: 256 * KIB,
   /** Nested objects and lists. A nested rule takes two levels; the protobuf codec fails at 100. */
   depth: 48,

@@ -1,4 +1,4 @@
-/** What remains to be done after a broadcast. A subsystem handles each kind in its `continuations`. */
+/** The work that remains after a broadcast. A subsystem handles each kind in its `continuations`. */
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { NodeName } from "../../model/names.js";

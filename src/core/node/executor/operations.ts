@@ -320,7 +320,7 @@ export function runDueMonitors(context: StepContext): void {
 }
 
 /**
- * Runs the resource's recurring operations anew after a process has exited. A run in progress may have seen the process
+ * Runs the resource's recurring operations again after a process has exited. A run in progress may have seen the process
  * alive, so its result is discarded. With `known`, the monitors report that result without calling the agent.
  */
 export function restartMonitors(context: StepContext, resource: ResourceId, known: OperationResult | undefined): void {

@@ -64,7 +64,7 @@ interface PendingTask {
   readonly timeoutMs: Millis;
 }
 
-/** What the subsystems after this one know about the node's progress. */
+/** The facts about the node's progress that later subsystems provide. */
 export interface ProgressInputs {
   /** Leased addresses that expired while assigned to this node. */
   readonly expiredLeases: readonly string[];
