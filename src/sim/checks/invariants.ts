@@ -6,7 +6,8 @@
  * one. A machine without power looks like one with a pulled cable, so its resources count as active until it is fenced
  * or boots. The same holds for the promoted instance of a clone with promoted-max=1. Disabling fencing gives this up,
  * except for a leased address (`requires=lease`), for which two nodes never answer at once. The source and the target
- * of the migration of a routed address may both be active.
+ * of the migration of a routed address may both be active. A machine that was paused may answer for the rest of its old
+ * lease, but no longer.
  *
  * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
  * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
@@ -35,7 +36,7 @@ import { OcfRc } from "../../core/model/ocf.js";
 import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../../core/model/view-id.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { PeerMessage } from "../../core/protocol/peer-messages.js";
-import { Violation } from "./violation.js";
+import { catchViolation, Violation } from "./violation.js";
 
 /**
  * The simulator tags each tracked write with a unique "mark": a node attribute or utilization value whose name has this
@@ -81,6 +82,8 @@ export class Invariants {
   /** The same for promoted instances. */
   readonly #unfencedPromoted = new Map<ResourceId, Set<NodeName>>();
   readonly #falselyFenced = new Set<NodeName>();
+  /** Per node, the number of pauses whose leases may not have ended yet. */
+  readonly #recentPauses = new Map<NodeName, number>();
   readonly #revisions = new Map<string, Revision>();
   /** Per mark, the members of the view in which it was written. */
   readonly #writtenIn = new Map<string, readonly NodeName[]>();
@@ -110,6 +113,7 @@ export class Invariants {
     if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
     const isRival = (other: NodeName) =>
       other !== node &&
+      !(this.#leased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
       this.truth.migrationTarget(other, resource) !== node &&
       this.truth.migrationTarget(node, resource) !== other;
     const candidates = this.truth.nodes.filter((other) => isRival(other) && !this.#falselyFenced.has(other));
@@ -133,10 +137,33 @@ export class Invariants {
   /** Must be called before the machine loses power, while its resources are still active. */
   losesPower(node: NodeName): void {
     this.#beliefs.delete(node);
+    const wasPaused = this.#recentPauses.delete(node);
     if (this.#falselyFenced.has(node)) return;
-    const answering = [...this.truth.active(node)].filter((resource) => this.truth.answers(node, resource));
+    const answering = [...this.truth.active(node)].filter(
+      (resource) => this.truth.answers(node, resource) && !(wasPaused && this.#leased.has(resource)),
+    );
     markUnfenced(this.#unfenced, node, answering);
     markUnfenced(this.#unfencedPromoted, node, this.truth.promoted(node));
+  }
+
+  /** The machine's clocks have stopped. It cannot notice that, so its leases and its quorum outlast the others' wait. */
+  paused(node: NodeName): void {
+    this.#recentPauses.set(node, (this.#recentPauses.get(node) ?? 0) + 1);
+  }
+
+  /** The resumed machine has run for the length of a lease, so every lease from before its pause has ended. */
+  outlivedPause(node: NodeName): void {
+    const pauses = (this.#recentPauses.get(node) ?? 0) - 1;
+    if (pauses > 0) {
+      this.#recentPauses.set(node, pauses);
+      return;
+    }
+    this.#recentPauses.delete(node);
+    const kept = [...this.#leased].filter((resource) => this.truth.answers(node, resource));
+    const violation = catchViolation(() => {
+      for (const resource of kept) this.becameActive(node, resource);
+    });
+    if (violation) throw new Violation("S1: a resumed node kept its lease", violation.details);
   }
 
   /** A device falsely reported the node as off. No cluster can detect that, so its resources are exempt from S1. */
@@ -359,6 +386,7 @@ export class Invariants {
     const ownMembers = new Set(memberNames(view));
     for (const [other, belief] of this.#beliefs) {
       if (!belief.quorate || belief.twoNode || belief.reliesOnWitness || this.truth.isFrozen(other)) continue;
+      if (this.#recentPauses.has(node) || this.#recentPauses.has(other)) continue;
       if (memberNames(belief.view).some((member) => ownMembers.has(member))) continue;
       const views = { [node]: formatViewId(view.id), [other]: formatViewId(belief.view.id) };
       throw new Violation("S3: two partitions are quorate", views);

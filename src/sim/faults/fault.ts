@@ -32,7 +32,9 @@ export type Fault =
 type PowerFault =
   | { readonly kind: "power-cut"; readonly node: NodeName; readonly disk?: DiskDamage; readonly clockReset?: boolean }
   /** All machines lose power at once, and boot at once. */
-  | { readonly kind: "blackout" };
+  | { readonly kind: "blackout" }
+  /** A virtual machine is suspended, with all its clocks and timers. */
+  | { readonly kind: "vm-pause"; readonly node: NodeName };
 
 /** The state of a disk that did not survive a power cut. */
 export type DiskDamage =
@@ -70,6 +72,8 @@ export type NetworkFault =
       readonly linkNumber?: number;
       readonly tcp: TcpCondition;
     }
+  /** All links of one node lose this share of their packets, in both directions. */
+  | { readonly kind: "lossy-node"; readonly node: NodeName; readonly loss: number }
   /** One interface of one node: that link fails to all peers, in both directions. */
   | { readonly kind: "interface-down"; readonly node: NodeName; readonly linkNumber: number }
   /** Exactly these directed pairs are cut, on all links. */

@@ -36,8 +36,11 @@ export class FaultInjector<State> {
       case "blackout":
         for (const { name } of world.machines) world.crash(name);
         return;
+      case "vm-pause":
+        if (world.machine(fault.node).responds) world.pause(fault.node);
+        return;
       case "daemon-killed":
-        if (world.machine(fault.node).daemon) world.killDaemon(fault.node);
+        if (world.machine(fault.node).daemon && world.machine(fault.node).responds) world.killDaemon(fault.node);
         return;
       case "hang":
         world.machine(fault.node).daemon?.components[fault.component].hang();
@@ -64,6 +67,7 @@ export class FaultInjector<State> {
       case "partial-partition":
       case "flapping-link":
       case "bad-tcp":
+      case "lossy-node":
         this.#addNetworkFault(fault);
         return;
       case "bad-disk":
@@ -165,6 +169,9 @@ export class FaultInjector<State> {
       case "blackout":
         for (const { name, powered } of world.machines) if (!powered) world.boot(name);
         return;
+      case "vm-pause":
+        if (world.machine(fault.node).clock.isPaused) world.resume(fault.node);
+        return;
       case "daemon-killed":
       case "clean-stop":
         this.#restart(fault.node);
@@ -188,6 +195,7 @@ export class FaultInjector<State> {
       case "partial-partition":
       case "flapping-link":
       case "bad-tcp":
+      case "lossy-node":
         this.#networkFaults = this.#networkFaults.filter((active) => active.fault !== fault);
         this.#applyNetwork();
         return;
@@ -274,6 +282,7 @@ export class FaultInjector<State> {
     this.#etcdSnapshots.clear();
     world.agentFaults.length = 0;
     for (const machine of world.machines) {
+      if (machine.clock.isPaused) world.resume(machine.name);
       machine.disk.repair();
       for (const resource of machine.resources.unmetPreconditions)
         world.setPrecondition(machine.name, resource, "met", false);
@@ -313,8 +322,8 @@ export class FaultInjector<State> {
   }
 
   #restart(node: NodeName): void {
-    const { powered, daemon } = this.world.machine(node);
-    if (powered && !daemon) this.world.startDaemon(node);
+    const { responds, daemon } = this.world.machine(node);
+    if (responds && !daemon) this.world.startDaemon(node);
   }
 
   // --- the network
@@ -371,6 +380,11 @@ export class FaultInjector<State> {
         return changeLinks(fault.pairs, { tcp: fault.tcp }, fault.linkNumber);
       case "bad-network":
         return changeLinks(pairs, fault.link, fault.linkNumber);
+      case "lossy-node":
+        return changeLinks(
+          pairs.filter((pair) => pair.includes(fault.node)),
+          { loss: fault.loss },
+        );
       case "interface-down":
         return network.interfaceLinks(fault.node, fault.linkNumber).map((link) => [link, CUT] as const);
       case "partial-partition":

@@ -18,12 +18,14 @@
  *   kill NODE... | restart NODE...            kill or start the daemon only
  *   shutdown NODE...                          stop the daemon cleanly
  *   upgrade NODE... down=5s|forever           announce a restart; the next daemon starts this long after the exit
- *   freeze NODE... | thaw NODE...             pause or resume the daemon
+ *   freeze NODE... | thaw NODE...             stop or continue the daemon; the machine's clocks keep running
+ *   pause NODE... | resume NODE...            suspend or resume a VM, with all its clocks, timers and agents
  *   slow-loop NODE lag=300ms                  delay each input; lag=0s ends this
  *   hang NODE disk|executor|messages          until `release NODE COMPONENT`, or until the daemon exits
  *   disk NODE full|ok|sync=500ms
  *   disk NODE lost|restored=60s|damaged=history|damaged=epoch      only while no daemon runs
  *   clock NODE rate=1.01|wall=-3600s|reset    reset: set the wall clock to 1970
+ *   slew NODE fast|slow|off                   run its clock and timers 8.33 % fast or slow, as chrony may
  *   watchdog NODE broken
  *   gate works|broken|flushed [NODE...] [delay=50ms]      the lease gate; see world/lease-gate.ts
  *
@@ -31,7 +33,8 @@
  *   partition a b | c
  *   heal
  *   cut PATH | repair PATH
- *   loss 30% [PATH] | duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
+ *   loss 30% [PATH] [only=udp]                TCP stalls until a retransmission arrives
+ *   duplicate 30% [PATH] | delay 50ms [PATH] | jitter 50ms [PATH]
  *   tcp drop|reset|mtu|open [PATH]            heartbeats still pass
  *   reset NODE...                             peers see its connections closed, but the daemon lives
  *   link-down NODE LINK | link-up NODE LINK   one interface
@@ -96,6 +99,7 @@ import { storedText } from "../../core/model/trace.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import { dcStates } from "../checks/convergence.js";
 import { directedPairs } from "../faults/injector.js";
+import { MAX_SLEW } from "../world/clock.js";
 import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
@@ -167,6 +171,13 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   reset: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.resetConnections(node)),
   freeze: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.freeze(node)),
   thaw: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.thaw(node)),
+  pause: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.pause(node)),
+  resume: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.resume(node)),
+  slew: ({ world }, { positional }) => {
+    const direction = oneOf(["fast", "slow", "off"], requireArgument(positional, 1));
+    const rate = { fast: 1 + MAX_SLEW, slow: 1 - MAX_SLEW, off: 1 }[direction];
+    return withoutOutput(() => world.changeClockRate(requireArgument(positional, 0), rate));
+  },
   "slow-loop": (scenario, { positional, named }) =>
     withoutOutput(() =>
       scenario.world.slowDown(requireArgument(positional, 0), requireDuration(requireNamed(named, "lag"))),
@@ -181,7 +192,11 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   heal: (scenario) => withoutOutput(() => scenario.world.heal()),
   cut: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: true }),
   repair: (scenario, args) => setLinks(scenario, args, args.positional[0], { cut: false }),
-  loss: (scenario, args) => setLinks(scenario, args, args.positional[1], { loss: parsePercentage(args.positional[0]) }),
+  loss: (scenario, args) =>
+    setLinks(scenario, args, args.positional[1], {
+      loss: parsePercentage(args.positional[0]),
+      lossSparesTcp: args.named.get("only") === "udp",
+    }),
   duplicate: (scenario, args) =>
     setLinks(scenario, args, args.positional[1], { duplication: parsePercentage(args.positional[0]) }),
   delay: (scenario, args) =>

@@ -19,7 +19,13 @@ export class DaemonLoop<State> {
   /** Creates a core from the machine's disk, and executes its first effects. */
   start(machine: Machine<State>, settings: NodeSettings): Daemon<State> {
     const { state, effects } = this.#create(machine, settings);
-    const daemon = new Daemon<State>(machine.name, settings.incarnation, state, this.world.network.linkCount);
+    const daemon = new Daemon<State>(
+      machine.name,
+      settings.incarnation,
+      state,
+      this.world.network.linkCount,
+      machine.clock,
+    );
     machine.daemon = daemon;
     this.world.markActivity();
     this.#executeAll(machine, daemon, effects);
@@ -41,10 +47,9 @@ export class DaemonLoop<State> {
     this.world.queue.after(delay, () => this.deliver(daemon, input));
   }
 
-  /** Resumes a frozen daemon. Its timer fires before or after the queued inputs, at random. */
-  thaw(daemon: Daemon<State>): void {
-    if (!daemon.frozen) return;
-    daemon.frozen = false;
+  /** Lets a daemon that is no longer frozen catch up. Its timer fires before or after the queued inputs, at random. */
+  catchUp(daemon: Daemon<State>): void {
+    if (daemon.frozen) return;
     this.world.markActivity();
     const timerFirst = this.world.random.chance(0.5);
     if (timerFirst) this.#process(daemon, { kind: "time" });

@@ -11,8 +11,8 @@ import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { DiskRecord, DiskState } from "../../core/protocol/host-io.js";
-import type { EventQueue } from "../event-queue.js";
 import type { Random } from "../random.js";
+import type { Clock } from "./clock.js";
 
 type QueuedRecord = Exclude<DiskRecord, { kind: "journal" }>;
 
@@ -53,7 +53,7 @@ export class Disk {
   syncMs: Millis = SYNC_MS;
 
   constructor(
-    private readonly queue: EventQueue,
+    private readonly clock: Clock,
     private readonly random: Random,
   ) {}
 
@@ -117,7 +117,7 @@ export class Disk {
 
   /** Restores a backup of the given age. */
   restore(ageMs: Millis): void {
-    const backupTime = this.queue.now - ageMs;
+    const backupTime = this.clock.now - ageMs;
     this.#incarnation = 0;
     this.#journal = this.#journal.filter(({ at }) => at <= backupTime);
     this.#setState((this.#snapshots.findLast(({ at }) => at <= backupTime) ?? this.#snapshots[0])?.state ?? EMPTY);
@@ -143,11 +143,11 @@ export class Disk {
   #appendToJournal(entries: readonly JournalEntry[], done: (error?: string) => void): void {
     const crashes = this.#crashes;
     this.#journalWrites++;
-    this.queue.after(this.syncMs, () => {
+    this.clock.after(this.syncMs, () => {
       if (crashes !== this.#crashes) return;
       this.#journalWrites--;
       if (this.full) return done("no space left on device");
-      this.#journal.push({ entries, at: this.queue.now });
+      this.#journal.push({ entries, at: this.clock.now });
       if (this.#journal.length > KEPT_ENTRIES) this.#journal.shift();
       done();
     });
@@ -156,7 +156,7 @@ export class Disk {
   #sync(): void {
     const write = this.#writes[0];
     if (!write) return;
-    this.queue.after(this.syncMs, () => {
+    this.clock.after(this.syncMs, () => {
       if (this.#writes[0] !== write) return;
       this.#writes.shift();
       this.#sync();
@@ -189,6 +189,6 @@ export class Disk {
 
   #setState(state: DiskState): void {
     this.#state = state;
-    this.#snapshots.push({ at: this.queue.now, state });
+    this.#snapshots.push({ at: this.clock.now, state });
   }
 }

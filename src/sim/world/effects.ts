@@ -92,7 +92,7 @@ export class Effects<State> {
         return;
       }
       case "network-healed":
-        this.world.queue.after(ANNOUNCE_MS, () => {
+        machine.clock.after(ANNOUNCE_MS, () => {
           for (const resource of machine.resources.active.keys()) this.world.segment.announce(daemon.node, resource);
         });
         return;
@@ -161,7 +161,7 @@ export class Effects<State> {
         return;
       case "lease":
         if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
-        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.worldTime(effect.gateUntil));
+        machine.resources.gate.set(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
         return;
       case "probe-machine":
         this.#probeMachine(daemon, effect.peer);
@@ -206,7 +206,7 @@ export class Effects<State> {
     const respond = () => this.loop.deliver(daemon, { kind: "machine-responded", peer });
     for (let link = 0; link < network.linkCount; link++) {
       network.datagram(daemon.node, peer, link, () => {
-        if (this.world.machine(peer).powered) network.datagram(peer, daemon.node, link, respond);
+        if (this.world.machine(peer).responds) network.datagram(peer, daemon.node, link, respond);
       });
     }
   }

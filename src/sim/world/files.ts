@@ -11,7 +11,7 @@ import { md5 } from "../../core/model/md5.js";
 import type { ResourceId } from "../../core/model/names.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import { Violation } from "../checks/violation.js";
-import type { EventQueue } from "../event-queue.js";
+import type { Clock } from "./clock.js";
 
 const STEP_MS = 5;
 
@@ -40,7 +40,7 @@ export class Files {
   /** The file contents that each resource loaded at its last start or reload. */
   readonly #loaded = new Map<ResourceId, ReadonlyMap<string, StoredFile>>();
 
-  constructor(private readonly queue: EventQueue) {}
+  constructor(private readonly clock: Clock) {}
 
   /** The task takes several steps, and ends after any of them once `isAlive` is false. */
   run(task: FileTask, isAlive: () => boolean, done: (result: FileTaskResult) => void): void {
@@ -50,10 +50,10 @@ export class Files {
       const step = steps.shift();
       const error = step?.();
       if (error) done({ error });
-      else if (step) this.queue.after(STEP_MS, next);
+      else if (step) this.clock.after(STEP_MS, next);
       else done(this.#result(task));
     };
-    this.queue.after(STEP_MS, next);
+    this.clock.after(STEP_MS, next);
   }
 
   edit(path: string, text: string): void {

@@ -9,7 +9,7 @@
 import { GATE_MARGIN_MS } from "../../core/lease/timing.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
-import type { EventQueue } from "../event-queue.js";
+import type { Clock } from "./clock.js";
 
 export const GATE_CONDITIONS = ["works", "broken", "flushed"] as const;
 export type GateCondition = (typeof GATE_CONDITIONS)[number];
@@ -18,12 +18,12 @@ export class LeaseGate {
   delayMs: Millis = 0;
   #condition: GateCondition = "works";
   #appliedAt: Millis = 0;
-  /** The deadlines that the daemon has asked for, and those that are in the kernel. Both in simulated time. */
+  /** The deadlines that the daemon has asked for, and those that are in the kernel. Both on the machine's clock. */
   readonly #requested = new Map<ResourceId, Millis>();
   readonly #closesAt = new Map<ResourceId, Millis>();
 
   constructor(
-    private readonly queue: EventQueue,
+    private readonly clock: Clock,
     private readonly onOpened: (resource: ResourceId) => void,
     private readonly onClosed: (resource: ResourceId) => void,
   ) {}
@@ -34,7 +34,7 @@ export class LeaseGate {
   }
 
   passes(resource: ResourceId): boolean {
-    return (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY) > this.queue.now;
+    return (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY) > this.clock.now;
   }
 
   setCondition(condition: GateCondition): void {
@@ -59,8 +59,8 @@ export class LeaseGate {
   }
 
   #applyLate(resource: ResourceId, until: Millis): void {
-    this.#appliedAt = Math.max(this.#appliedAt, this.queue.now + this.delayMs);
-    this.queue.at(this.#appliedAt, () => {
+    this.#appliedAt = Math.max(this.#appliedAt, this.clock.now + this.delayMs);
+    this.clock.at(this.#appliedAt, () => {
       const isCurrent = until <= (this.#requested.get(resource) ?? Number.NEGATIVE_INFINITY);
       const isLater = until + GATE_MARGIN_MS > (this.#closesAt.get(resource) ?? Number.POSITIVE_INFINITY);
       if (isCurrent && isLater && this.#condition === "works") this.#apply(resource, until);
@@ -70,13 +70,13 @@ export class LeaseGate {
   #apply(resource: ResourceId, until: Millis | undefined): void {
     const passed = this.passes(resource);
     if (until === undefined) this.#closesAt.delete(resource);
-    else this.#closeAt(resource, until > this.queue.now ? until + GATE_MARGIN_MS : this.queue.now);
+    else this.#closeAt(resource, until > this.clock.now ? until + GATE_MARGIN_MS : this.clock.now);
     if (!passed && this.passes(resource)) this.onOpened(resource);
   }
 
   #closeAt(resource: ResourceId, closesAt: Millis): void {
     this.#closesAt.set(resource, closesAt);
-    this.queue.at(closesAt, () => {
+    this.clock.at(closesAt, () => {
       if (this.#closesAt.get(resource) === closesAt) this.onClosed(resource);
     });
   }

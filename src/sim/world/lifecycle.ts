@@ -6,6 +6,9 @@ import type { DaemonLoop } from "./daemon-loop.js";
 import type { Daemon, Machine } from "./machine.js";
 import type { WorldState } from "./state.js";
 
+/** Without a lease gate, an address outlives its lease, because the kernel counts its lifetime in whole seconds. */
+const LEASE_OVERRUN_MS = 1100;
+
 export class Lifecycle<State> {
   constructor(
     private readonly world: WorldState<State>,
@@ -29,8 +32,27 @@ export class Lifecycle<State> {
     this.world.markActivity();
   }
 
+  pause(machine: Machine<State>): void {
+    if (!machine.responds) throw new RangeError(`${machine.name} is powered off or already paused`);
+    machine.pause();
+    this.world.invariants.paused(machine.name);
+    this.world.markActivity();
+  }
+
+  resume(machine: Machine<State>): void {
+    if (!machine.clock.isPaused) throw new RangeError(`${machine.name} is not paused`);
+    const { daemon, powerCycle } = machine;
+    const tokenMs = (daemon && this.world.core.tokenMs?.(daemon.state)) ?? this.world.options.tokenMs;
+    machine.resume();
+    machine.clock.after(tokenMs + LEASE_OVERRUN_MS, () => {
+      if (machine.powerCycle === powerCycle) this.world.invariants.outlivedPause(machine.name);
+    });
+    if (daemon) this.loop.catchUp(daemon);
+  }
+
   startDaemon(machine: Machine<State>): void {
     if (!machine.powered) throw new RangeError(`${machine.name} is powered off; boot it first`);
+    if (machine.clock.isPaused) throw new RangeError(`${machine.name} is paused; resume it first`);
     if (machine.daemon) throw new RangeError(`${machine.name} already has a running daemon`);
     const settings = this.#settings(machine);
     machine.isKnownEmpty = false;
@@ -92,9 +114,9 @@ export class Lifecycle<State> {
   }
 
   /** If the machine is already off, survivors may from now on assume that its resources have stopped. */
-  watchdogExpired(machine: Machine<State>): void {
+  watchdogExpired(machine: Machine<State>, isDelayed: boolean): void {
     if (!machine.powered) this.world.invariants.knownEmpty(machine.name);
-    else if (machine.watchdog?.broken) this.fenceFalsely(machine.name, "watchdog");
+    else if (machine.watchdog?.broken || isDelayed) this.fenceFalsely(machine.name, "watchdog");
     else this.fence(machine, "reboot", "watchdog");
   }
 
@@ -150,7 +172,7 @@ export class Lifecycle<State> {
   #schedule(machine: Machine<State>, delay: Millis, task: () => void): void {
     const cycle = machine.powerCycle;
     this.world.pendingTasks++;
-    this.world.queue.after(delay, () => {
+    machine.clock.after(delay, () => {
       this.world.pendingTasks--;
       if (machine.powerCycle === cycle) task();
     });

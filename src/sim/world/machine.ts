@@ -3,7 +3,7 @@
  *
  * A power cut loses everything but the disk. Killing the daemon leaves the resources running. A frozen daemon receives
  * its inputs late and in order, up to the size of a socket buffer. A daemon with a slow event loop processes one input
- * every `lagMs`.
+ * every `lagMs`. A paused machine is a suspended VM: its daemon is frozen, and its clocks and timers stand still.
  */
 
 import type { AttemptResult } from "../../core/client/retry.js";
@@ -12,6 +12,7 @@ import type { NodeName } from "../../core/model/names.js";
 import type { Now } from "../../core/model/step.js";
 import type { NodeInput } from "../../core/protocol/host-io.js";
 import { type EventQueue, roundToTick } from "../event-queue.js";
+import type { Clock } from "./clock.js";
 import type { Disk } from "./disk.js";
 import { Hangable, type HangingComponent } from "./hanging-component.js";
 import type { Endpoint } from "./network.js";
@@ -25,7 +26,8 @@ export const START_WALL_MS = 1_735_689_600_000;
 
 export class Daemon<State> implements Endpoint {
   lifecycle: Endpoint["lifecycle"] = "running";
-  frozen = false;
+  /** The process was stopped by a signal. Its clocks keep running. */
+  isStopped = false;
   /** The time that a slow event loop takes per input. */
   lagMs: Millis = 0;
   /** Whether the slow event loop is processing an input. */
@@ -58,8 +60,14 @@ export class Daemon<State> implements Endpoint {
     readonly incarnation: number,
     public state: State,
     linkCount: number,
+    private readonly clock: Clock,
   ) {
     this.#everyLink = Array.from({ length: linkCount }, (_, number) => number);
+  }
+
+  /** Whether the daemon processes no input, because it is stopped or its machine is paused. */
+  get frozen(): boolean {
+    return this.isStopped || this.clock.isPaused;
   }
 
   route(peer: NodeName): readonly number[] {
@@ -118,14 +126,14 @@ export class Machine<State> {
   watchdog: Watchdog | undefined;
   /** True if no daemon has run since boot, or the last one exited with no resource running. */
   isKnownEmpty = true;
-  #clockRate = 1;
-  /** The monotonic clock showed `#monoBase` at world time `#monoSince`. */
-  #monoSince: Millis = 0;
-  #monoBase: Millis = 0;
+  /** The monotonic clock minus `clock`. */
+  #monoOffset: Millis = 0;
+  #pausedAt: Millis = 0;
 
   constructor(
     readonly name: NodeName,
     private readonly queue: EventQueue,
+    readonly clock: Clock,
     readonly disk: Disk,
     readonly resources: Resources,
     /** The monotonic clock at power-on. It differs per machine, to expose code that compares two such clocks. */
@@ -138,26 +146,35 @@ export class Machine<State> {
     this.isKnownEmpty = true;
     this.watchdog?.disarm();
     this.powerCycle++;
-    this.#monoSince = this.queue.now;
-    this.#monoBase = this.monoAtBoot;
+    this.#monoOffset = this.monoAtBoot - this.clock.now;
   }
 
   switchOff(): void {
     this.powered = false;
+    this.clock.isPaused = false;
     this.powerCycle++;
     this.resources.powerCut();
     this.disk.crash();
   }
 
-  /** The speed of the monotonic clock from now on; 1 is exact. */
-  set clockRate(rate: number) {
-    this.#monoBase = this.#monoNow();
-    this.#monoSince = this.queue.now;
-    this.#clockRate = rate;
+  /** Whether the kernel answers on the network. */
+  get responds(): boolean {
+    return this.powered && !this.clock.isPaused;
+  }
+
+  pause(): void {
+    this.clock.isPaused = true;
+    this.#pausedAt = this.queue.now;
+  }
+
+  /** The wall clock stays behind by the length of the pause. */
+  resume(): void {
+    this.clock.isPaused = false;
+    this.wallOffsetMs -= this.queue.now - this.#pausedAt;
   }
 
   clocks(): Now {
-    return { mono: this.#monoNow(), wall: this.wall };
+    return { mono: this.clock.now + this.#monoOffset, wall: this.wall };
   }
 
   get wall(): Millis {
@@ -169,12 +186,13 @@ export class Machine<State> {
     this.wallOffsetMs = -(START_WALL_MS + this.queue.now);
   }
 
-  /** Converts a reading of this machine's monotonic clock to world time. */
-  worldTime(mono: Millis): Millis {
-    return Math.max(this.queue.now, roundToTick(this.#monoSince + (mono - this.#monoBase) / this.#clockRate));
+  /** Converts a reading of the monotonic clock, which begins at each boot, to one of `clock`. */
+  clockTime(mono: Millis): Millis {
+    return roundToTick(mono - this.#monoOffset);
   }
 
-  #monoNow(): Millis {
-    return this.#monoBase + roundToTick((this.queue.now - this.#monoSince) * this.#clockRate);
+  /** Converts a reading of the monotonic clock to world time. */
+  worldTime(mono: Millis): Millis {
+    return this.clock.worldTime(mono - this.#monoOffset);
   }
 }

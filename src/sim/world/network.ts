@@ -3,7 +3,8 @@
  *
  * Two nodes are joined by one or more links, numbered from 0. Each direction of each link has its own faults. A session
  * uses the link that the dialing node prefers, and needs both directions. While that link is cut, the session waits
- * until the link is repaired or the core changes the route. Packet loss only delays a session.
+ * until the link is repaired or the core changes the route. A lost segment stalls its direction of the session until a
+ * retransmission arrives, with the exponential backoff of RFC 6298.
  *
  * A session ends with either of its daemons. After a kill, a random prefix of the messages in flight still arrives.
  * After a clean exit, all of them arrive, as with a closed socket.
@@ -23,6 +24,8 @@ export interface Link {
   tcp: TcpCondition;
   /** 0 to 1. */
   loss: number;
+  /** Whether only datagrams are lost. */
+  lossSparesTcp: boolean;
   /** 0 to 1. */
   duplication: number;
   delayMs: Millis;
@@ -60,14 +63,26 @@ interface Stream {
   keepaliveAt: Millis;
   /** Since when TCP has not worked on the preferred link. */
   brokenSince?: Millis;
+  /** A segment was lost, and everything behind it waits for its retransmission. */
+  isStalled: boolean;
 }
 
 /** The daemon replaces a silent connection after this many token timeouts. */
 const RECONNECT_TOKENS = 3;
 
-/** The delay that a lost segment causes: about Linux's minimum retransmission timeout. */
+/** Linux's minimum retransmission timeout. */
 const RETRANSMISSION_MS = 200;
-const HEALTHY: Link = { cut: false, tcp: "open", loss: 0, duplication: 0, delayMs: 0.25, jitterMs: 0.25 };
+/** The retransmission timeout of a connection that is being opened. */
+const HANDSHAKE_RETRANSMISSION_MS = 1000;
+const HEALTHY: Link = {
+  cut: false,
+  tcp: "open",
+  loss: 0,
+  lossSparesTcp: false,
+  duplication: 0,
+  delayMs: 0.25,
+  jitterMs: 0.25,
+};
 
 export class Network {
   /** Indexed by sender, receiver and link number. */
@@ -151,9 +166,39 @@ export class Network {
   keepalives(from: Endpoint, to: Endpoint): number {
     const stream = this.#stream(from, to);
     const isDue = this.queue.now >= stream.keepaliveAt + this.#keepaliveInterval(from);
-    if (this.#sessionLink(from, to) === undefined || !isDue) return stream.keepalives;
+    const number = this.#sessionLink(from, to);
+    if (number === undefined || !isDue) return stream.keepalives;
     stream.keepaliveAt = this.queue.now;
-    return ++stream.keepalives;
+    this.#sendSegment(from, to, this.link(from.node, to.node, number));
+    return stream.isStalled ? stream.keepalives : ++stream.keepalives;
+  }
+
+  /** Stalls the stream if the link loses the segment. */
+  #sendSegment(from: Endpoint, to: Endpoint, link: Link): void {
+    if (!this.random.chance(link.loss) || link.lossSparesTcp) return;
+    const stream = this.#stream(from, to);
+    if (stream.isStalled) return;
+    stream.isStalled = true;
+    this.#retransmit(from, to, RETRANSMISSION_MS, this.queue.now + RECONNECT_TOKENS * this.#keepaliveInterval(to));
+  }
+
+  /** From `reconnectAt` on, the daemons open a new connection, which needs a packet in each direction. */
+  #retransmit(from: Endpoint, to: Endpoint, timeoutMs: Millis, reconnectAt: Millis): void {
+    const untilReconnectMs = reconnectAt - this.queue.now;
+    this.queue.after(untilReconnectMs > 0 ? Math.min(timeoutMs, untilReconnectMs) : HANDSHAKE_RETRANSMISSION_MS, () => {
+      if (from.lifecycle !== "running" || to.lifecycle !== "running") return;
+      const number = this.#sessionLink(from, to) ?? 0;
+      const isLost = (sender: Endpoint, receiver: Endpoint) =>
+        this.random.chance(this.link(sender.node, receiver.node, number).loss);
+      if (isLost(from, to) || (this.queue.now >= reconnectAt && isLost(to, from))) {
+        this.#retransmit(from, to, 2 * timeoutMs, reconnectAt);
+        return;
+      }
+      const stream = this.#stream(from, to);
+      stream.isStalled = false;
+      if (this.#sessionLink(from, to) !== undefined) stream.keepalives++;
+      this.resume();
+    });
   }
 
   #keepaliveInterval({ node }: Endpoint): Millis {
@@ -163,7 +208,7 @@ export class Network {
   #stream(from: Endpoint, to: Endpoint): Stream {
     const existing = this.#streams.get(from)?.get(to);
     if (existing) return existing;
-    const stream: Stream = { keepalives: 0, keepaliveAt: Number.NEGATIVE_INFINITY };
+    const stream: Stream = { keepalives: 0, keepaliveAt: Number.NEGATIVE_INFINITY, isStalled: false };
     this.#streams.set(from, (this.#streams.get(from) ?? new WeakMap()).set(to, stream));
     return stream;
   }
@@ -207,8 +252,8 @@ export class Network {
   #enqueue(session: Session, deliver: () => void): void {
     const { from, to } = session;
     const link = this.link(from.node, to.node, this.#sessionLink(from, to) ?? 0);
-    const retransmissionMs = this.random.chance(link.loss) ? RETRANSMISSION_MS : 0;
-    session.inFlight.push({ readyAt: this.queue.now + this.#transitTime(link) + retransmissionMs, deliver });
+    this.#sendSegment(from, to, link);
+    session.inFlight.push({ readyAt: this.queue.now + this.#transitTime(link), deliver });
     this.#scheduleNext(session);
   }
 
@@ -236,7 +281,7 @@ export class Network {
   }
 
   #isBlocked({ from, to }: Session): boolean {
-    return this.#sessionLink(from, to) === undefined;
+    return this.#sessionLink(from, to) === undefined || this.#stream(from, to).isStalled;
   }
 
   /**

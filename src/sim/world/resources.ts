@@ -21,7 +21,7 @@ import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { describeExitCode, type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import type { OperationResult, ReadinessResult } from "../../core/protocol/host-io.js";
-import type { EventQueue } from "../event-queue.js";
+import type { Clock } from "./clock.js";
 import { Files } from "./files.js";
 import { LeaseGate } from "./lease-gate.js";
 
@@ -82,9 +82,9 @@ export interface AgentHooks {
   /** The lease gate has closed, possibly after a power cut. */
   readonly gateClosed: (resource: ResourceId) => void;
   /**
-   * Moves a running instance to `target`. Returns false if the target has been without power at any time after `since`.
+   * Moves a running instance to `target`. Returns false if the target has been without power in the last `tookMs`.
    */
-  readonly migrate: (resource: ResourceId, target: NodeName, since: Millis) => boolean;
+  readonly migrate: (resource: ResourceId, target: NodeName, tookMs: Millis) => boolean;
   /** Sets or deletes a node attribute. `onAnswered` is called when the daemon has answered or exited. */
   readonly setAttribute: (name: string, value: string | undefined, onAnswered: () => void) => void;
 }
@@ -103,7 +103,7 @@ export class Resources {
   readonly #migrationTargets = new Map<ResourceId, NodeName>();
 
   constructor(
-    private readonly queue: EventQueue,
+    private readonly clock: Clock,
     private readonly node: NodeName,
     private readonly faults: AgentFault[],
     private readonly hooks: AgentHooks,
@@ -111,8 +111,8 @@ export class Resources {
     const onOpened = (resource: ResourceId) => {
       if (this.#active.has(resource)) hooks.becameActive(resource);
     };
-    this.gate = new LeaseGate(queue, onOpened, hooks.gateClosed);
-    this.files = new Files(queue);
+    this.gate = new LeaseGate(clock, onOpened, hooks.gateClosed);
+    this.files = new Files(clock);
   }
 
   /** Whether a client can count on an answer: the instance has finished starting, and the gate is open. */
@@ -120,8 +120,13 @@ export class Resources {
     return this.answers(resource) && this.#active.get(resource) !== "starting";
   }
 
-  /** Whether the instance is active and not silenced by the lease gate. */
+  /** Whether the instance is exposed, and its machine is not paused. */
   answers(resource: ResourceId): boolean {
+    return !this.clock.isPaused && this.isExposed(resource);
+  }
+
+  /** Whether the instance is active and not silenced by the lease gate. */
+  isExposed(resource: ResourceId): boolean {
     return this.#active.has(resource) && this.gate.passes(resource);
   }
 
@@ -151,7 +156,7 @@ export class Resources {
   run(spec: OperationSpec, done: (result: OperationResult) => void): void {
     const jobs = this.#jobs.get(spec.resource) ?? [];
     this.#jobs.set(spec.resource, jobs);
-    jobs.push({ spec, queuedAt: this.queue.now, done });
+    jobs.push({ spec, queuedAt: this.clock.now, done });
     if (jobs.length === 1) this.#begin(jobs);
   }
 
@@ -167,15 +172,15 @@ export class Resources {
   checkReadiness(spec: OperationSpec | undefined, done: (result: ReadinessResult) => void): void {
     const method = !spec || HAS_READY_ACTION.includes(spec.agent.type) ? "ready" : "validate-all";
     const isMet = (this.#preconditions.get(spec?.resource ?? "") ?? "met") === "met";
-    this.queue.after(CHECK_DURATION_MS, () => done({ method, ...exited(isMet ? OcfRc.ok : OcfRc.notInstalled) }));
+    this.clock.after(CHECK_DURATION_MS, () => done({ method, ...exited(isMet ? OcfRc.ok : OcfRc.notInstalled) }));
   }
 
   /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */
   lease(resource: ResourceId, seconds: number): void {
     if (!this.#active.has(resource)) return;
-    const expiresAt = this.queue.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0);
+    const expiresAt = this.clock.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0);
     this.#leases.set(resource, expiresAt);
-    if (Number.isFinite(expiresAt)) this.queue.at(expiresAt, () => this.#endLease(resource, expiresAt));
+    if (Number.isFinite(expiresAt)) this.clock.at(expiresAt, () => this.#endLease(resource, expiresAt));
   }
 
   #endLease(resource: ResourceId, expiresAt: Millis): void {
@@ -212,7 +217,7 @@ export class Resources {
   #begin(jobs: Job[]): void {
     const job = jobs[0];
     if (!job) return;
-    job.begunAt = this.queue.now;
+    job.begunAt = this.clock.now;
     const { spec } = job;
     const failure = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
     if (activatesResource(spec)) this.#migrationTargets.delete(spec.resource);
@@ -222,8 +227,8 @@ export class Resources {
     const usualMs = (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS) + Number(spec.params.CRM_meta_stop_delay ?? 0);
     const workMs = failure?.kind === "slow" ? failure.takesMs : usualMs;
     const killed = failure?.kind === "hangs" || workMs > spec.timeoutMs;
-    const beganAt = this.queue.now;
-    this.queue.after(killed ? spec.timeoutMs : workMs, () => {
+    const beganAt = this.clock.now;
+    this.clock.after(killed ? spec.timeoutMs : workMs, () => {
       if (this.#jobs.get(spec.resource)?.[0] !== job) return;
       const outcome = killed ? this.#timeOut(spec, failure) : this.#finish(job, failure);
       const complete = () => {
@@ -231,7 +236,7 @@ export class Resources {
         if (queued?.[0] !== job) return;
         queued.shift();
         this.#begin(queued);
-        const times = { execMs: this.queue.now - beganAt, queueMs: beganAt - job.queuedAt };
+        const times = { execMs: this.clock.now - beganAt, queueMs: beganAt - job.queuedAt };
         const reloadable = spec.agent.type === RELOADABLE ? { restartNames: ["file"] } : {};
         job.done({ ...outcome, ...times, ...reloadable });
       };
@@ -271,7 +276,7 @@ export class Resources {
     if (spec.operation === "stop") this.#failStop(spec.resource);
   }
 
-  #applySuccess({ spec, begunAt = this.queue.now }: Job): ExitCode {
+  #applySuccess({ spec, begunAt = this.clock.now }: Job): ExitCode {
     const { operation, resource } = spec;
     if (activatesResource(spec)) return this.#completeStart(spec);
     switch (operation) {
@@ -323,7 +328,7 @@ export class Resources {
     const target = params.CRM_meta_migrate_target ?? "";
     if (isRoutedAddress(spec.agent)) this.#migrationTargets.set(resource, target);
     else if (isLeased(spec)) this.kill(resource);
-    else if (!this.hooks.migrate(resource, target, begunAt)) return OcfRc.error;
+    else if (!this.hooks.migrate(resource, target, this.clock.now - begunAt)) return OcfRc.error;
     return OcfRc.ok;
   }
 

@@ -38,7 +38,7 @@ export class Segment {
     const isHeard = (other: NodeName) => other !== node && !this.detached.has(node) && !this.detached.has(other);
     return {
       responded: this.responders(resource).some(isHeard),
-      peerResponded: [...this.machines.values()].some(({ name, powered }) => powered && isHeard(name)),
+      peerResponded: [...this.machines.values()].some(({ name, responds }) => responds && isHeard(name)),
     };
   }
 }

@@ -55,7 +55,7 @@ export class WorldState<State> {
     const truth: GroundTruth = {
       nodes,
       active: (node) => this.machine(node).resources.active.keys(),
-      answers: (node, resource) => this.machine(node).resources.answers(resource),
+      answers: (node, resource) => this.machine(node).resources.isExposed(resource),
       migrationTarget: (node, resource) => this.machine(node).resources.migrationTarget(resource),
       promoted: (node) => this.machine(node).resources.promoted,
       isFrozen: (node) => this.#isPaused(node),

@@ -18,6 +18,7 @@ import type { DeathDetection } from "../faults/fault.js";
 import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
 import { Clients } from "./clients.js";
+import { Clock } from "./clock.js";
 import { DaemonLoop } from "./daemon-loop.js";
 import { Disk } from "./disk.js";
 import { Effects } from "./effects.js";
@@ -137,11 +138,23 @@ export class World<State> extends WorldState<State> {
   }
 
   freeze(node: NodeName): void {
-    this.daemon(node).frozen = true;
+    this.daemon(node).isStopped = true;
   }
 
   thaw(node: NodeName): void {
-    this.#loop.thaw(this.daemon(node));
+    const daemon = this.daemon(node);
+    if (!daemon.isStopped) return;
+    daemon.isStopped = false;
+    this.#loop.catchUp(daemon);
+  }
+
+  /** Suspends a virtual machine. It answers and writes nothing, and all its clocks and timers stand still. */
+  pause(node: NodeName): void {
+    this.#lifecycle.pause(this.machine(node));
+  }
+
+  resume(node: NodeName): void {
+    this.#lifecycle.resume(this.machine(node));
   }
 
   /** Makes the daemon take `lagMs` per input. With 0, it is fast again once its backlog is processed. */
@@ -149,10 +162,10 @@ export class World<State> extends WorldState<State> {
     this.daemon(node).lagMs = lagMs;
   }
 
-  /** Sets the speed of the machine's monotonic clock; 1 is exact. */
+  /** Sets the speed of the machine's monotonic clock and of its timers; 1 is exact. */
   changeClockRate(node: NodeName, rate: number): void {
     const machine = this.machine(node);
-    machine.clockRate = rate;
+    machine.clock.rate = rate;
     if (machine.daemon) this.#loop.armTimer(machine, machine.daemon);
   }
 
@@ -245,7 +258,8 @@ export class World<State> extends WorldState<State> {
 
   #createMachine(node: NodeName): Machine<State> {
     const { seed, watchdogMs, withoutWatchdog = [] } = this.options;
-    const resources = new Resources(this.queue, node, this.agentFaults, {
+    const clock = new Clock(this.queue);
+    const resources = new Resources(clock, node, this.agentFaults, {
       becameActive: (resource) => {
         this.invariants.becameActive(node, resource);
         this.environment.siteInvariant.check(node, resource);
@@ -256,13 +270,15 @@ export class World<State> extends WorldState<State> {
       },
       leaseExpired: (resource, wasActive) => this.#leaseExpired(node, resource, wasActive),
       gateClosed: (resource) => this.invariants.leaseExpired(node, resource),
-      migrate: (resource, target, since) => this.#migrate(node, resource, target, since),
+      migrate: (resource, target, tookMs) => this.#migrate(node, resource, target, this.now - tookMs),
       setAttribute: (name, value, answered) => this.#clients.setAttribute(node, name, value, answered),
     });
-    const disk = new Disk(this.queue, new Random(seed, `disk of ${node}`));
-    const machine = new Machine<State>(node, this.queue, disk, resources, this.random.between(1000, 1_000_000));
+    const disk = new Disk(clock, new Random(seed, `disk of ${node}`));
+    const machine = new Machine<State>(node, this.queue, clock, disk, resources, this.random.between(1000, 1_000_000));
     if (watchdogMs !== undefined && !withoutWatchdog.includes(node)) {
-      machine.watchdog = new Watchdog(this.queue, watchdogMs, () => this.#lifecycle.watchdogExpired(machine));
+      machine.watchdog = new Watchdog(this.queue, clock, watchdogMs, (isDelayed) =>
+        this.#lifecycle.watchdogExpired(machine, isDelayed),
+      );
     }
     return machine;
   }
@@ -277,7 +293,7 @@ export class World<State> extends WorldState<State> {
 
   #migrate(source: NodeName, resource: ResourceId, to: NodeName, since: Millis): boolean {
     const target = this.machinesByName.get(to);
-    if (!target?.powered || target.poweredSince > since) return false;
+    if (!target?.responds || target.poweredSince > since) return false;
     this.machine(source).resources.kill(resource);
     target.resources.receive(resource);
     return true;
@@ -293,7 +309,8 @@ export class World<State> extends WorldState<State> {
 
   isBusy(): boolean {
     if (this.pendingTasks > 0 || this.devices.busy) return true;
-    for (const { resources, disk, daemon } of this.machinesByName.values()) {
+    for (const { resources, disk, daemon, clock } of this.machinesByName.values()) {
+      if (clock.isPaused) continue;
       if (resources.busy || disk.busy) return true;
       if (daemon && !daemon.frozen && daemon.requests.size > 0) return true;
       if (daemon && this.core.clusterState(daemon.state).activity !== "") return true;

@@ -176,7 +176,7 @@ describe("time", () => {
       if (input === undefined || input.kind === "time") stub.deadline = now.mono + 100;
       return [];
     });
-    world.machine("b").clockRate = 1.5;
+    world.machine("b").clock.rate = 1.5;
     world.runFor(10_000);
     assert.ok(Math.abs(receivedKinds(world, "b").length - 150) <= 1);
   });
