@@ -45,6 +45,7 @@ export function observedView({
   );
   const removed = orphans.filter(({ resource }) => !resource.clone);
   return {
+    input,
     ...observed,
     nodes: nodes.sort((a, b) => compareNames(a.name, b.name)),
     resources: [...resources, ...removed.map((orphan) => instanceView(observed, orphan, orphan.historyId))],

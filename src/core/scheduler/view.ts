@@ -3,6 +3,7 @@ import type { AgentName } from "../cib/configuration.js";
 import type { NodeState, RestartGrace } from "../cib/status.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { Role } from "../model/role.js";
+import type { ScheduleInput } from "./input.js";
 import type { Observation } from "./observe/observation.js";
 import type { Settings } from "./resolve/settings.js";
 
@@ -11,6 +12,7 @@ export interface ClusterView {
   readonly nodes: readonly NodeView[];
   /** In the order of the configuration; orphans after them. */
   readonly resources: readonly ResourceView[];
+  readonly input: ScheduleInput;
   readonly settings: Settings;
   readonly observation: Observation;
 }

@@ -170,6 +170,7 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
     providesUnfencing: isFenceDevice && (typed.provides ?? deviceParameters.provides) === "unfencing",
     stickiness: clone && common.meta["resource-stickiness"] === undefined ? 1 : typed["resource-stickiness"],
     requires: availability ? "nothing" : effectiveRequires(requires, isFenceDevice, scope),
+    isExclusive: !isFenceDevice && requires !== "quorum" && requires !== "nothing",
     ...(availability && { availability }),
     migrationThreshold: typed["migration-threshold"],
     failureTimeout: typed["failure-timeout"],

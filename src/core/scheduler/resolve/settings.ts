@@ -106,6 +106,8 @@ export interface PrimitiveSettings extends CommonSettings {
   readonly stickiness: Score;
   /** Never `fencing` or `unfencing` while fencing is disabled, and `lease` only if the input has leases. */
   readonly requires: Requires;
+  /** False if the resource is declared safe to run on several nodes at once, and for a fence device. */
+  readonly isExclusive: boolean;
   /**
    * Set if `two-node-mode=availability` lets the resource run in both partitions, so that it requires `nothing`:
    * `address` if it is configured with `requires=lease`, `service` with `requires=quorum`.

@@ -1,0 +1,115 @@
+/**
+ * The model of protection: if a node is lost, what proves that a resource has stopped there?
+ * docs/internals/safety.md has the rules and the assumptions behind each answer.
+ *
+ * Never: a mechanism counts while one of its preconditions is unverified.
+ */
+import { fencingPlan } from "../fencing/summary.js";
+import { WATCHDOG } from "../fencing/watchdog.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
+import { getOwn, memoize } from "../model/records.js";
+import { hasWatchdog, type ScheduleInput } from "./input.js";
+import type { PrimitiveSettings, Settings } from "./resolve/settings.js";
+
+export type Protection =
+  | NodeFencing
+  | { readonly kind: "lease" }
+  /** Several instances do no harm. */
+  | { readonly kind: "not-needed" }
+  /** The address is taken over when it no longer answers, so both nodes may hold it during a network split. */
+  | { readonly kind: "availability-mode" };
+
+/** The protection of the resources that need fencing on one node. */
+export type NodeFencing =
+  | { readonly kind: "fence-device"; readonly devices: readonly ResourceId[] }
+  | { readonly kind: "watchdog" }
+  | { readonly kind: "nothing"; readonly cause: keyof typeof GAPS };
+
+/**
+ * The reasons why nothing proves a stop. `blocked`: the resource is not recovered until an administrator confirms that
+ * the node is off. `unproven`: it is recovered anyway, and may then run twice.
+ */
+const GAPS = {
+  "fencing-disabled": { recovery: "unproven", text: "stonith-enabled is false" },
+  "startup-fencing-disabled": {
+    recovery: "unproven",
+    text: "startup-fencing is false, and the node has not been seen",
+  },
+  "no-device": { recovery: "blocked", text: "there is no fence device" },
+  "watchdog-not-armed": { recovery: "blocked", text: "there is no fence device, and the watchdog is not armed" },
+  "watchdog-with-two-node": {
+    recovery: "blocked",
+    text: "there is no fence device, and two_node rules out a watchdog",
+  },
+} as const;
+
+/** A `ClusterView` and the scheduler's `Model` both have these fields. */
+export interface ProtectionScope {
+  readonly input: ScheduleInput;
+  readonly settings: Settings;
+}
+
+/** The resource need not be active on the node. Maintenance changes no answer: it only suspends recovery. */
+export function protectionOf(scope: ProtectionScope, resource: PrimitiveSettings, node: NodeName): Protection {
+  if (resource.availability === "address") return { kind: "availability-mode" };
+  if (resource.requires === "lease") return { kind: "lease" };
+  return resource.isExclusive ? nodeFencing(scope, node) : { kind: "not-needed" };
+}
+
+/** Whether the cluster never activates the resource elsewhere while it may be active on the node. */
+export function excludesSecondInstance(protection: Protection): boolean {
+  if (protection.kind === "nothing") return GAPS[protection.cause].recovery === "blocked";
+  return protection.kind !== "not-needed" && protection.kind !== "availability-mode";
+}
+
+/** Whether the resource can be recovered from the lost node without an administrator, given quorum. */
+export function allowsFailover(protection: Protection): boolean {
+  return protection.kind !== "nothing" || GAPS[protection.cause].recovery === "unproven";
+}
+
+const fencingByNode = memoize((_input: ScheduleInput) => new Map<NodeName, NodeFencing>());
+
+export function nodeFencing(scope: ProtectionScope, node: NodeName): NodeFencing {
+  const known = fencingByNode(scope.input);
+  const fencing = known.get(node) ?? findNodeFencing(scope, node);
+  known.set(node, fencing);
+  return fencing;
+}
+
+function findNodeFencing({ input, settings: { options } }: ProtectionScope, node: NodeName): NodeFencing {
+  if (!options["stonith-enabled"]) return { kind: "nothing", cause: "fencing-disabled" };
+  const status = getOwn(input.status.nodes, node);
+  if (!options["startup-fencing"] && (status?.state ?? "unseen") === "unseen")
+    return { kind: "nothing", cause: "startup-fencing-disabled" };
+  const { levels, dynamic } = fencingPlan(input.configuration, node);
+  const devices = [...new Set([...levels.flat(), ...dynamic])].filter((id) => id !== WATCHDOG);
+  if (devices.length > 0) return { kind: "fence-device", devices };
+  if (!hasWatchdog(input)) return { kind: "nothing", cause: "no-device" };
+  if (input.twoNode) return { kind: "nothing", cause: "watchdog-with-two-node" };
+  // A CIB file does not say whose watchdog is armed.
+  const isArmed = input.status.imported !== undefined || Boolean(status?.watchdogMs);
+  return isArmed ? { kind: "watchdog" } : { kind: "nothing", cause: "watchdog-not-armed" };
+}
+
+/** Completes "Protection: ...", with the reason. */
+export function describeProtection(protection: Protection): PublicText {
+  switch (protection.kind) {
+    case "fence-device":
+      return publicText`fence device ${joinPublic(protection.devices, ", ")}`;
+    case "watchdog":
+      return publicText`watchdog`;
+    case "lease":
+      return publicText`lease`;
+    case "not-needed":
+      return publicText`not needed (may run on several nodes)`;
+    case "availability-mode":
+      return publicText`availability mode (both nodes may hold the address during a network split)`;
+    case "nothing": {
+      const consequence = allowsFailover(protection)
+        ? "may run twice if a node is lost"
+        : "not recovered from a lost node";
+      return publicText`nothing (${GAPS[protection.cause].text}: ${consequence})`;
+    }
+  }
+}
