@@ -104,6 +104,11 @@ export class Invariants {
 
   constructor(private readonly truth: GroundTruth) {}
 
+  /** The addresses with `requires=lease`. */
+  get leased(): ReadonlySet<ResourceId> {
+    return this.#leased;
+  }
+
   get acknowledgedMarks(): readonly string[] {
     return sortedNames(this.#acknowledged);
   }

@@ -324,6 +324,10 @@ export function partialFailure(
   return { kind: "bad-tcp", pairs, ...randomLink(links, random), tcp: random.pick(["drop", "reset", "mtu"] as const) };
 }
 
+export function lossyNode(node: NodeName, random: Random): Extract<Fault, { kind: "lossy-node" }> {
+  return { kind: "lossy-node", node, loss: random.between(0.3, 0.9) };
+}
+
 function badNetwork({ random, tokenMs, links }: DrawContext): TimedFault {
   return withRandomDuration(random, 20_000, {
     kind: "bad-network",
