@@ -32,7 +32,9 @@ export function publicText<const T extends readonly Part[]>(
   literals: TemplateStringsArray,
   ...parts: T & Public<T>
 ): PublicText {
-  return String.raw({ raw: literals }, ...(parts as readonly Part[])) as PublicText;
+  let text = literals[0] ?? "";
+  for (let index = 0; index < parts.length; index++) text += `${parts[index]}${literals[index + 1]}`;
+  return text as PublicText;
 }
 
 export function joinPublic<const T extends string, const S extends string>(

@@ -152,5 +152,5 @@ export function differingJournals<State>(world: World<State>): readonly string[]
 }
 
 function isSameEntry(a: JournalEntry, b: JournalEntry | undefined): boolean {
-  return JSON.stringify(a) === JSON.stringify(b) || deepEqual(a, b);
+  return deepEqual(a, b) || JSON.stringify(a) === JSON.stringify(b);
 }

@@ -28,6 +28,8 @@ import { transmit } from "./wire.js";
 
 /** For speed, only one in this many heartbeats is encoded and decoded. They are most of the traffic, and all alike. */
 const HEARTBEAT_SAMPLING = 16;
+/** For speed, only one seed in this many encodes and decodes messages between nodes. Scenarios use seed 1 by default. */
+const CODEC_SEEDS = 8;
 /** The time that the agent takes to announce an address. On a busy machine, that is longer than a stop. */
 const ANNOUNCE_MS = 100;
 
@@ -42,10 +44,14 @@ export class Effects<State> {
     private readonly devices: FenceDevices,
   ) {}
 
+  get #usesCodecs(): boolean {
+    return this.world.options.seed % CODEC_SEEDS === 1;
+  }
+
   execute(machine: Machine<State>, daemon: Daemon<State>, effect: NodeEffect): void {
     switch (effect.kind) {
       case "heartbeat": {
-        const isSampled = effect.heartbeat.number % HEARTBEAT_SAMPLING === 0;
+        const isSampled = this.#usesCodecs && effect.heartbeat.number % HEARTBEAT_SAMPLING === 0;
         const heartbeat = isSampled ? transmit(heartbeatCodec, effect.heartbeat) : effect.heartbeat;
         for (const to of effect.to) this.#sendHeartbeat(daemon, to, heartbeat);
         return;
@@ -53,7 +59,7 @@ export class Effects<State> {
       case "send": {
         const isRestarting = effect.message.kind === "leave" && this.#hasAnnouncedRestart(daemon);
         this.world.invariants.sends(daemon.node, effect.message, isRestarting);
-        const message = transmit(peerMessageCodec, effect.message);
+        const message = this.#usesCodecs ? transmit(peerMessageCodec, effect.message) : effect.message;
         for (const to of effect.to) this.#sendMessage(daemon, to, message);
         return;
       }
