@@ -110,7 +110,7 @@ export function findUnprotected(context: CompileContext, ticket: string): readon
     instancesOf(primary).some(
       (each) => affected.has(each.resource) && (primary.role === "promoted" || !onlyDemoted.has(each)),
     );
-  const followers = compileColocations(context)
+  const followers = compileColocations({ ...context, policies: [] })
     .filter(({ score, primary }) => score >= INFINITY && needsTicket(primary))
     .flatMap(({ dependent }) => instancesOf(dependent));
   return [...new Set(followers.flatMap(({ resource }) => (affected.has(resource) ? [] : resource.id)))];

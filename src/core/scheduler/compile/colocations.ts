@@ -22,6 +22,7 @@ import {
   resourcesNamed,
   trailingPrimitives,
 } from "./context.js";
+import { leadingInstances, occupyingPrimitives, type RelationContext } from "./group-members.js";
 import type { Source } from "./source.js";
 
 /** Each of `dependents` is colocated with each of `primaries`. */
@@ -33,7 +34,7 @@ interface ColocationLink {
   readonly score: Score;
 }
 
-export function compileColocations(context: CompileContext): Colocation<Source>[] {
+export function compileColocations(context: RelationContext): Colocation<Source>[] {
   return context.input.configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "colocation" && constraint.kind !== "colocation-set") return [];
     const links = constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
@@ -75,7 +76,7 @@ function linksWithin({ members, role, sequential, ordering }: ExpandedSet, score
 }
 
 function linkToRelations(
-  context: CompileContext,
+  context: RelationContext,
   constraint: ColocationConstraint | ColocationSetConstraint,
   link: ColocationLink,
 ): Colocation<Source>[] {
@@ -85,20 +86,27 @@ function linkToRelations(
   const source: Source = { kind: "constraint", id: constraint.id };
   const classes = nodeClasses(context, constraint.nodeAttribute);
   return link.dependents.flatMap((resource) => {
-    const instances = leadingPrimitives(resource).flatMap((primitive) => instancesIn(context, primitive));
+    const isMandatory = Math.abs(score) >= INFINITY;
+    const instances = isMandatory
+      ? leadingInstances(context, resource)
+      : leadingPrimitives(resource).flatMap((primitive) => instancesIn(context, primitive));
     const dependent = buildSelector(resource, instances, role);
+    // A member may stay unpromoted although the previous one is promoted.
+    const bindsAll = isMandatory && dependent.role !== "unpromoted";
+    const bound = bindsAll ? buildSelector(resource, instancesIn(context, resource), role) : dependent;
     const influence = constraint.influence ?? resource.critical;
     return link.primaries
-      .flatMap((primary) => (overlap(resource, primary) ? [] : targetsIn(primary, score)))
+      .flatMap((primary) => (overlap(resource, primary) ? [] : targetsIn(context, primary, score)))
       .map((target) => {
         const primary = buildSelector(target, usableInstances(context, target, score), withRole);
-        return { kind: "colocation", dependent, primary, score, classes, influence, source };
+        return { kind: "colocation", dependent, bound, primary, score, classes, influence, source };
       });
   });
 }
 
 /** A mandatory dependent needs the whole of a group, except for the disabled members of a cloned one. */
-function targetsIn(primary: ResourceSettings, score: Score): readonly PrimitiveSettings[] {
+function targetsIn(context: RelationContext, primary: ResourceSettings, score: Score): readonly PrimitiveSettings[] {
+  if (score <= -INFINITY) return occupyingPrimitives(context, primary);
   if (score < INFINITY) return leadingPrimitives(primary);
   const members = primitivesIn(primary);
   const firstDisabledIndex = cloneOf(primary) ? members.findIndex(({ targetRole }) => targetRole === "Stopped") : -1;

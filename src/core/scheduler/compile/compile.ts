@@ -19,17 +19,28 @@ import type { Source } from "./source.js";
 import { compileTickets, withTicketFencing } from "./tickets.js";
 import { withTwoNodeRules } from "./two-node.js";
 
-/** Constraints that name an unknown resource or node have no effect; validation reports them. */
-export function compile(input: ScheduleInput, settings: Settings, observation: Observation): Model {
+/**
+ * Constraints that name an unknown resource or node have no effect; validation reports them. `held` gives, by instance,
+ * a further reason to leave it as it is.
+ */
+export function compile(
+  input: ScheduleInput,
+  settings: Settings,
+  observation: Observation,
+  held: readonly (Source | undefined)[] = [],
+): Model {
   const initialContext: CompileContext = { input, settings, observation };
   const tickets = compileTickets(initialContext);
   const context = { input, settings, observation: withTicketFencing(initialContext, tickets) };
 
   const groups = settings.resources.flatMap((resource) => groupIn(resource) ?? []);
   const clones = settings.resources.filter((resource) => resource.kind === "clone");
-  const colocations = compileColocations(context);
+  const policies = compileInstances(context, tickets).map((each, index) =>
+    held[index] && !each.fixed ? { ...each, fixed: held[index] } : each,
+  );
+  const colocations = compileColocations({ ...context, policies });
   const served = findServedAddresses(context, colocations);
-  const ordering = compileOrders(context, served);
+  const ordering = compileOrders({ ...context, policies }, served);
   const orders = [...groups.flatMap((group) => groupOrders(context, group)), ...ordering.orders];
   const relations = [
     ...groups.flatMap((group) => groupRelations(context, group)),
@@ -38,7 +49,7 @@ export function compile(input: ScheduleInput, settings: Settings, observation: O
     ...ordering.relations,
     ...capacityRelations(context),
   ];
-  const balanced = withRebalancing(context, compileInstances(context, tickets));
+  const balanced = withRebalancing(context, policies);
   const checked = withTwoNodeRules(context, withReadiness(context, balanced, relations));
   const { instances, recheckAt } = withReplicaPenalties(context, checked, { served, relations, orders });
   const candidates = new Candidates(context.observation.nodes, instances, relations);

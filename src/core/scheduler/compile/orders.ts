@@ -17,6 +17,7 @@ import {
   resourcesNamed,
   trailingPrimitives,
 } from "./context.js";
+import { leadingInstances, type RelationContext } from "./group-members.js";
 import type { InstanceOrder, Serialization, ServedAddress } from "./model.js";
 import { type OrderLink, type OrderLinkSide, orderLinks } from "./order-links.js";
 import type { Source } from "./source.js";
@@ -35,7 +36,7 @@ export interface CompiledOrders {
   readonly serializations: readonly Serialization[];
 }
 
-export function compileOrders(context: CompileContext, served: readonly ServedAddress[]): CompiledOrders {
+export function compileOrders(context: RelationContext, served: readonly ServedAddress[]): CompiledOrders {
   const constraints = context.input.configuration.constraints.flatMap((constraint) =>
     constraint.kind === "order" || constraint.kind === "order-set" ? constraint : [],
   );
@@ -125,13 +126,13 @@ function instancesPossibleOn(instances: readonly ObservedInstance[], node: numbe
 }
 
 /** Under an asymmetrical order an instance that has already performed its action no longer needs the first side. */
-function buildRelations(context: CompileContext, link: OrderLink): Relation<Source>[] {
+function buildRelations(context: RelationContext, link: OrderLink): Relation<Source>[] {
   const { first, then, source } = link;
   if (link.kind !== "Mandatory" || !activates(first) || !activates(then)) return [];
   const hasPerformedAction =
     then.action === "promote" ? isPromoted : ({ active }: ObservedInstance) => active.length > 0;
   const waiting = link.symmetrical
-    ? instancesOf(context, then.resources.flatMap(leadingPrimitives))
+    ? [...new Set(then.resources.flatMap((resource) => leadingInstances(context, resource)))]
     : instancesOf(context, then.resources).filter((instance) => !hasPerformedAction(instance));
   if (waiting.length === 0) return [];
   const dependent = buildSelector(waiting, then);

@@ -1,5 +1,6 @@
 /** Feeds blocked stops back into the model, so that no resource goes down for a move that cannot happen. */
 import { at, groupBy } from "../../model/collections.js";
+import { compile } from "../compile/compile.js";
 import type { Model, Source } from "../compile/model.js";
 import { isActivation } from "./lookup.js";
 import type { LifeCycleStep, Plan } from "./plan.js";
@@ -17,10 +18,7 @@ export function fixImmovable(model: Model, { steps }: Plan): Model | undefined {
 
 /** Fixes the instances that have a source. Undefined if none has. */
 export function withFixed(model: Model, sources: readonly (Source | undefined)[]): Model | undefined {
-  if (!sources.some(Boolean)) return undefined;
-  const instances = model.instances.map((each, index) => ({ ...each, fixed: each.fixed ?? sources[index] }));
-  const variables = model.problem.variables.map((each, index) => (sources[index] ? { ...each, fixed: true } : each));
-  return { ...model, instances, problem: { ...model.problem, variables } };
+  return sources.some(Boolean) ? compile(model.input, model.settings, model.observation, sources) : undefined;
 }
 
 /** The resource is stopped or demoted, and cannot resume because another instance does not reach its placement. */

@@ -29,10 +29,11 @@ export function placementDependencies(context: PlannedPlacement): Dependency[] {
     if (relation.kind === "limit") return limitDependencies(context, relation);
     if (relation.kind === "capacity") return capacityDependencies(context, relation);
     if (relation.kind !== "colocation" || Math.abs(relation.score) < MANDATORY_SCORE) return [];
-    if (!hasSteps(context.steps, relation.dependent.variables)) return [];
+    const colocation = { ...relation, dependent: relation.bound ?? relation.dependent };
+    if (!hasSteps(context.steps, colocation.dependent.variables)) return [];
     return relation.score > 0
-      ? colocationDependencies(context, relation)
-      : antiColocationDependencies(context, relation);
+      ? colocationDependencies(context, colocation)
+      : antiColocationDependencies(context, colocation);
   });
 }
 

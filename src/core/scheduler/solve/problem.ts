@@ -76,6 +76,11 @@ export interface Selector {
 export interface Colocation<TSource> {
   readonly kind: "colocation";
   readonly dependent: Selector;
+  /**
+   * The dependents, and the variables that other relations tie to them. The solver ignores it. Later stages need it,
+   * because a blocked action can break such a tie. Default: `dependent`.
+   */
+  readonly bound?: Selector;
   readonly primary: Selector;
   /**
    * `Infinity` (or 1,000,000): every matching dependent must be with the primary. `-Infinity` (or -1,000,000): none

@@ -25,7 +25,7 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
   for (const [placed, id] of bannedByLocation(replay)) {
     yield* reportViolation(replay, placed, `constraint ${id}`, isStuck(placed.timeline.instance.index));
   }
-  for (const relation of relations) {
+  for (const relation of relations.map(withWholeGroups)) {
     const placedInstances = findViolators(replay, relation);
     if (placedInstances.length === 0) continue;
     const { kind, source } = relation;
@@ -36,6 +36,11 @@ export function* checkPlacement(replay: Replay, blocked: ReadonlySet<number>): I
       continue;
     for (const placed of placedInstances) yield* reportViolation(replay, placed, rule, excused);
   }
+}
+
+/** The solver relies on group members following each other. The verifier checks each of them. */
+function withWholeGroups(relation: Relation<Source>): Relation<Source> {
+  return relation.kind === "colocation" && relation.bound ? { ...relation, dependent: relation.bound } : relation;
 }
 
 function* reportViolation(

@@ -67,6 +67,15 @@ const assumesQuorum: Mutant = {
   compile: (input, ...rest) => ({ ...compile({ ...input, quorate: true }, ...rest), input }),
 };
 const ignoresRelations: Mutant = { solve: ({ problem }) => solve({ ...problem, relations: [] }) };
+/** Attaches each colocation only to the first of its dependents. */
+const checksFirstMember: Mutant = {
+  solve({ problem }) {
+    const relations = problem.relations.map((each) =>
+      each.kind === "colocation" ? { ...each, dependent: { variables: each.dependent.variables.slice(0, 1) } } : each,
+    );
+    return solve({ ...problem, relations });
+  },
+};
 const neverMoves: Mutant = {
   solve: ({ problem }) => ({ ...solve(problem), placement: problem.variables.map(({ current }) => current) }),
 };
@@ -96,6 +105,18 @@ const PROMOTABLE = ["primitive p Stateful", "clone cp p meta promotable=true"];
 const N2_LOST = withState(converged(newCluster()), "n2", "lost");
 const UNFENCING = newCluster("primitive s stonith:fence_scsi meta provides=unfencing");
 
+const BEHIND_UNMANAGED = withOperation(
+  newCluster(
+    "primitive first Dummy meta is-managed=false",
+    "primitive stopped Dummy meta target-role=Stopped",
+    "group g first b",
+    "colocation c inf: g stopped",
+  ),
+  "n1",
+  "first",
+  "start",
+);
+
 const CASES: readonly (readonly [string, Mutant, Cluster, RegExp])[] = [
   ["observe overlooks a running resource", overlooksActivity, withN2InStandby(), /start a on n1.* active on n2/],
   ["compile drops the order of a group", dropsOrders, withN2InStandby("group g a b"), /stop a .* wait for "stop b/],
@@ -103,6 +124,7 @@ const CASES: readonly (readonly [string, Mutant, Cluster, RegExp])[] = [
   ["compile drops a ban", dropsConstraints, newCluster("location l fence -inf: n1"), /violates constraint l/],
   ["compile assumes quorum", assumesQuorum, { ...newCluster(), quorate: false }, /start a .* needs quorum/],
   ["solve ignores a colocation", ignoresRelations, newCluster("colocation c -inf: a b"), /colocation of constraint c/],
+  ["solve checks only the first member of a group", checksFirstMember, BEHIND_UNMANAGED, /start b .* constraint c/],
   ["solve ignores capacity", ignoresRelations, newCluster("property placement-strategy=balanced"), /capacity/],
   ["solve ignores clone limits", ignoresRelations, newCluster(...PROMOTABLE), /limit of clone cp/],
   ["solve ignores standby", neverMoves, withN2InStandby(), /a stays on n2/],
