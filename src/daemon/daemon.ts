@@ -42,7 +42,7 @@ import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
 import { witnessKey } from "./witness/tls.js";
-import { prestartWorker } from "./workers/worker-process.js";
+import { prestartWorker, watchWorkerFailures } from "./workers/worker-process.js";
 
 export interface DaemonSettings {
   readonly config: QuorateConfig;
@@ -159,6 +159,7 @@ export class Daemon {
     this.logger.info(fields, `starting quorated ${version}`);
     const membershipFile = new MembershipFileSync(configFile, config.membership, loop.state().membership, this.logger);
     this.closers.unshift(() => membershipFile.close());
+    this.closers.unshift(watchWorkerFailures((reason) => loop.input({ kind: "worker-failed", reason })));
     const onChange = () => {
       ipc.changed();
       notifier.reportSoon(() => loop.state());

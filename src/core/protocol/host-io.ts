@@ -54,6 +54,8 @@ export type NodeInput =
   | { readonly kind: "carrier"; readonly linksWithoutCarrier: readonly number[] }
   /** An interface or its addresses have changed, whether or not the cluster's links use it. */
   | { readonly kind: "network-changed" }
+  /** A worker process of the daemon has died or hung. `reason` begins with its name. */
+  | { readonly kind: "worker-failed"; readonly reason: string }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }

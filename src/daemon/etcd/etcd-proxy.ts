@@ -74,7 +74,6 @@ export class EtcdProxy {
       this.logger.error(`${error.message} and will be restarted`);
       this.worker = undefined;
     });
-    worker.killWhenUnresponsive(() => worker.call("ping"));
     return worker;
   }
 }

@@ -11,7 +11,6 @@ export interface EtcdService {
   request(options: EtcdOptions, request: EtcdRequest, timeoutMs: number): Promise<EtcdResult>;
   /** Uses a connection of its own, so that testing new options does not disturb the current ones. */
   requestOnce(options: EtcdOptions, request: EtcdRequest, timeoutMs: number): Promise<EtcdResult>;
-  ping(): void;
 }
 
 /** Calls that the main process provides (etcd-proxy.ts). */
@@ -33,7 +32,6 @@ export function runEtcdWorker(): void {
       const temporary = new EtcdClient(options, read);
       return temporary.request(request, timeoutMs).finally(() => temporary.close());
     },
-    ping: () => undefined,
   };
   const { main, logger } = connectToMain<CredentialService>(service);
   const hasDroppedRoot = unprivilegedAccount("/", logger).then(dropRoot);

@@ -94,7 +94,6 @@ export class IpcProxy {
     );
     this.worker = worker;
     await worker.call("open", this.runDirectory);
-    worker.killWhenUnresponsive(() => worker.call("ping"));
   }
 
   private restartAfter(error: Error): void {

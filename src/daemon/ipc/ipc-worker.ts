@@ -17,7 +17,6 @@ export interface IpcService {
   open(runDirectory: string): Promise<void>;
   /** The state has changed since it was last pulled. */
   changed(): void;
-  ping(): void;
   close(): void;
 }
 
@@ -44,7 +43,6 @@ export function runIpcWorker(): void {
       setInterval(() => exitIfRemoved(IpcServer.socketPath(runDirectory)), SOCKET_CHECK_MS).unref();
     },
     changed: () => server?.changed(),
-    ping: () => undefined,
     close: () => server?.close(),
   };
   const { main, logger } = connectToMain<NodeService>(service);

@@ -1,4 +1,4 @@
-/** A worker process that is replaced when it dies, for example when the OOM killer picks it. */
+/** A worker process that is replaced when it dies or hangs. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "../log.js";
 import { WorkerProcess } from "./worker-process.js";

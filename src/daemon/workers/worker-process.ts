@@ -17,6 +17,21 @@ const YOUNG_GENERATION_OPTION = "--max-semi-space-size=4";
 
 const PING_INTERVAL_MS = 5000;
 const MAX_MISSED_PINGS = 3;
+/** A worker that is still loading its code on a busy machine gets longer. */
+const MAX_MISSED_FIRST_PINGS = 12;
+
+/** Served by every worker. */
+interface Liveness {
+  ping(): void;
+}
+
+const failureListeners = new Set<(reason: string) => void>();
+
+/** Calls `listener` with a sentence whenever a worker of this process dies. Returns a function that ends this. */
+export function watchWorkerFailures(listener: (reason: string) => void): () => void {
+  failureListeners.add(listener);
+  return () => failureListeners.delete(listener);
+}
 
 interface LogSink {
   log(level: keyof WorkerLogger, args: unknown[]): void;
@@ -57,11 +72,12 @@ function takePrestarted(program: string): ChildProcess | undefined {
   return child;
 }
 
-/** The main process's handle on a worker that serves `Remote`. */
+/** The main process's handle on a worker that serves `Remote`. A worker that stops responding is killed. */
 export class WorkerProcess<Remote> extends Channel<Remote> {
   private readonly child: ChildProcess;
   private readonly exited: Promise<void>;
   private terminating = false;
+  private isUnresponsive = false;
 
   /** `program` is a name in bin/command.js. If the worker dies, `onDeath` is called and pending calls are rejected. */
   constructor(program: string, served: object, logger: WorkerLogger, onDeath: (error: Error) => void) {
@@ -74,23 +90,29 @@ export class WorkerProcess<Remote> extends Channel<Remote> {
       child.on("exit", (code, signal) => resolve(`exited with ${signal ?? code}`));
     }).then((description) => {
       if (this.terminating) return;
-      const error = new Error(`${program} ${description}`);
+      const error = new Error(`${program} ${this.isUnresponsive ? "stopped responding" : description}`);
       this.rejectPending(error);
       onDeath(error);
+      for (const listener of failureListeners) listener(error.message);
     });
+    this.killWhenUnresponsive();
   }
 
-  /** Kills the worker, which then counts as dead, if `ping` stays unanswered. Only for a worker that holds no state. */
-  killWhenUnresponsive(ping: () => Promise<unknown>): void {
-    let missed = 0;
-    const timer = setInterval(() => {
-      if (missed++ >= MAX_MISSED_PINGS) this.child.kill("SIGKILL");
-      ping().then(
+  /** Counts pings instead of time, so that a pause of the whole machine is not blamed on the worker. */
+  private killWhenUnresponsive(): void {
+    let remaining = MAX_MISSED_FIRST_PINGS;
+    const ping = () =>
+      (this as unknown as Channel<Liveness>).call("ping").then(
         () => {
-          missed = 0;
+          remaining = MAX_MISSED_PINGS;
         },
         () => undefined,
       );
+    void ping();
+    const timer = setInterval(() => {
+      if (remaining-- > 0) return void ping();
+      this.isUnresponsive = true;
+      this.child.kill("SIGKILL");
     }, PING_INTERVAL_MS).unref();
     void this.exited.then(() => clearInterval(timer));
   }
@@ -110,7 +132,8 @@ export function connectToMain<Main>(served: object): { main: Channel<Main>; logg
   // A clean shutdown needs the workers until the end, even if the signal went to all processes of the service.
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) process.on(signal, () => undefined);
   process.on("disconnect", () => process.exit());
-  const channel = new Channel<LogSink>(process, served);
+  const liveness: Liveness = { ping: () => undefined };
+  const channel = new Channel<LogSink>(process, { ...served, ...liveness });
   const logAtLevel =
     (level: keyof WorkerLogger) =>
     (...args: unknown[]) =>

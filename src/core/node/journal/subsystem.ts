@@ -3,7 +3,13 @@
 import type { Subsystem } from "../context/subsystem.js";
 import type { NodeState } from "./context.js";
 import { journalLocalRefusal } from "./dc-events.js";
-import { handleJournalMessage, onJournalWritten, sendJournalIfDue, writeJournalIfDue } from "./replication.js";
+import {
+  handleJournalMessage,
+  onJournalWritten,
+  recordLocalEvent,
+  sendJournalIfDue,
+  writeJournalIfDue,
+} from "./replication.js";
 import { INITIAL_JOURNAL_DC_STATE, initialJournalState } from "./state.js";
 
 export const JOURNAL = {
@@ -17,6 +23,10 @@ export const JOURNAL = {
       if (context.state.dc) sendJournalIfDue(context);
     },
     refused: journalLocalRefusal,
+    "worker-failed"(context, { reason }) {
+      const message = `the daemon on ${context.self} replaces a worker process: ${reason}`;
+      recordLocalEvent(context, { kind: "fault", peer: context.self, message });
+    },
   },
   messages: {
     journal: handleJournalMessage,
