@@ -184,7 +184,14 @@ export type NodeEffect =
   /** Exits the daemon, after a shutdown request or because continuing would be unsafe. */
   | {
       readonly kind: "exit";
-      readonly code: "shutdown" | "restart" | "fenced" | "outdated" | "new-incarnation" | "membership-lease-lost";
+      readonly code:
+        | "shutdown"
+        | "restart"
+        | "fenced"
+        | "outdated"
+        | "stop-failed"
+        | "new-incarnation"
+        | "membership-lease-lost";
       readonly reason: string;
       /** The daemon must not be restarted until an administrator has investigated. */
       readonly final?: true;

@@ -3,6 +3,7 @@
  *
  * The node requests shutdown from the DC, which sets its `shutdown` attribute so that the scheduler moves its resources
  * away. When the cluster is idle and nothing is active on the node, the DC marks it as left and grants the request.
+ * If a stop fails while the whole partition shuts down, the node exits without leaving, and so stays unclean.
  */
 
 import {
@@ -18,6 +19,7 @@ import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
 import { instanceViews } from "../../scheduler/current.js";
+import type { Activity } from "../../scheduler/observe/observation.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { reprobeAndReplicate } from "../executor/interrupted-migrations.js";
@@ -103,6 +105,35 @@ export function grantNextShutdown(context: StepContext): void {
   if (migrations.length > 0) return;
   const [node] = drained.filter((name) => !hasIncomingMigrations(context, name));
   if (node !== undefined) grantShutdown(context, node);
+  else if (drained.length === 0) exitIfStopFailed(context);
+}
+
+/**
+ * Once every member is shutting down, none will fence this node or take over, so waiting would only hold up the
+ * machine's shutdown. To its peers the exit is a crash. An armed watchdog stays armed, and resets the machine.
+ */
+function exitIfStopFailed(context: StepContext): void {
+  const leaving = membersShuttingDown(context);
+  const { nodes } = context.state.status;
+  if (
+    !context.state.stopping ||
+    Object.keys(nodes).some((name) => nodes[name]?.state === "member" && !leaving.includes(name))
+  )
+    return;
+  const observation = tryView(currentSchedulerInput(context))?.observation;
+  const isFailedStop = ({ node, failure, pending }: Activity) =>
+    observation?.nodes[node]?.name === context.self && failure?.record.operation === "stop" && !pending;
+  const failed = observation?.instances.filter(({ active }) => active.some(isFailedStop)) ?? [];
+  const isBusy = Object.values(context.state.executor.execution.calls).some(({ spec }) => spec.interval === 0);
+  if (failed.length === 0 || isBusy) return;
+  const ids = failed.map(({ historyId }) => historyId).join(", ");
+  writeJournal(context);
+  context.emit({
+    kind: "exit",
+    code: "stop-failed",
+    reason: `${ids} failed to stop, and no node is left to fence this one; power it off, or stop ${ids} by hand`,
+    final: true,
+  });
 }
 
 function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {

@@ -119,9 +119,10 @@ export function canFence(
   target: ObservedNode,
 ): boolean {
   if (!hasFenceDevice) return false;
-  // Quorate rule: a node never fences itself, so the last node of a partition without quorum only stops its resources.
+  // Quorate rule: a node never fences itself, so the last node only stops its resources if it lacks quorum or shuts down.
   const alone = !nodes.some(({ index, presence }) => index !== target.index && presence === "online");
-  if (alone && target.presence === "online" && !input.quorate && options["no-quorum-policy"] !== "ignore") return false;
+  const stopsAnyway = target.shutdown || (!input.quorate && options["no-quorum-policy"] !== "ignore");
+  if (alone && target.presence === "online" && stopsAnyway) return false;
   if (!options["stonith-enabled"] || options["maintenance-mode"]) return false;
   return input.quorate || options["no-quorum-policy"] === "ignore" || target.presence !== "offline";
 }
