@@ -1,10 +1,11 @@
 /** Operation results, fail counts, failed actions and the bans that failures cause, for all renderers. */
 
+import { isAddressConflict } from "../core/cib/address-agents.js";
 import type { NodeConditions } from "../core/cib/conditions.js";
 import { RETRY_AT_PREFIX } from "../core/cib/failure-attributes.js";
 import { isDegraded, isFailedOperation, isProbe } from "../core/cib/operation-result.js";
 import { preventsStart, readinessProblem } from "../core/cib/readiness.js";
-import type { OperationRecord } from "../core/cib/status.js";
+import { lastFailureKey, type OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
 import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
@@ -105,7 +106,7 @@ export interface FailureBan {
 }
 
 /** The bans that fail counts and hard errors cause: at most one per resource and node, sorted by node. */
-export function failureBans({ view }: BaseStatusModel): FailureBan[] {
+export function failureBans({ state, view }: BaseStatusModel): FailureBan[] {
   const { nodes, instances } = view.observation;
   const banned = instances.filter(({ bans }) => bans.length > 0);
   return nodes.flatMap(({ index, name }) =>
@@ -114,7 +115,12 @@ export function failureBans({ view }: BaseStatusModel): FailureBan[] {
       const ban = nodeBans.find(({ kind }) => kind === "threshold") ?? nodeBans[0];
       const until = failCounts.find((count) => count.node === index)?.expiresAt ?? 0;
       const retryAt = 1000 * Number(view.settings.nodes[index]?.attributes[RETRY_AT_PREFIX + historyId]) || 0;
-      return ban ? [{ resource: historyId, node: name, why: describeBan(ban), until, retryAt }] : [];
+      if (!ban) return [];
+      const failure = state?.status.nodes[name]?.operations[lastFailureKey(historyId)];
+      if (!failure || !isAddressConflict(failure))
+        return [{ resource: historyId, node: name, why: describeBan(ban), until, retryAt }];
+      const why = "another host answers for its address";
+      return [{ resource: historyId, node: name, why, until, retryAt: Math.min(retryAt || until, until) }];
     }),
   );
 }

@@ -7,6 +7,7 @@
  * would let a reader test guesses offline, are in no projection.
  */
 
+import { ADDRESS_IN_USE, isAddressConflict } from "../cib/address-agents.js";
 import type { NodeConditions } from "../cib/conditions.js";
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
@@ -194,10 +195,13 @@ const RESULT_FIELDS = [
   "queueMs",
 ] as const;
 
+const PUBLIC_CONFLICT = publicText`the address ${ADDRESS_IN_USE}`;
+
 function projectOperation(record: OperationRecord, { output }: Projection): Public<OperationRecord> {
   return {
     ...pick(record, ...RESULT_FIELDS, "agent", "callId", "lastRcChange", "migrateSource", "migrateTarget", "notReady"),
-    exitReason: output(record.exitReason),
+    // The status needs to recognize a conflict, because its ban expires.
+    exitReason: output(record.exitReason, isAddressConflict(record) ? PUBLIC_CONFLICT : undefined),
     digest: EMPTY,
   };
 }

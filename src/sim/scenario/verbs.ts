@@ -53,7 +53,7 @@
  *
  * Agents and fence devices (the op- verbs also take [on NODE] [times=1])
  *   op-fail RSC OP rc=7 [leaves=running] | op-hang RSC OP [leaves=running]
- *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s
+ *   op-lie RSC OP rc=0 | op-slow RSC OP takes=5s | op-conflict RSC OP
  *   kill-resource RSC on NODE [silent|address]
  *   precondition RSC missing|misjudged|met NODE... [event=none]     misjudged: only the readiness check fails
  *   attribute NODE NAME VALUE [delay=5s]      set a transient attribute, as an agent would
@@ -86,6 +86,7 @@
  *   witness                                   the view that holds the witness's votes
  */
 
+import { ADDRESS_IN_USE } from "../../core/cib/address-agents.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import { buildHistory, findOrphans } from "../../core/cib/history.js";
 import { nodeIdsByName, type QuorumOptions } from "../../core/cib/membership-config.js";
@@ -228,6 +229,13 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   "fence-device": (scenario, args) => fenceDevice(scenario, args),
   "op-fail": (scenario, args) =>
     injectAgentFault(scenario, args, { kind: "fails", rc: exitCode(args), leavesRunning: leavesRunning(args) }),
+  "op-conflict": (scenario, args) =>
+    injectAgentFault(scenario, args, {
+      kind: "fails",
+      rc: 1,
+      leavesRunning: false,
+      exitReason: `it ${ADDRESS_IN_USE}`,
+    }),
   "op-hang": (scenario, args) =>
     injectAgentFault(scenario, args, { kind: "hangs", leavesRunning: leavesRunning(args) }),
   "op-lie": (scenario, args) => injectAgentFault(scenario, args, { kind: "lies", rc: exitCode(args) }),

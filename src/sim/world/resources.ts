@@ -36,7 +36,7 @@ export interface AgentFault {
   /** The number of operations that are still affected. */
   times: number;
   readonly failure:
-    | { readonly kind: "fails"; readonly rc: ExitCode; readonly leavesRunning: boolean }
+    | { readonly kind: "fails"; readonly rc: ExitCode; readonly leavesRunning: boolean; readonly exitReason?: string }
     | { readonly kind: "hangs"; readonly leavesRunning: boolean }
     /** Performs the operation, but returns `rc`. */
     | { readonly kind: "lies"; readonly rc: ExitCode }
@@ -264,7 +264,7 @@ export class Resources {
   #finish(job: Job, failure: AgentFault["failure"] | undefined): AgentOutcome {
     if (failure?.kind === "fails") {
       this.#applyFailure(job.spec, failure.leavesRunning);
-      return exited(failure.rc);
+      return { ...exited(failure.rc), ...(failure.exitReason && { exitReason: failure.exitReason }) };
     }
     const rc = this.#applySuccess(job);
     return exited(failure?.kind === "lies" ? failure.rc : rc);

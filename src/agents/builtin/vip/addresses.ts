@@ -1,5 +1,6 @@
 /** Places, adds and removes the addresses of a vip resource. Each step handles all of them in one batch. */
 import { setTimeout as delay } from "node:timers/promises";
+import { ADDRESS_IN_USE } from "../../../core/cib/address-agents.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, AF_INET6, familyOf, hostPrefix } from "../../../linux/inet.js";
@@ -48,7 +49,7 @@ export async function requireNoConflict(wanted: readonly Assignment[], waitMs: M
   const [conflict] = waitMs > 0 ? await probeNeighbours(wanted, waitMs, signal) : [];
   if (!conflict) return;
   const { address, hardwareAddress } = conflict;
-  const reason = `${address} is in use by another host, ${hardwareAddress}: remove the address from that host`;
+  const reason = `${address} ${ADDRESS_IN_USE}, ${hardwareAddress}: remove the address from that host`;
   throw new AgentFailure(OcfRc.error, reason);
 }
 

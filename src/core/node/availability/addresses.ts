@@ -3,6 +3,7 @@
  * (cib/two-node.ts). The gateway is pinged at all times, and the address is probed while the peer is absent.
  */
 
+import { isAddressConflict } from "../../cib/address-agents.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { AddressFindings } from "../../cib/two-node.js";
 import { isAvailabilityMode } from "../../cib/two-node.js";
@@ -20,9 +21,6 @@ import { holding, peerStatus } from "./duplicate-addresses.js";
 import { GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
 import type { AddressWatch, TwoNodeState } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
-
-/** The exit reason of the vip agent's own conflict check. */
-const CONFLICT = /is in use by another host/;
 
 export function updateTwoNode(context: StepContext): void {
   updateAddresses(context);
@@ -147,9 +145,9 @@ const USE_TEXTS = {
 } as const;
 
 /** True if a start has only lost the race for an address to the absent peer. That is not a failure of this node. */
-export function recordLostRace(context: StepContext, { spec }: Call, { exitReason }: OperationResult): boolean {
+export function recordLostRace(context: StepContext, { spec }: Call, result: OperationResult): boolean {
   const watch = getOwn(context.state.availability.twoNode?.addresses ?? {}, spec.resource);
-  if (!watch?.usage || spec.operation !== "start" || !CONFLICT.test(exitReason)) return false;
+  if (!watch?.usage || spec.operation !== "start" || !isAddressConflict(result)) return false;
   updateWatch(context, spec.resource, { usage: { use: "in-use", streak: 0, due: context.now.mono } });
   return true;
 }

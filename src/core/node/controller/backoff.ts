@@ -6,7 +6,9 @@
  * resets the backoff.
  */
 
+import { isAddressConflict } from "../../cib/address-agents.js";
 import { isProbe } from "../../cib/operation-result.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
 import { formatDuration, type Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
@@ -34,12 +36,18 @@ function backoffKey(operation: string, resource: string, node: NodeName): string
   return `${operation} ${resource} on ${node}`;
 }
 
+function isStartFailureFatal({ dc }: StepContext): boolean {
+  return clusterProperty(dc.replication.revision.configuration, "start-failure-is-fatal");
+}
+
 /** Counts the failure of an operation that a transition dispatched. */
 export function recordFailureForBackoff(context: StepContext, node: NodeName, record: OperationRecord): void {
   // A delayed probe would hold up other resources, and a delayed migrate_from would leave this one between two nodes.
   if (isProbe(record) || record.operation === "migrate_from") return;
   // The node's readiness check decides when to try again.
   if (record.notReady) return;
+  // The scheduler paces these attempts, and the status shows the time of the next one.
+  if (isAddressConflict(record) && record.operation === "start" && isStartFailureFatal(context)) return;
   // If the first monitor fails, the start or promotion has not worked. Delaying the monitor would only hide that.
   const monitoredOperation = record.expectedRc === OcfRc.promoted ? "promote" : "start";
   const key = backoffKey(record.interval > 0 ? monitoredOperation : record.operation, record.resource, node);

@@ -1,5 +1,6 @@
 /** Fail counts, their expiry, and the bans that failures cause (Pacemaker Explained, "Handling Resource Failure"). */
 
+import { isAddressConflict } from "../../cib/address-agents.js";
 import type { Values } from "../../cib/configuration.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
@@ -7,7 +8,7 @@ import { addScores, parseScore, type Score } from "../../model/score.js";
 import type { OperationHistory } from "../node-reports.js";
 import type { PrimitiveSettings } from "../resolve/settings.js";
 import type { Failure, FailureBan, NodeIndex } from "./observation.js";
-import { classifyResult, failureSeverity } from "./results.js";
+import { classifyResult, failureSeverity, sortChronologically } from "./results.js";
 
 /** The fail count of one operation on one node. */
 export interface FailCounter {
@@ -42,9 +43,9 @@ export function countExpiry(
   counters: readonly FailCounter[],
   records: readonly OperationHistory[],
 ): number {
-  if (records.some((record) => classifyResult(record) === "failure" && blocksUntilCleanup(resource, record)))
-    return Infinity;
-  return expiryAfter(resource, latestFailure(counters));
+  const failures = records.filter((record) => classifyResult(record) === "failure");
+  if (failures.some((record) => blocksUntilCleanup(resource, record))) return Infinity;
+  return expiryAfter(resource, sortChronologically(failures).at(-1), latestFailure(counters));
 }
 
 /** When (ms) a failed operation expires: not before the fail count that includes it. Infinity if it never does. */
@@ -57,7 +58,7 @@ export function recordExpiry(
   const counted = counters.some(
     ({ operation, interval }) => operation === record.operation && interval === record.interval,
   );
-  return expiryAfter(resource, Math.max(record.changedAt, counted ? latestFailure(counters) : 0));
+  return expiryAfter(resource, record, Math.max(record.changedAt, counted ? latestFailure(counters) : 0));
 }
 
 /** The time of the latest failure in seconds since the epoch; 0 if unknown. */
@@ -65,8 +66,16 @@ export function latestFailure(counters: readonly FailCounter[]): number {
   return Math.max(0, ...counters.map(({ lastFailure }) => lastFailure));
 }
 
-function expiryAfter({ failureTimeout }: PrimitiveSettings, failedAtSeconds: number): number {
-  return failureTimeout > 0 && failedAtSeconds > 0 ? failedAtSeconds * 1000 + failureTimeout : Infinity;
+/** Quorate rule: an address conflict is a passing condition of the network, so it expires without a `failure-timeout`. */
+const CONFLICT_TIMEOUT_MS: Millis = 15_000;
+
+function expiryAfter(
+  { failureTimeout }: PrimitiveSettings,
+  failure: OperationHistory | undefined,
+  failedAtSeconds: number,
+): number {
+  const limitMs = failure && isAddressConflict(failure) ? CONFLICT_TIMEOUT_MS : Infinity;
+  return failedAtSeconds > 0 ? failedAtSeconds * 1000 + Math.min(failureTimeout || Infinity, limitMs) : Infinity;
 }
 
 /** Quorate rule: an explicit `on-fail=block` asks for an administrator's attention, so it does not time out. */

@@ -392,6 +392,21 @@ test("a ban shows the retry that the DC has planned", () => {
   );
 });
 
+test("a ban from an address conflict shows what it waits for, and its expiry as the next retry", () => {
+  const exitReason = "198.18.0.100 is in use by another host, 02:00:00:00:00:01";
+  const refused = record(VIP, "start", { rc: 1, callId: 93, lastRcChange: FAILED_AT, exitReason });
+  const attributes = {
+    "fail-count-vip#start_0": "INFINITY",
+    "last-failure-vip#start_0": String(Math.floor(FAILED_AT / 1000)),
+  };
+  const operations = { vip_last_failure_0: refused };
+  const state = clusterState({ nodes: { lb2: { ...member([]), operations, attributes } } });
+  assert.match(
+    statusText(buildStatusModel(state, FAILED_AT), DEFAULT_DISPLAY).map(plainText).join("\n"),
+    /vip is banned on lb2 until the next retry at Sat Nov 21 09:20:45 2026 \(another host answers for its address\)/,
+  );
+});
+
 test("a hard error bans the resource from the node", () => {
   const missing = record(VIP, "start", { rc: 5, callId: 93, lastRcChange: FAILED_AT });
   const state = clusterState({ nodes: { lb2: member([missing]) } });
