@@ -60,13 +60,13 @@ async function takePictures(demo: DemoEnvironment): Promise<void> {
   await demo.useFenceDevice();
   await cluster.crm("--wait", "configure", "property", "stonith-action=off");
   await victim.machine.cutPower();
-  await page.getByText(/Recovered in .*fenced/).waitFor();
+  await page.getByText(/Recovered.*fenced/).waitFor();
   await capture(page, "failover", ["dark"]);
   await cluster.crm("backend", "drain", "servers/web2");
   demo.killProxy(await demo.activeNode());
   await page.getByText(/Last failure at/).waitFor();
   await page
-    .getByText(/Recovered in .*proxy started/)
+    .getByText(/Recovered.*proxy started/)
     .first()
     .waitFor();
   await capture(page, "failing", ["light"]);

@@ -9,6 +9,7 @@
 import type { LocationConstraint } from "../core/cib/configuration.js";
 import { expiryTime } from "../core/cib/constraint-expiry.js";
 import { isDegraded } from "../core/cib/operation-result.js";
+import { currentFencing } from "../core/fencing/summary.js";
 import { type NodeName, primitiveId } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
@@ -88,7 +89,10 @@ function findWarnings(model: StatusModel): HealthProblem[] {
   return [
     ...(!state.quorate && usesAvailabilityMode(model) ? [clusterWarning(`no quorum (${state.quorumNote})`)] : []),
     ...(state.dc === undefined ? [clusterWarning("No DC")] : []),
-    ...offline.map(({ name, pending }) => nodeProblem(`${pending ? "pending" : "offline"} node: ${name}`, name)),
+    ...offline.map(({ name, pending }) => {
+      const cause = currentFencing(state.status, name)?.cause;
+      return nodeProblem(`${pending ? "pending" : "offline"} node: ${name}${cause ? ` (fenced: ${cause})` : ""}`, name);
+    }),
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...etcdProblems(state).map(clusterWarning),

@@ -9,6 +9,7 @@ import { lastFailureKey, type OperationRecord } from "../core/cib/status.js";
 import { compareNames, type NodeName, primitiveId, sortedKeys } from "../core/model/names.js";
 import { describeExitCode, OcfRc } from "../core/model/ocf.js";
 import { formatScore, INFINITY } from "../core/model/score.js";
+import { instanceViews } from "../core/scheduler/current.js";
 import type { FailureBan as ObservedBan, ObservedInstance } from "../core/scheduler/observe/observation.js";
 import type { DisplayOptions } from "./display-options.js";
 import { isHistoryShown, isNodeShown } from "./filter.js";
@@ -74,7 +75,13 @@ export interface FailedAction {
   readonly record: OperationRecord;
 }
 
-/** Returns failed actions, sorted by resource. Degraded results are included, as in Pacemaker's crm_mon. */
+/** A failure that the cluster has recovered from is shown for this long, so that a periodic check notices it. */
+const RESOLVED_SHOWN_MS = 5 * 60_000;
+
+/**
+ * Returns failed actions, sorted by resource. Degraded results are included, as in Pacemaker's crm_mon. Resolved
+ * failures are left out after five minutes, unless the display has the fail counts or the operation history.
+ */
 export function failedActions(model: StatusModel, options: DisplayOptions): FailedAction[] {
   const { nodes } = model.state.status;
   const failed = sortedKeys(nodes).flatMap((node) =>
@@ -86,7 +93,28 @@ export function failedActions(model: StatusModel, options: DisplayOptions): Fail
   const shown = failed.filter(
     ({ node, record }) => isNodeShown(node, model, options) && isHistoryShown(record.resource, model, options),
   );
-  return shown.sort((a, b) => compareNames(a.record.resource, b.record.resource) || compareNames(a.node, b.node));
+  const showsAll =
+    model.state.status.imported || options.sections.has("failcounts") || options.sections.has("operations");
+  return shown
+    .filter(
+      (action) => showsAll || model.now - action.record.lastRcChange < RESOLVED_SHOWN_MS || !isResolved(action, model),
+    )
+    .sort((a, b) => compareNames(a.record.resource, b.record.resource) || compareNames(a.node, b.node));
+}
+
+/** The resource runs again, or is disabled, and the failure does not keep it off the node. */
+function isResolved({ node, record }: FailedAction, model: StatusModel): boolean {
+  const instances = model.view.resources
+    .flatMap(instanceViews)
+    .filter(({ historyId }) => historyId === record.resource);
+  return (
+    !isDegraded(record) &&
+    instances.some(({ on, disabled }) => on.length > 0 || disabled) &&
+    instances.every(
+      ({ on, blocked }) => !blocked && on.every(({ failed, failureIgnored }) => !failed && !failureIgnored),
+    ) &&
+    !failureBans(model).some((ban) => ban.node === node && ban.resource === record.resource)
+  );
 }
 
 /** A missing precondition needs no cleanup, so its failures are shown only while the same problem lasts. */

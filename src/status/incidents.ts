@@ -5,9 +5,11 @@
 import { entryKey, formatEntryId, type JournalEntry } from "../core/journal/entry.js";
 import { groupEntries } from "./incidents/grouping.js";
 import type { EntryGroup, Incident, IncidentEvent } from "./incidents/incident.js";
+import { assignOutages, outageIncidents, withOutages } from "./incidents/outages.js";
 import { findPhases } from "./incidents/phases.js";
 import { describeRollout } from "./incidents/rollouts.js";
 import { summarize } from "./incidents/summary.js";
+import { findOutages } from "./outages.js";
 import { describeEntry, type FindEntry } from "./text/journal-entries.js";
 
 export type { Incident } from "./incidents/incident.js";
@@ -21,9 +23,13 @@ const MAX_EVENTS = 30;
 export function findIncidents(entries: readonly JournalEntry[]): Incident[] {
   const byId = new Map(entries.map((entry) => [entryKey(entry.id), entry]));
   const findEntry: FindEntry = (id) => byId.get(entryKey(id));
-  return groupEntries(entries)
-    .map((group) => toIncident(group, findEntry))
-    .reverse();
+  const groups = groupEntries(entries);
+  const { byGroup, unexplained } = assignOutages(groups, findOutages(entries).outages);
+  const incidents = groups.map((group) => withOutages(toIncident(group, findEntry), byGroup.get(group) ?? []));
+  // The journal's order is independent of the nodes' clocks, so only the incidents without entries are placed by time.
+  for (const outage of outageIncidents(unexplained))
+    incidents.splice(incidents.findLastIndex(({ time }) => time <= outage.time) + 1, 0, outage);
+  return incidents.reverse();
 }
 
 function toIncident(group: EntryGroup, findEntry: FindEntry): Incident {
@@ -35,6 +41,7 @@ function toIncident(group: EntryGroup, findEntry: FindEntry): Incident {
   // Fencing may end long after a leased address has moved, so the duration ends with the last resource action.
   const actions = phases.filter((phase) => phase.kind !== "fencing" && phase.kind !== "detection");
   const ends = (actions.length > 0 ? actions : phases).flatMap(({ end }) => end ?? []);
+  if (group.quorumRegainedAt !== undefined) ends.push(group.quorumRegainedAt);
   const events = entries.filter(({ event }) => event.kind !== "ordered");
   return {
     id: formatEntryId(first.id),

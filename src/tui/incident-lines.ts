@@ -1,6 +1,7 @@
 /** An incident as an entry of the event pane, and as a timeline. */
 
 import { formatElapsed } from "../core/model/duration.js";
+import { describeOutcome } from "../status/incidents/outcome-text.js";
 import type { Incident } from "../status/incidents.js";
 import { formatDate, formatTime } from "../status/text/date.js";
 import { fit, type Line, labelSpan, span, truncate, wrap } from "./text.js";
@@ -38,11 +39,9 @@ export function incidentLines(incident: Incident, width: number, now: number, wi
   return [...lines, [span(" ".repeat(INDENT)), span(steps.join(" › "), "quiet")]];
 }
 
-/** No-break spaces keep the outcome on one line. */
-function outcomeSpan({ outcome, durationMs, time }: Incident, now: number) {
-  const elapsed = outcome === "ongoing" ? ` for ${formatElapsed(now - time)}` : "";
-  const took = durationMs !== undefined && outcome === "recovered" ? ` in ${formatElapsed(durationMs)}` : "";
-  return span(`${outcome}${elapsed}${took}`.replaceAll(" ", "\u00a0"), OUTCOME_STYLES[outcome]);
+/** No-break spaces keep each part of the outcome on one line. */
+function outcomeSpan(incident: Incident, now: number) {
+  return span(describeOutcome(incident, now).replace(/(?<!,) /g, "\u00a0"), OUTCOME_STYLES[incident.outcome]);
 }
 
 /** Draws each phase as a bar on a common time axis, followed by the journal entries. */

@@ -120,7 +120,7 @@ await inLab(import.meta.url, () => {
       await tabTo(page, vip);
       await cluster.node("lb3").machine.cutPower();
       await section("Incidents")
-        .getByText(/Recovered in .* fenced; .*vip started/)
+        .getByText(/Recovered, no service for .* fenced; .*vip started/)
         .waitFor();
       const active = await demo.activeNode();
       await verdict(`Up: ${demo.vip} on ${active}`);

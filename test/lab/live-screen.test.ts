@@ -30,7 +30,9 @@ await inLab(import.meta.url, () => {
     await terminal.waitFor(new RegExp(`Up: ${demo.vip} on lb3\n.*Survives the loss of any one node`));
 
     await victim.machine.cutPower();
-    await terminal.waitFor(/Up: \S+ on lb[12]\n.*Would not survive losing.*lb3 lost; lease expired.*recovered in/s);
+    await terminal.waitFor(
+      /Up: \S+ on lb[12]\n.*Would not survive losing.*lb3 lost; lease expired.*recovered,\s+no.service.for/s,
+    );
     await victim.machine.powerOn();
     await terminal.waitFor(/Started 3\/3/);
 

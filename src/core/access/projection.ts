@@ -209,7 +209,7 @@ function projectOperation(record: OperationRecord, { output }: Projection): Publ
 function projectFencing(record: FencingRecord, { output }: Projection): Public<FencingRecord> {
   return {
     ...pick(record, "id", "target", "action", "origin", "delegate", "device"),
-    ...pick(record, "state", "time", "until", "tookMs", "seen"),
+    ...pick(record, "state", "cause", "time", "until", "tookMs", "seen"),
     reason: output(record.reason),
     progress: output(record.progress),
   };
@@ -290,5 +290,7 @@ function projectEvent(event: JournalEvent, projection: Projection): Public<Journ
       return { ...pick(event, "kind", "peer"), ...projectMessage(event, projection) };
     case "stopping":
       return pick(event, "kind");
+    case "serving":
+      return pick(event, "kind", "periods");
   }
 }

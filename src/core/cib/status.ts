@@ -175,6 +175,9 @@ export interface FencingRecord {
   readonly delegate: NodeName;
   readonly device: ResourceId;
   readonly state: "pending" | "succeeded" | "failed";
+  /** Why the node is fenced, such as `stop of db failed there`. Absent if an administrator has confirmed that it is off. */
+  readonly cause?: PublicText;
+  /** Why the attempt failed. */
   readonly reason: string;
   /** For display: the attempts so far, any errors, and what happens next. */
   readonly progress: string;

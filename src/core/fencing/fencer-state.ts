@@ -4,6 +4,7 @@ import type { Configuration } from "../cib/configuration.js";
 import type { ClusterStatus, FencingAction, FencingRecord } from "../cib/status.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
+import type { PublicText } from "../model/public-text.js";
 import type { Step } from "../model/step.js";
 import type { Cause, TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 import type { FenceAgentResult, FenceAgentSpec } from "./agent-call.js";
@@ -17,7 +18,7 @@ export interface FenceRequest {
   readonly incarnation: number;
   /** `on` means unfencing. */
   readonly action: FencingAction;
-  readonly reason: string;
+  readonly reason: PublicText;
   readonly origin: string;
   /** Delays before the first action, added to the device's own (`priority-fencing-delay`, race.ts). */
   readonly delays?: readonly FencingDelay[];

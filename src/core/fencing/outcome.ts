@@ -175,11 +175,23 @@ function fencingRecord(
   progress: string,
   now: Now,
 ): FencingRecord {
-  const { target, action, origin } = attempt.request;
+  const { target, action, origin, reason: cause } = attempt.request;
   const delegate =
     attempt.phase.kind === "running" ? attempt.phase.node : attempt.phase.kind === "watchdog" ? target : "";
   const device = lastDevice(attempt);
-  const record = { id: attempt.id, target, action, origin, delegate, device, state, reason, progress, time: now.wall };
+  const record = {
+    id: attempt.id,
+    target,
+    action,
+    origin,
+    delegate,
+    device,
+    state,
+    cause,
+    reason,
+    progress,
+    time: now.wall,
+  };
   const tookMs = state === "succeeded" ? actionDuration(attempt, now) : undefined;
   return tookMs === undefined ? record : { ...record, tookMs };
 }

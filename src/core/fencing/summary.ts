@@ -35,3 +35,16 @@ export function lastConfirmedFencing(history: readonly FencingRecord[], node: No
       target === node && state === "succeeded" && action !== "on" && device !== "" && device !== WATCHDOG,
   );
 }
+
+/** The record of the fencing that made a node `fenced`. Undefined for a node in any other state. */
+export function currentFencing({ nodes, fencing }: ClusterStatus, node: NodeName): FencingRecord | undefined {
+  if (nodes[node]?.state !== "fenced") return undefined;
+  return fencing.findLast(({ target, state, action }) => target === node && state === "succeeded" && action !== "on");
+}
+
+/** Whether a failed attempt needs no more attention, because a later one has succeeded. */
+export function isResolved(record: FencingRecord, { fencing }: ClusterStatus): boolean {
+  const { target, action, time } = record;
+  const isRetry = (other: FencingRecord) => other.target === target && (other.action === "on") === (action === "on");
+  return fencing.some((other) => isRetry(other) && other.state === "succeeded" && other.time >= time);
+}

@@ -136,7 +136,30 @@ export type JournalEvent =
       readonly reason: string;
     }
   /** The entry's node has requested to shut down. */
-  | { readonly kind: "stopping" };
+  | { readonly kind: "stopping" }
+  /** Every service that the entry's node provides, and those that it has ceased to provide since its last entry. */
+  | { readonly kind: "serving"; readonly periods: readonly ServingPeriod[] };
+
+/** A time in which one node provides a service (scheduler/services.ts). Times are in milliseconds since 1970. */
+export interface ServingPeriod {
+  readonly service: ResourceId;
+  readonly since: number;
+  /** The service ends with the node's lease. */
+  readonly isLeased: boolean;
+  /** A probe found the service running, so it may be older than `since`. */
+  readonly wasFound: boolean;
+  readonly end?: ServingEnd;
+}
+
+export interface ServingEnd {
+  readonly time: number;
+  /** Set if the service may have ended up to this long before or after `time`. */
+  readonly errorMs?: Millis;
+  /** `no-server`: every server behind the proxy is down. `disabled`: the service is no longer meant to run. */
+  readonly reason: "stopped" | "failed" | "lease-ended" | "no-server" | "disabled";
+  /** The part of the service to which the reason applies. */
+  readonly resource: ResourceId;
+}
 
 export interface CommandRefusal {
   readonly code: RefusalCode;

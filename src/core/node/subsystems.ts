@@ -23,6 +23,7 @@ import { QUORUM } from "./quorum/subsystem.js";
 import { READINESS } from "./readiness/subsystem.js";
 import { REPLICATION } from "./replication/subsystem.js";
 import { REQUESTS } from "./requests/subsystem.js";
+import { SERVING } from "./serving/subsystem.js";
 import { SHUTDOWN } from "./shutdown/subsystem.js";
 import { TICKETS } from "./tickets/subsystem.js";
 
@@ -48,6 +49,7 @@ const SUBSYSTEMS = [
   JOIN,
   REQUESTS,
   SHUTDOWN,
+  SERVING,
 ] as const;
 
 export type Listed = (typeof SUBSYSTEMS)[number];

@@ -61,7 +61,7 @@ export interface FenceAction extends ActionBase {
   readonly kind: "fence";
   readonly node: NodeName;
   readonly action: FencingAction;
-  readonly reason: string;
+  readonly reason: PublicText;
   /** `priority-fencing-delay`, if the node runs the resources with the highest priority. */
   readonly delayMs?: Millis;
   /** For unfencing: digests of the devices' definitions, which the node stores. */

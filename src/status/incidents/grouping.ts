@@ -48,7 +48,7 @@ class Grouping {
         this.#members = event.members;
         // A DC that already has quorum records no change when a minority joins it.
         if (event.joined.length > 0 && !event.joined.includes(node) && !this.#open.has(`quorum ${node}`))
-          this.#regainQuorum();
+          this.#regainQuorum(entry);
         this.#viewGroup = this.#forView(entry, event);
         return this.#viewGroup;
       case "quorum":
@@ -110,7 +110,7 @@ class Grouping {
     const view = this.#viewGroup;
     const recent = view && isRecent(view, entry) ? view : undefined;
     if (quorate) {
-      this.#regainQuorum();
+      this.#regainQuorum(entry);
       return recent;
     }
     const group = recent ?? this.#begin("quorum-loss", entry);
@@ -119,10 +119,10 @@ class Grouping {
     return group;
   }
 
-  #regainQuorum(): void {
+  #regainQuorum({ time }: JournalEntry): void {
     for (const node of this.#members) {
       const loss = this.#open.get(`quorum ${node}`);
-      if (loss) loss.quorumRegained = true;
+      if (loss) loss.quorumRegainedAt = time;
       this.#open.delete(`quorum ${node}`);
     }
   }

@@ -21,6 +21,21 @@ const PHASE = z.object({
     .describe("`interrupted`: the membership changed before a result was recorded."),
 });
 
+const OUTAGE = z.object({
+  services: z.array(z.string()),
+  start: TIME,
+  state: z
+    .enum(["ongoing", "ended", "unknown"])
+    .describe("`unknown`: the node that provided the service is unreachable, and this node has no quorum."),
+  totalMs: z.number().optional().describe("Omitted until the outage has ended."),
+  errorMs: z
+    .number()
+    .describe("The uncertainty of `start` in either direction, if a recurring monitor found the fault."),
+  isLowerBound: z
+    .boolean()
+    .describe("The outage began at an unknown time before `start`, as when all nodes lose power."),
+});
+
 export const INCIDENT = z.object({
   id: z.string().describe("The id of the first journal entry, such as `7@lb1/12`. It stays as the incident develops."),
   kind: z.enum([
@@ -37,6 +52,8 @@ export const INCIDENT = z.object({
     "rollout",
     // A problem with a link, a disk, an address or the daemon itself.
     "fault",
+    // A service was down for a reason that no other incident shows, such as the loss of all servers behind a proxy.
+    "outage",
   ]),
   severity: z.enum(["info", "warning", "critical"]),
   outcome: z.enum([
@@ -54,7 +71,8 @@ export const INCIDENT = z.object({
   durationMs: z
     .number()
     .optional()
-    .describe("Until the end of the last resource action, or else of the last phase. Omitted while ongoing."),
+    .describe("Until the last resource action has ended, and quorum and the services are back. Omitted until then."),
+  outage: OUTAGE.optional().describe("The time in which no node provided a service. Omitted if there was none."),
   title: z.string().describe("What happened: `lb1 lost`. May contain an agent's exit reason, which is untrusted text."),
   result: z.string().describe("What the cluster did: `lb1 fenced; vip started on lb2`. May be empty."),
   summary: z.string().describe("The title and the result in one line."),
@@ -70,8 +88,8 @@ export interface EntryGroup {
   readonly entries: JournalEntry[];
   /** The time of the first view after the group's last entry. No result of its actions can follow. */
   supersededAt?: number;
-  /** For a loss of quorum: its nodes have quorum again. */
-  quorumRegained?: boolean;
+  /** For a loss of quorum: when its nodes had quorum again. */
+  quorumRegainedAt?: number;
   /** For a rollout: when the next one began. Its last entry may have been lost with the DC. */
   nextRolloutAt?: number;
 }

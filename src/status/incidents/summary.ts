@@ -127,8 +127,8 @@ function describeFencing({ kind, entries }: EntryGroup, phases: readonly Inciden
   ];
 }
 
-function describeEnd({ kind, entries, quorumRegained }: EntryGroup): string[] {
-  if (quorumRegained) return ["quorum regained"];
+function describeEnd({ kind, entries, quorumRegainedAt }: EntryGroup): string[] {
+  if (quorumRegainedAt !== undefined) return ["quorum regained"];
   if (kind === "fault" && entries.some(endsFault)) return ["working again"];
   return entries
     .flatMap(({ event }) => (event.kind === "awaited" && kind !== "fault" ? "daemon exited" : []))
@@ -150,7 +150,7 @@ function findOutcome(
   const transition = entries.findLast(({ event }) => event.kind === "decided" || event.kind === "transition-ended");
   const isInTransition = transition?.event.kind === "decided" && supersededAt === undefined;
   if (isInTransition || phases.some(({ state }) => state === "running")) return "ongoing";
-  if (kind === "quorum-loss") return group.quorumRegained ? "recovered" : "unresolved";
+  if (kind === "quorum-loss") return group.quorumRegainedAt === undefined ? "unresolved" : "recovered";
   const steps = [...actions, ...(entries.some(isFencingConfirmation) ? [] : finalFencing(phases))];
   if (steps.some(({ state }) => state === "interrupted")) return "interrupted";
   if (steps.some(({ state }) => state === "failed")) return "unresolved";

@@ -47,6 +47,7 @@ function primitiveRow(id: string, instances: InstanceView[], model: StatusModel,
     promoted: nodesOf(locations.filter(({ role }) => role === "Promoted")),
     state: passiveState(id, stateOf(instances, settings), model),
     serving: serving.length > 0,
+    servingOn: serving,
     disabled: instances.every(({ disabled, orphan }) => disabled || orphan),
     ...sinceOf(instances, model),
     failures: Math.min(
@@ -172,6 +173,7 @@ function groupRow(id: string, members: readonly ResourceRow[]): ResourceRow {
     promoted: union(members.map(({ promoted }) => promoted)),
     state: worst.state,
     serving: members.every(({ serving }) => serving),
+    servingOn: worst.servingOn.filter((node) => members.every(({ servingOn }) => servingOn.includes(node))),
     disabled: members.every(({ disabled }) => disabled),
     ...(times.length > 0 && { since: Math.max(...times) }),
     failures: Math.min(

@@ -86,6 +86,7 @@ const RESOURCE_ROW = z.object({
   promoted: STRINGS,
   state: LABEL.describe("For example `Started`, `Started 2/3`, `FAILED` or `Stopped (disabled)`."),
   serving: z.boolean().describe("At least one instance is running on a reachable node and has not failed."),
+  servingOn: STRINGS.describe("The nodes of those instances."),
   disabled: z.boolean(),
   since: TIME.optional().describe("When the resource entered its state, if known."),
   failures: z.number().describe("The sum of the fail counts on all nodes, at most 1000000 (INFINITY)."),

@@ -1,5 +1,9 @@
 /** The verdict of the overview: whether the services are up, and whether they would survive the loss of a node. */
 
+import { hasNoServerUp } from "../../core/cib/backend-attributes.js";
+import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { findServices, type Service, type ServicePart } from "../../core/scheduler/services.js";
+import { nodeBackends } from "../backends.js";
 import { findProblems, type HealthProblem } from "../health.js";
 import type { StatusModel } from "../model.js";
 import { passiveResources } from "../passive-resources.js";
@@ -55,14 +59,15 @@ function serviceVerdict(
   const down = wanted.filter(({ serving }) => !serving);
   if (down.length > 0 && !quorate && !usesAvailabilityMode(model))
     return { state: "unknown", tone: "bad", text: `Not serving here: ${self} has no quorum` };
-  if (down.length > 0) {
-    const state = down.length === wanted.length || hasNoAddress(wanted) ? "down" : "degraded";
-    const names = listNames(down.map(({ id, address }) => (address ? `${id} (${address})` : id)));
-    return { state, tone: "bad", text: `${state === "down" ? "Down" : "Partly down"}: ${names} not running` };
-  }
+  const rows = new Map(wanted.map((row) => [row.id, row]));
+  const services = wantedServices(model, rows);
+  const unserved = services.filter((service) => !isServed(service, rows, model));
   const dead = [...new Set(backends.filter(({ up, total }) => up === 0 && total > 0).map(({ name }) => name))];
-  if (dead.length > 0)
-    return { state: "degraded", tone: "bad", text: `Partly down: no server is up in backend ${listNames(dead)}` };
+  if (down.length + unserved.length + dead.length > 0) {
+    const isTotal = down.length === wanted.length || (services.length > 0 && unserved.length === services.length);
+    const text = `${isTotal ? "Down" : "Partly down"}: ${describeMissing(down, dead, unserved)}`;
+    return { state: isTotal ? "down" : "degraded", tone: "bad", text };
+  }
   const addresses = wanted.flatMap(({ address, nodes }) => (address ? [`${address} on ${nodes.join(" ")}`] : []));
   const what =
     addresses.length > 0 && addresses.length <= 2
@@ -80,11 +85,31 @@ function withMissingTickets(service: Verdict["service"], { state }: StatusModel)
   return { ...service, text: service.state === "none" ? `Passive ${text}` : `${service.text}; passive ${text}` };
 }
 
-/** A proxy that runs without any of its addresses serves nobody. */
-function hasNoAddress(wanted: readonly ResourceRow[]): boolean {
-  const addresses = wanted.filter(({ address }) => address !== undefined);
-  const isDownOrClone = ({ serving, clone }: ResourceRow) => !serving || clone !== undefined;
-  return addresses.length > 0 && addresses.every(({ serving }) => !serving) && wanted.every(isDownOrClone);
+function wantedServices(model: StatusModel, wanted: ReadonlyMap<string, ResourceRow>): Service[] {
+  const { state, view, now } = model;
+  const { unpromoted } = passiveResources(model);
+  return findServices({ ...view, input: extractSchedulerInput(state, now) }).filter(({ parts }) =>
+    parts.every(({ id, mustBePromoted }) => wanted.has(id) && !(mustBePromoted && unpromoted.has(id))),
+  );
+}
+
+/** Whether one node runs every part of the service, with a server behind each proxy. */
+function isServed({ parts }: Service, rows: ReadonlyMap<string, ResourceRow>, model: StatusModel): boolean {
+  const runsOn = (node: string, { id, mustBePromoted }: ServicePart) => {
+    const row = rows.get(id);
+    return row?.servingOn.includes(node) && (!mustBePromoted || row.promoted.includes(node));
+  };
+  return model.view.nodes.some(({ name }) =>
+    parts.every((part) => runsOn(name, part) && !hasNoServerUp(nodeBackends(name, model), part.id)),
+  );
+}
+
+function describeMissing(down: readonly ResourceRow[], backends: readonly string[], services: readonly Service[]) {
+  if (down.length > 0)
+    return `${listNames(down.map(({ id, address }) => (address ? `${id} (${address})` : id)))} not running`;
+  if (backends.length > 0) return `no server is up in backend ${listNames(backends)}`;
+  const needsPromotion = services.every(({ parts }) => parts.some(({ mustBePromoted }) => mustBePromoted));
+  return `${listNames(services.map(({ id }) => id))} ${needsPromotion ? "has no promoted instance" : "is not fully running on any node"}`;
 }
 
 function redundancyVerdict(

@@ -1,12 +1,6 @@
 /** The "Proxy Backends" section: how many servers of each backend are up, by node, and the exceptions. */
-import {
-  type Backend,
-  type BackendServer,
-  backendServers,
-  describeServerState,
-  nodeBackends,
-  serverName,
-} from "../backends.js";
+import type { Backend } from "../../core/cib/backend-attributes.js";
+import { type BackendServer, backendServers, describeServerState, nodeBackends, serverName } from "../backends.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterNodes } from "../filter.js";
 import type { StatusModel } from "../model.js";

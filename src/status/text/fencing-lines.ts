@@ -1,13 +1,13 @@
 /** The sections for failed, pending and successful fencing actions, newest first. */
 import type { FencingAction, FencingRecord } from "../../core/cib/status.js";
-import { visibleFencingHistory } from "../../core/fencing/summary.js";
+import { isResolved, visibleFencingHistory } from "../../core/fencing/summary.js";
 import type { DisplayOptions } from "../display-options.js";
 import { isNodeShown } from "../filter.js";
 import type { StatusModel } from "../model.js";
 import { formatDate } from "./date.js";
 import { heading, item, type Line, styled } from "./lines.js";
 
-/** Failed actions get their own section unless the full history is shown. */
+/** Unresolved failures get their own section unless the full history is shown. */
 export function failedFencingLines(model: StatusModel, options: DisplayOptions): Line[] {
   if (showsFullHistory(options) || !options.sections.has("fencing-failed")) return [];
   return fencingSection("Failed Fencing Actions:", model, options, ["failed"]);
@@ -31,9 +31,12 @@ function fencingSection(
   options: DisplayOptions,
   states: readonly FencingRecord["state"][],
 ): Line[] {
-  const newestFirst = [...visibleFencingHistory(model.state.status)]
-    .reverse()
-    .filter((record) => states.includes(record.state));
+  const { status } = model.state;
+  const isHidden = (record: FencingRecord) =>
+    record.state === "failed" && !showsFullHistory(options) && isResolved(record, status);
+  const newestFirst = visibleFencingHistory(status)
+    .toReversed()
+    .filter((record) => states.includes(record.state) && !isHidden(record));
   const shown = newestFirst.filter(({ target }) => isNodeShown(target, model, options));
   const records = options.fencingLevel === 3 ? shown : lastOfEachKind(shown);
   return records.length > 0 ? [heading(title), ...records.map((record) => fencingLine(record, options))] : [];

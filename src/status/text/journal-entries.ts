@@ -3,7 +3,7 @@
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
-import type { CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
+import type { CommandSummary, DispatchedAction, JournalEvent, ServingEnd } from "../../core/journal/event.js";
 import { describeRolloutEvent } from "../../core/journal/rollout-text.js";
 import { formatElapsed } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
@@ -85,6 +85,8 @@ export function describeEntry(entry: JournalEntry, findEntry: FindEntry): EntryD
       return withoutDetails(repairText(event), event.how === "failed" ? "bad" : "warning");
     case "stopping":
       return withoutDetails(`${node} requested shutdown`);
+    case "serving":
+      return withoutDetails(servingText(node, event));
     default:
       return assertNever(event);
   }
@@ -211,6 +213,28 @@ function restartGraceText({ peer, forMs: graceMs, announced }: EventOf<"awaited"
   if (announced)
     return `quorated on ${peer} is restarting as announced; waiting up to ${formatElapsed(graceMs)} for it`;
   return `quorated on ${peer} exited but the machine is up; waiting ${formatElapsed(graceMs)} for it to restart`;
+}
+
+function servingText(node: string, { periods }: EventOf<"serving">): string {
+  const serving = periods.flatMap(({ service, end }) => (end ? [] : service));
+  const ends = periods.flatMap(({ end }) => (end ? describeServingEnd(end) : []));
+  const reasons = ends.length > 0 ? ` (${abbreviateList([...new Set(ends)])})` : "";
+  return `${node} serves ${abbreviateList(serving) || "nothing"}${reasons}`;
+}
+
+function abbreviateList(items: readonly string[]): string {
+  return items.length > 4 ? `${items.slice(0, 3).join(", ")} and ${items.length - 3} more` : items.join(", ");
+}
+
+export function describeServingEnd({ reason, resource }: Pick<ServingEnd, "reason" | "resource">): string {
+  const texts = {
+    stopped: `${resource} stopped`,
+    failed: `${resource} failed`,
+    "lease-ended": `the lease of ${resource} ended`,
+    "no-server": `all servers behind ${resource} are down`,
+    disabled: `${resource} was disabled or deleted`,
+  };
+  return texts[reason];
 }
 
 function repairText({

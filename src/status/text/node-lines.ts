@@ -5,6 +5,7 @@
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord, RestartGrace } from "../../core/cib/status.js";
+import { currentFencing } from "../../core/fencing/summary.js";
 import { compareNames, type NodeName } from "../../core/model/names.js";
 import type { NodeView } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
@@ -35,7 +36,14 @@ export function nodeLines(model: BaseStatusModel, options: DisplayOptions): Line
     ]),
     ...nodeList("Online", "good", online),
     ...nodeList("OFFLINE", "bad", offline),
+    ...offline.flatMap((node) => fencedNodeLines(node, model, 2)),
   ];
+}
+
+function fencedNodeLines({ name }: NodeView, { state }: BaseStatusModel, depth: number): Line[] {
+  const record = state && currentFencing(state.status, name);
+  if (!record?.cause) return [];
+  return [item(depth, `${name} was fenced at ${formatDate(record.time)} because ${record.cause}`)];
 }
 
 function nodeList(label: string, style: Style, nodes: readonly NodeView[]): Line[] {
@@ -74,9 +82,9 @@ function stateStyle(stateText: string): Style {
   return stateText.startsWith("UNCLEAN") || stateText.startsWith("OFFLINE") ? "bad" : "warning";
 }
 
-/** Explains why the resources of an unclean node have not been recovered yet. Returns nothing for other nodes. */
+/** Explains why the resources of an unclean node have not been recovered yet, or why a node was fenced. */
 export function uncleanNodeLines(node: NodeView, model: BaseStatusModel, depth: number): Line[] {
-  if (node.unclean === undefined || !isLive(model)) return [];
+  if (node.unclean === undefined || !isLive(model)) return fencedNodeLines(node, model, depth);
   if (node.awaited) return [item(depth, styled(restartGraceText(node.name, node.awaited, model), "warning"))];
   const reason = styled(`waiting for fencing: ${node.unclean}`, "bad");
   return [item(depth, reason), item(depth, fencingProgress(node.name, model))];

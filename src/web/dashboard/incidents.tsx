@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { formatElapsed } from "../../core/model/duration.js";
 import type { Incident, IncidentPhase } from "../../status/incidents/incident.js";
+import { describeOutcome } from "../../status/incidents/outcome-text.js";
 import type { Tone } from "../../status/overview/schema.js";
 import { capitalize, formatShortTime } from "./format.js";
 import { Icon, Section } from "./widgets.js";
@@ -48,7 +49,7 @@ function Item({
         <Icon tone={toneOf(incident)} />
         <span class="title">{title}</span>
         <time dateTime={new Date(time).toISOString()}>{formatShortTime(time)}</time>
-        <span class="result">{[describeOutcome(incident), result].filter(Boolean).join(" · ")}</span>
+        <span class="result">{[outcomeText(incident), result].filter(Boolean).join(" · ")}</span>
       </button>
       {isOpen && (
         // A newer failure must not collapse the incident that the user is reading.
@@ -81,13 +82,9 @@ function toneOf({ severity, outcome }: Incident): Tone {
   return severity === "critical" && outcome !== "recovered" ? "bad" : "warning";
 }
 
-function describeOutcome({ outcome, durationMs, kind, phases }: Incident): string {
-  if (outcome !== "recovered" && outcome !== "completed") return capitalize(outcome);
-  // The phases of a quorum loss end when the resources have stopped, not when quorum returns.
-  if (kind === "quorum-loss") return "Recovered";
-  if (kind === "rollout" && phases.some(({ state }) => state === "failed")) return "";
-  if (durationMs === undefined || phases.every((phase) => phase.kind === "detection")) return "";
-  return `${outcome === "recovered" ? "Recovered" : "Done"} in ${formatElapsed(durationMs)}`;
+/** A change that was completed without an outage needs no comment. */
+function outcomeText(incident: Incident): string {
+  return incident.outcome === "completed" && !incident.outage ? "" : capitalize(describeOutcome(incident, Date.now()));
 }
 
 function Timeline({ start, phases }: { start: number; phases: readonly IncidentPhase[] }) {

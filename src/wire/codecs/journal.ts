@@ -2,7 +2,14 @@
 
 import * as enums from "#enums";
 import type { EntryId, JournalEntry, JournalNote } from "../../core/journal/entry.js";
-import type { CommandRefusal, CommandSummary, DispatchedAction, JournalEvent } from "../../core/journal/event.js";
+import type {
+  CommandRefusal,
+  CommandSummary,
+  DispatchedAction,
+  JournalEvent,
+  ServingEnd,
+  ServingPeriod,
+} from "../../core/journal/event.js";
 import type { JournalSpan } from "../../core/journal/span.js";
 import type { SummaryLine } from "../../core/scheduler/graph.js";
 import {
@@ -55,6 +62,21 @@ const commandSummary = record<CommandSummary>({
   from: optional(text),
   names: list(text),
   comment: text,
+});
+
+const servingEnd = record<ServingEnd>({
+  time: number,
+  errorMs: optional(number),
+  reason: enumeration(enums.ServingEndReason, ["stopped", "failed", "lease-ended", "no-server", "disabled"]),
+  resource: text,
+});
+
+const servingPeriod = record<ServingPeriod>({
+  service: text,
+  since: number,
+  isLeased: flag,
+  wasFound: flag,
+  end: optional(servingEnd),
 });
 
 const event = union<JournalEvent>({
@@ -120,6 +142,7 @@ const event = union<JournalEvent>({
     reason: text,
   },
   stopping: {},
+  serving: { periods: list(servingPeriod) },
 });
 
 const entryId = record<EntryId>({ view: viewId, number: count });

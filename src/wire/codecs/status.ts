@@ -125,6 +125,7 @@ export const fencingRecord = record<FencingRecord>({
   until: optional(number),
   seen: optional(flag),
   tookMs: optional(number),
+  cause: optional(publicText),
 });
 
 export const oneShotRequest = union<OneShotRequest>({

@@ -154,3 +154,31 @@ test("two nodes warn if the loss of one ends quorum", () => {
   assert.doesNotMatch(pair({ twoNode: true }), /quorum is lost/);
   assert.doesNotMatch(pair({ witness: { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } }), /quorum is lost/);
 });
+
+test("a failure that the cluster has recovered from is a warning for five minutes, unless it bans the node", () => {
+  const after = (minutes: number, attributes = {}) => {
+    const failure = record(VIP, "monitor", {
+      interval: 10_000,
+      callId: 1,
+      rc: 7,
+      lastRcChange: NOW - minutes * 60_000,
+    });
+    const lb1 = member(running(FENCE, VIP, HAPROXY, API), { attributes });
+    const operations = { ...lb1.operations, vip_last_failure_0: failure };
+    return health(clusterState({ nodes: { lb1: { ...lb1, operations } } }));
+  };
+  assert.equal(after(4), "1 CLUSTER WARN: 1 failed resource action");
+  assert.match(after(6), /^0/);
+  assert.match(after(6, { "fail-count-vip#monitor_10000": "INFINITY" }), /1 failed resource action/);
+});
+
+test("a fenced node keeps its reason", () => {
+  const [earlier] = FENCING_TESTS;
+  assert.ok(earlier);
+  const fencing = [...FENCING_TESTS, { ...earlier, target: "lb3", cause: publicText`stop of db failed there` }];
+  const state = clusterState({ nodes: { lb3: { ...member([]), state: "fenced" } } });
+  assert.equal(
+    health({ ...state, status: { ...state.status, fencing } }),
+    "1 CLUSTER WARN: offline node: lb3 (fenced: stop of db failed there)",
+  );
+});

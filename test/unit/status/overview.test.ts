@@ -75,10 +75,25 @@ for (const [overrides, reason] of OBSTACLES) {
   });
 }
 
-test("a failed resource degrades the service, and its row has the exit reason", () => {
+test("an address without its proxy is down, and its row has the exit reason", () => {
   const { verdict, resources } = buildOverview(buildStatusModel(FAILING_CLUSTER, NOW));
-  assert.deepEqual([verdict.level, verdict.service.state], ["critical", "degraded"]);
+  assert.deepEqual([verdict.level, verdict.service.state], ["critical", "down"]);
   assert.equal(resources.find(({ id }) => id === "haproxy")?.lastFailure?.text, "monitor on lb1: gone");
+});
+
+test("the service is down if no backend has a server, and partly down if one has", () => {
+  const stateWith = (apiServers: string) => {
+    const counts = {
+      "up.haproxy.web": "0",
+      "down.haproxy.web": "2",
+      "up.haproxy.api": apiServers,
+      "down.haproxy.api": "1",
+    };
+    const attributes = Object.fromEntries(Object.entries(counts).map(([name, count]) => [`servers-${name}`, count]));
+    return overview({ nodes: { lb1: member(running(FENCE, VIP, HAPROXY, API), { attributes }) } }).verdict.service
+      .state;
+  };
+  assert.deepEqual([stateWith("0"), stateWith("1")], ["down", "degraded"]);
 });
 
 test("a partition without quorum does not claim to know whether the service is up", () => {

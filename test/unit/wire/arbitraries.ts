@@ -642,6 +642,15 @@ const journalEvent = oneOf<JournalEvent>({
     tookMs: number,
   }),
   stopping: fc.record({}),
+  serving: fc.record({
+    periods: fc.array(
+      withOptional(
+        { service: text, since: number, isLeased: fc.boolean(), wasFound: fc.boolean() },
+        { end: fc.record({ time: number, reason: fc.constantFrom("lease-ended", "no-server"), resource: text }) },
+      ),
+      few,
+    ),
+  }),
 });
 
 const entryId = fc.record({ view: viewId, number: count });

@@ -59,7 +59,7 @@ export function isBackendKnownUp(servers: readonly ServerStatistics[]): boolean 
   return checked.length === 0 || checked.some(({ status, check }) => status === "UP" && !check.endsWith("INI"));
 }
 
-/** The attributes servers-up.* and servers-down.*, which src/status/backends.ts reads. */
+/** The attributes servers-up.* and servers-down.*, which core/cib/backend-attributes.ts reads. */
 export function countAttributes(resource: string, servers: readonly ServerStatistics[]): Record<string, string> {
   const entries = [...byBackend(servers)].flatMap(([backend, all]) => {
     const up = all.filter(({ status }) => status === "UP" || status === "no").length;

@@ -45,6 +45,8 @@ export function concernsResource({ event }: JournalEntry, resource: string): boo
       return matches(event.resource);
     case "command":
       return matches(event.command.resource);
+    case "serving":
+      return event.periods.some(({ service, end }) => matches(service) || matches(end?.resource));
     default:
       return false;
   }
@@ -76,6 +78,7 @@ export function concernsNode({ event, node: origin }: JournalEntry, nodeName: st
     case "disk":
     case "scheduler":
     case "repair":
+    case "serving":
     case "stopping":
       return origin === nodeName;
     case "quorum":

@@ -4,6 +4,7 @@ import type { OneShotRequest } from "../../cib/status.js";
 import { visibleFencingHistory } from "../../fencing/summary.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
 import { cause } from "../../model/trace.js";
 import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
@@ -39,7 +40,7 @@ export function fenceNode(
 
 function unfence(context: StepContext, queued: QueuedRequest, target: NodeName): Refusal | undefined {
   const incarnation = context.state.status.nodes[target]?.incarnation ?? 0;
-  const request = { target, incarnation, action: "on", reason: `requested by ${queued.author}` } as const;
+  const request = { target, incarnation, action: "on", reason: publicText`an administrator asked for it` } as const;
   driveFencer(context, { kind: "request", request: { ...request, origin: `${queued.author}@${queued.from}` } });
   replyToClient(context, requestClient(queued), { kind: "done", message: `${target} will be turned on` });
   return undefined;

@@ -37,9 +37,15 @@ interface ColocationLink {
 export function compileColocations(context: RelationContext): Colocation<Source>[] {
   return context.input.configuration.constraints.flatMap((constraint) => {
     if (constraint.kind !== "colocation" && constraint.kind !== "colocation-set") return [];
-    const links = constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
-    return links.flatMap((link) => linkToRelations(context, constraint, link));
+    return colocationLinks(context, constraint).flatMap((link) => linkToRelations(context, constraint, link));
   });
+}
+
+export function colocationLinks(
+  context: CompileContext,
+  constraint: ColocationConstraint | ColocationSetConstraint,
+): ColocationLink[] {
+  return constraint.kind === "colocation" ? plainLinks(context, constraint) : setLinks(context, constraint);
 }
 
 function plainLinks(context: CompileContext, constraint: ColocationConstraint): ColocationLink[] {

@@ -16,6 +16,7 @@ import {
   type FencerState,
   newFencer,
 } from "../../../../src/core/fencing/fencer-state.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 
 export function device(id: string, params: Values = { pcmk_host_list: "a b c" }): Primitive {
   return {
@@ -69,7 +70,14 @@ export class FencerHarness {
   }
 
   fence(target: string, overrides: Partial<FenceRequest> = {}): this {
-    const request = { target, incarnation: 1, action: "reboot" as const, reason: "test", origin: "t@a", ...overrides };
+    const request = {
+      target,
+      incarnation: 1,
+      action: "reboot" as const,
+      reason: publicText`test`,
+      origin: "t@a",
+      ...overrides,
+    };
     return this.step({ kind: "request", request });
   }
 

@@ -12,8 +12,9 @@ import {
   newFencer,
 } from "../../../../src/core/fencing/fencer-state.js";
 import { checkWatchdogTiming, minWatchdogTimeout } from "../../../../src/core/fencing/watchdog.js";
+import { publicText } from "../../../../src/core/model/public-text.js";
 
-const REQUEST = { target: "c", incarnation: 7, action: "reboot", reason: "test", origin: "t@a" } as const;
+const REQUEST = { target: "c", incarnation: 7, action: "reboot", reason: publicText`test`, origin: "t@a" } as const;
 const POWER: Primitive = {
   kind: "primitive",
   id: "power",

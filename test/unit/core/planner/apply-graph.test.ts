@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { publicText } from "../../../../src/core/model/public-text.js";
 import { applyGraph } from "../../../../src/core/planner/apply-graph.js";
 import type { Action, ResourceAction } from "../../../../src/core/scheduler/graph.js";
 import type { ScheduleInput } from "../../../../src/core/scheduler/input.js";
@@ -61,7 +62,7 @@ test("a reload updates the digest of the start", () => {
 
 test("fencing clears the node's history and fulfils the request to fence it", () => {
   const requested = toSnapshot(withRequest(CLUSTER, { kind: "fence", node: "n1" }));
-  const fence: Action = { kind: "fence", id: 2, after: [], node: "n1", action: "off", reason: "" };
+  const fence: Action = { kind: "fence", id: 2, after: [], node: "n1", action: "off", reason: publicText`` };
   const after = applyGraph(requested, { actions: [action(1, "start"), fence] }).input;
   assert.deepEqual(
     [operationRecords(after), after.status.oneShotRequests, after.status.nodes.n1?.state],

@@ -1,0 +1,166 @@
+/** Begins and ends the periods in which this node provides each service, from its own operations and leases. */
+
+import { ADDRESS_AGENTS, releasesResource } from "../../cib/address-agents.js";
+import { type Backend, backendsIn, hasNoServerUp } from "../../cib/backend-attributes.js";
+import { constraintReferences } from "../../cib/editing/references.js";
+import { isFailedOperation, withoutDegraded } from "../../cib/operation-result.js";
+import { idleStatus, isLastFailureKey, type NodeStatus, type OperationRecord, operationKey } from "../../cib/status.js";
+import type { ServingEnd, ServingPeriod } from "../../journal/event.js";
+import { addressState, heldLeases, isLease } from "../../lease/state.js";
+import type { Millis } from "../../model/duration.js";
+import { primitiveId, type ResourceId } from "../../model/names.js";
+import { OcfRc } from "../../model/ocf.js";
+import { tryView } from "../../scheduler/checked-view.js";
+import { resourcesNamed } from "../../scheduler/compile/context.js";
+import { primitivesIn } from "../../scheduler/resolve/settings.js";
+import { findServices, type Service, type ServicePart } from "../../scheduler/services.js";
+import { newestRevision } from "../context/queries.js";
+import type { StepContext } from "./context.js";
+import { scheduleReport } from "./report.js";
+import { setServingState } from "./writer.js";
+
+/** A monitor that starts this soon after a signal from the host was triggered by it. */
+const SIGNAL_WINDOW_MS: Millis = 1000;
+const STARTS = ["start", "migrate_from"];
+const SHOWS_STATE = [...STARTS, "stop", "migrate_to", "promote", "demote", "monitor"];
+
+/** `unknown`: the resource's history has been cleaned up, or it has not been probed yet. */
+type PartState =
+  | { readonly kind: "up" }
+  | { readonly kind: "down"; readonly end: ServingEnd }
+  | { readonly kind: "unknown" };
+
+export function noteSignalledFault(context: StepContext): void {
+  setServingState(context, { signalledAt: context.now.wall });
+}
+
+export function updatePeriods(context: StepContext): void {
+  const { state, self, now } = context;
+  const before = state.serving;
+  const revision = newestRevision(state);
+  const ownStatus = state.status.nodes[self];
+  const answering = heldLeases(state.leases.holder).flatMap(([id, { endsAt }]) => (endsAt > now.mono ? id : []));
+  const hasSameLeases =
+    answering.length === before.answering.length && answering.every((id, index) => id === before.answering[index]);
+  if (revision === before.revision && ownStatus === before.ownStatus && hasSameLeases) return;
+  const isSameConfiguration = revision.configuration === before.revision?.configuration;
+  const services = isSameConfiguration ? before.services : (measuredServices(context) ?? before.services);
+  setServingState(context, { revision, ownStatus, answering, services });
+  for (const { id } of before.services) if (!services.some((service) => service.id === id)) retire(context, id);
+  if (!ownStatus) return;
+  const records = latestRecords(ownStatus);
+  const backends = backendsIn(ownStatus.attributes);
+  for (const service of services) {
+    const parts = service.parts.map((part) => partState(context, part, records.get(part.id), backends));
+    updatePeriod(context, service, parts, ownStatus);
+  }
+}
+
+/** A service that depends on a ticket may run at another site, so this cluster cannot tell whether it is down. */
+function measuredServices({ state, now }: StepContext): Service[] | undefined {
+  const { configuration } = newestRevision(state);
+  const { nodeIds } = state;
+  const status = idleStatus(Object.keys(nodeIds));
+  const input = { configuration, status, nodeIds, quorate: true, now: now.wall };
+  const view = tryView(input);
+  if (!view) return undefined;
+  const compileContext = { ...view, input };
+  const ticketed = configuration.constraints
+    .flatMap((constraint) => (constraint.kind === "ticket" ? constraintReferences(constraint) : []))
+    .flatMap((id) => resourcesNamed(compileContext, id).flatMap(primitivesIn));
+  return findServices(compileContext).filter(
+    ({ parts }) => !ticketed.some(({ id }) => parts.some((part) => part.id === id)),
+  );
+}
+
+/** The DC adds an empty period, which ends an outage of a service that no node provides. */
+function retire(context: StepContext, service: ResourceId): void {
+  const time = context.now.wall;
+  const open = findOpenPeriod(context, service);
+  if (!open && !context.state.dc) return;
+  const period = open ?? { service, since: time, isLeased: false, wasFound: false };
+  replacePeriod(context, open, { ...period, end: { time, reason: "disabled", resource: service } });
+}
+
+function updatePeriod(
+  context: StepContext,
+  { id, parts }: Service,
+  states: readonly PartState[],
+  { operations }: NodeStatus,
+): void {
+  const open = findOpenPeriod(context, id);
+  const down = states.find((part) => part.kind === "down");
+  if (open && down) {
+    replacePeriod(context, open, { ...open, end: { ...down.end, time: Math.max(open.since, down.end.time) } });
+  } else if (!open && states.every((part) => part.kind === "up")) {
+    const isLeased = parts.some((part) => context.state.leases.holder.leased.includes(part.id));
+    const wasFound = parts.every(
+      (part) => !STARTS.some((operation) => operations[operationKey(part.id, operation, 0)]),
+    );
+    replacePeriod(context, undefined, { service: id, since: context.now.wall, isLeased, wasFound });
+  }
+}
+
+function findOpenPeriod({ state }: StepContext, id: ResourceId): ServingPeriod | undefined {
+  return state.serving.periods.find(({ service, end }) => service === id && end === undefined);
+}
+
+function replacePeriod(context: StepContext, old: ServingPeriod | undefined, period: ServingPeriod): void {
+  setServingState(context, { periods: [...context.state.serving.periods.filter((each) => each !== old), period] });
+  scheduleReport(context);
+}
+
+/** The newest operation of each primitive that says something about its state. */
+function latestRecords({ operations }: NodeStatus): Map<ResourceId, OperationRecord> {
+  const latest = new Map<ResourceId, OperationRecord>();
+  for (const [key, record] of Object.entries(operations)) {
+    const counts = record.outcome === "pending" ? endsServiceAtOnce(record) : SHOWS_STATE.includes(record.operation);
+    if (!counts || isLastFailureKey(key)) continue;
+    const id = primitiveId(record.resource);
+    if (record.callId >= (latest.get(id)?.callId ?? 0)) latest.set(id, record);
+  }
+  return latest;
+}
+
+/** A server refuses clients while it stops. An address answers until its agent has removed it. */
+function endsServiceAtOnce({ operation, agent }: OperationRecord): boolean {
+  return (operation === "stop" || operation === "demote") && !ADDRESS_AGENTS.includes(agent.type);
+}
+
+function partState(
+  context: StepContext,
+  { id, mustBePromoted }: ServicePart,
+  record: OperationRecord | undefined,
+  backends: readonly Backend[],
+): PartState {
+  const { state, now } = context;
+  const down = (reason: ServingEnd["reason"], time = now.wall) =>
+    ({ kind: "down", end: { time, reason, resource: id } }) as const;
+  if (record && isFailedOperation(record))
+    return { kind: "down", end: { ...estimateFailureTime(context, record), reason: "failed", resource: id } };
+  if (record && !showsRunning(record, mustBePromoted)) return down("stopped");
+  if (state.leases.holder.leased.includes(id) && !state.serving.answering.includes(id)) {
+    const lease = addressState(state.leases.holder, id);
+    return down("lease-ended", now.wall - (isLease(lease) ? now.mono - lease.endsAt : 0));
+  }
+  if (hasNoServerUp(backends, id)) return down("no-server");
+  return { kind: record ? "up" : "unknown" };
+}
+
+function showsRunning(record: OperationRecord, mustBePromoted: boolean): boolean {
+  const rc = withoutDegraded(record.rc);
+  if (releasesResource(record)) return false;
+  if (record.operation === "monitor") return rc === OcfRc.promoted || (rc === OcfRc.ok && !mustBePromoted);
+  return !mustBePromoted || record.operation === "promote";
+}
+
+/** A fault that only a recurring monitor has noticed began half an interval before that monitor, on average. */
+function estimateFailureTime(
+  { state }: StepContext,
+  { lastRcChange, execMs, interval }: OperationRecord,
+): Pick<ServingEnd, "time" | "errorMs"> {
+  const startedAt = lastRcChange - execMs;
+  const { signalledAt } = state.serving;
+  if (Math.abs(startedAt - signalledAt) <= SIGNAL_WINDOW_MS) return { time: signalledAt };
+  return { time: startedAt - interval / 2, errorMs: interval / 2 };
+}

@@ -1,0 +1,48 @@
+/** Keeps this node's newest `serving` entry in the journal true. */
+
+import { KEPT_ENTRIES } from "../../journal/entries.js";
+import type { ServingPeriod } from "../../journal/event.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import { recordLocalEvent } from "../journal/replication.js";
+import type { StepContext } from "./context.js";
+import { setServingState } from "./writer.js";
+
+/** The delay keeps the report out of a failover, and lets many addresses share one entry. */
+const REPORT_DELAY_MS: Millis = 250;
+
+export function scheduleReport(context: StepContext): void {
+  setServingState(context, { reportAt: Math.min(context.state.serving.reportAt, context.now.mono + REPORT_DELAY_MS) });
+}
+
+export function reportPeriods(context: StepContext): void {
+  const { journal, serving, stopping } = context.state;
+  const isSettled = journal.sync.done && journal.notes.length === 0;
+  if (isSettled && journal.entries !== serving.comparedEntries) {
+    setServingState(context, { comparedEntries: journal.entries });
+    if (isJournalOutdated(context, openPeriods(serving.periods))) scheduleReport(context);
+  }
+  const { reportAt, periods } = context.state.serving;
+  // A daemon that is shutting down may exit before the delay is over.
+  if (reportAt === Number.POSITIVE_INFINITY || (reportAt > context.now.mono && !stopping)) return;
+  recordLocalEvent(context, { kind: "serving", periods });
+  setServingState(context, { periods: openPeriods(periods), reportAt: Number.POSITIVE_INFINITY });
+}
+
+/**
+ * True if the last report came from a previous daemon, if a view has lost this node since, or if the report will soon
+ * be dropped from the journal.
+ */
+function isJournalOutdated({ state, self }: StepContext, open: readonly ServingPeriod[]): boolean {
+  const { entries } = state.journal;
+  const index = entries.findLastIndex(({ node, event }) => node === self && event.kind === "serving");
+  const last = entries[index]?.event;
+  if (!deepEqual(last?.kind === "serving" ? openPeriods(last.periods) : [], open)) return true;
+  if (open.length === 0) return false;
+  if (entries.length - index > KEPT_ENTRIES / 2) return true;
+  return entries.slice(index).some(({ event }) => event.kind === "view" && !event.members.includes(self));
+}
+
+function openPeriods(periods: readonly ServingPeriod[]): ServingPeriod[] {
+  return periods.filter(({ end }) => end === undefined);
+}

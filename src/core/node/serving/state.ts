@@ -1,0 +1,35 @@
+/** The services that this node provides, and how much of that the journal knows. */
+
+import type { Revision } from "../../cib/revision.js";
+import type { NodeStatus } from "../../cib/status.js";
+import type { JournalEntry } from "../../journal/entry.js";
+import type { ServingPeriod } from "../../journal/event.js";
+import type { ResourceId } from "../../model/names.js";
+import type { Service } from "../../scheduler/services.js";
+
+export interface ServingSlice {
+  readonly services: readonly Service[];
+  /** The open periods, and those that have ended since the last report. */
+  readonly periods: readonly ServingPeriod[];
+  /** The inputs from which the two lists were derived. */
+  readonly revision: Revision | undefined;
+  readonly ownStatus: NodeStatus | undefined;
+  readonly answering: readonly ResourceId[];
+  /** When the host last signalled a fault of a resource, in milliseconds since 1970. */
+  readonly signalledAt: number;
+  /** Monotonic time at which the periods are due to be reported, or Infinity. */
+  readonly reportAt: number;
+  /** The journal that was last compared with the periods. */
+  readonly comparedEntries: readonly JournalEntry[];
+}
+
+export const INITIAL_SERVING_STATE: ServingSlice = {
+  services: [],
+  periods: [],
+  revision: undefined,
+  ownStatus: undefined,
+  answering: [],
+  signalledAt: 0,
+  reportAt: Number.POSITIVE_INFINITY,
+  comparedEntries: [],
+};

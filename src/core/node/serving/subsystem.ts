@@ -1,0 +1,24 @@
+/** Journals when this node provides each service. status/outages.ts derives the time without service from that. */
+
+import type { Subsystem } from "../context/subsystem.js";
+import type { NodeState } from "./context.js";
+import { noteSignalledFault, updatePeriods } from "./periods.js";
+import { reportPeriods } from "./report.js";
+import { INITIAL_SERVING_STATE } from "./state.js";
+
+export const SERVING = {
+  name: "serving",
+
+  initialState: () => INITIAL_SERVING_STATE,
+  inputs: {
+    "process-exited": noteSignalledFault,
+    "address-removed": noteSignalledFault,
+    "address-lost-carrier": noteSignalledFault,
+  },
+  // This runs before a lapsed lease is resumed or expired, after which its end is no longer known.
+  prepare(context) {
+    updatePeriods(context);
+    reportPeriods(context);
+  },
+  deadline: ({ serving }) => serving.reportAt,
+} as const satisfies Subsystem<NodeState>;

@@ -1,0 +1,116 @@
+/** Assigns each outage to the incident that caused it. An outage that no incident explains is one of its own. */
+import type { JournalEntry } from "../../core/journal/entry.js";
+import type { DispatchedAction } from "../../core/journal/event.js";
+import { append } from "../../core/model/collections.js";
+import { primitiveId } from "../../core/model/names.js";
+import { type Outage, totalOutageMs } from "../outages.js";
+import { describeServingEnd } from "../text/journal-entries.js";
+import type { EntryGroup, Incident } from "./incident.js";
+import { listResources } from "./phases.js";
+
+/** The longest time by which a cause precedes its outage: an address outlasts an announced restart by 20 s. */
+const MAX_DELAY_MS = 30_000;
+/** A planned change that interrupts a service for longer than this is worth a warning. */
+const NOTICEABLE_MS = 1000;
+
+export interface AssignedOutages {
+  readonly byGroup: ReadonlyMap<EntryGroup, readonly Outage[]>;
+  readonly unexplained: readonly Outage[];
+}
+
+export function assignOutages(groups: readonly EntryGroup[], outages: readonly Outage[]): AssignedOutages {
+  const byGroup = new Map<EntryGroup, Outage[]>();
+  const unexplained: Outage[] = [];
+  for (const outage of outages) {
+    const group = findCause(groups, outage);
+    if (group) append(byGroup, group, outage);
+    else unexplained.push(outage);
+  }
+  return { byGroup, unexplained };
+}
+
+function findCause(groups: readonly EntryGroup[], outage: Outage): EntryGroup | undefined {
+  const { start, end = Number.POSITIVE_INFINITY } = outage;
+  let nearest: { readonly group: EntryGroup; readonly distance: number } | undefined;
+  for (const group of groups) {
+    for (const entry of group.entries) {
+      if (entry.time < start - MAX_DELAY_MS || entry.time > end + NOTICEABLE_MS || !explains(entry, outage)) continue;
+      const distance = Math.abs(entry.time - start);
+      if (!nearest || distance < nearest.distance) nearest = { group, distance };
+    }
+  }
+  return nearest?.group;
+}
+
+function explains({ event, node: origin }: JournalEntry, { cause, node }: Outage): boolean {
+  if (cause.kind === "unwitnessed") return false;
+  if (cause.kind === "node-lost") return event.kind === "view" && [...event.lost, ...event.left].includes(node);
+  if (cause.reason === "lease-ended")
+    return event.kind === "view"
+      ? event.lost.length + event.left.length > 0
+      : event.kind === "stall" && origin === node;
+  const isCause = (action: DispatchedAction) => action.node === node && primitiveId(action.resource) === cause.resource;
+  if (cause.reason === "no-server") return false;
+  return event.kind === "ordered" ? event.actions.some(isCause) : event.kind === "operation" && isCause(event);
+}
+
+/** Adds the time without service. An incident has ended when its services are back, and not before. */
+export function withOutages(incident: Incident, outages: readonly Outage[]): Incident {
+  const [first] = outages;
+  if (!first) return incident;
+  const { durationMs = 0, ...rest } = incident;
+  const time = Math.min(incident.time, first.start);
+  const services = [...new Set(outages.map(({ service }) => service))];
+  const errorMs = (first.cause.kind === "reported" && first.cause.errorMs) || 0;
+  const outage = { services, start: first.start, errorMs, isLowerBound: first.cause.kind === "unwitnessed" };
+  const open = outages.filter(({ end }) => end === undefined);
+  if (open.length > 0) {
+    const mayRunElsewhere = incident.kind === "quorum-loss" && open.every(({ cause }) => cause.kind === "node-lost");
+    const outcome = incident.outcome === "ongoing" ? "ongoing" : "unresolved";
+    const state = mayRunElsewhere ? "unknown" : "ongoing";
+    return { ...rest, time, severity: "critical", outcome, outage: { ...outage, state } };
+  }
+  const end = Math.max(...outages.map((each) => each.end ?? 0));
+  const totalMs = totalOutageMs(outages, end);
+  const severity = incident.severity === "info" && totalMs > NOTICEABLE_MS ? "warning" : incident.severity;
+  const ended = { ...rest, time, severity, outage: { ...outage, state: "ended", totalMs } } as const;
+  if (incident.outcome === "ongoing") return ended;
+  const outcome = incident.severity === "info" ? incident.outcome : "recovered";
+  return { ...ended, outcome, durationMs: Math.max(incident.time + durationMs, end) - time };
+}
+
+/** Outages that have the same cause and begin together form one incident. */
+export function outageIncidents(outages: readonly Outage[]): Incident[] {
+  const batches: Outage[][] = [];
+  for (const outage of outages) {
+    const isAlike = ([first]: readonly Outage[]) =>
+      first && outage.start - first.start <= NOTICEABLE_MS && describeCause(first) === describeCause(outage);
+    const batch = batches.findLast(isAlike);
+    if (batch) batch.push(outage);
+    else batches.push([outage]);
+  }
+  return batches.flatMap((batch) => {
+    const [first] = batch;
+    if (!first) return [];
+    const title = `${listResources(batch.map(({ service }) => service))} down: ${describeCause(first)}`;
+    const incident: Incident = {
+      id: `outage:${first.service}:${first.start}`,
+      kind: "outage",
+      severity: "critical",
+      outcome: "recovered",
+      time: first.start,
+      title,
+      result: "",
+      summary: title,
+      phases: [],
+      events: [],
+      omittedEvents: 0,
+    };
+    return withOutages(incident, batch);
+  });
+}
+
+function describeCause({ cause, node }: Outage): string {
+  if (cause.kind === "reported") return describeServingEnd(cause);
+  return cause.kind === "node-lost" ? `${node} was lost` : `${node} went down while no other node was watching`;
+}

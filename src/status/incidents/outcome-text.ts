@@ -1,0 +1,16 @@
+/** How an incident ended, in the words that the live screen and the dashboard share. */
+import { formatElapsed } from "../../core/model/duration.js";
+import type { Incident } from "./incident.js";
+
+/** For example `recovered, no service for 16.2 s`. `now` is in milliseconds since 1970. */
+export function describeOutcome({ outcome, outage, durationMs, time }: Incident, now: number): string {
+  if (outage?.state === "unknown") return `${outcome}, service unknown from here`;
+  if (outage) {
+    const ms = outage.totalMs ?? Math.max(0, now - outage.start);
+    const length = formatElapsed(ms) + (outage.errorMs > ms / 10 ? ` ± ${formatElapsed(outage.errorMs)}` : "");
+    const bound = outage.isLowerBound ? "at least " : "";
+    return `${outcome}, no service for ${bound}${length}${outage.state === "ongoing" ? " so far" : ""}`;
+  }
+  if (outcome === "ongoing") return `ongoing for ${formatElapsed(Math.max(0, now - time))}`;
+  return outcome === "recovered" && durationMs !== undefined ? `recovered in ${formatElapsed(durationMs)}` : outcome;
+}
