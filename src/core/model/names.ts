@@ -18,12 +18,12 @@ export function compareNames(a: string, b: string): number {
 }
 
 export function sortedNames<T extends string>(names: Iterable<T>): T[] {
-  return [...names].sort(compareNames);
+  return [...names].sort();
 }
 
 /** A record's keys in sorted order. Use this wherever a result could depend on the order of iteration. */
 export function sortedKeys<T>(record: Readonly<Record<string, T>>): string[] {
-  return Object.keys(record).sort(compareNames);
+  return Object.keys(record).sort();
 }
 
 /** Node names appear in file names, logs and command lines. An all-digit name would be mistaken for a node id. */

@@ -11,14 +11,19 @@ export function mapValues<T, U>(
   record: Readonly<Record<string, T>>,
   map: (value: T, key: string) => U,
 ): Record<string, U> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));
+  // The copy already has every key, so an assignment to `__proto__` cannot change its prototype.
+  const mapped: Record<string, unknown> = { ...record };
+  for (const key of Object.keys(record)) mapped[key] = map(record[key] as T, key);
+  return mapped as Record<string, U>;
 }
 
 /** Caches a pure function by the identity of its argument, for as long as the argument lives. */
 export function memoize<T extends object, U extends object>(compute: (argument: T) => U): (argument: T) => U {
   const cache = new WeakMap<T, U>();
   return (argument) => {
-    const result = cache.get(argument) ?? compute(argument);
+    const cached = cache.get(argument);
+    if (cached) return cached;
+    const result = compute(argument);
     cache.set(argument, result);
     return result;
   };

@@ -32,6 +32,7 @@ const HEARTBEAT_SAMPLING = 16;
 const CODEC_SEEDS = 8;
 /** The time that the agent takes to announce an address. On a busy machine, that is longer than a stop. */
 const ANNOUNCE_MS = 100;
+const TCP_DIAGNOSIS = publicText`TCP does not answer`;
 
 export class Effects<State> {
   #keysGenerated = 0;
@@ -196,7 +197,7 @@ export class Effects<State> {
         if (!peer.daemon) return;
         const connection = {
           receivedBytes: this.world.network.keepalives(daemon, peer.daemon),
-          diagnosis: publicText`TCP does not answer`,
+          diagnosis: TCP_DIAGNOSIS,
         };
         this.loop.deliver(peer.daemon, { kind: "heartbeat", from: daemon.node, link, heartbeat, connection });
       });

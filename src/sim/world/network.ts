@@ -289,19 +289,20 @@ export class Network {
    * that link is cut. If only TCP fails on it, the dialer tries the other links.
    */
   #sessionLink(from: Endpoint, to: Endpoint): number | undefined {
-    const [dialer, dialled] = compareNames(from.node, to.node) < 0 ? [from, to] : [to, from];
-    const route = dialer.route(dialled.node);
-    const [best = 0] = route;
-    const bothDirections = (number: number) =>
-      [this.link(from.node, to.node, number), this.link(to.node, from.node, number)] as const;
-    const works = (number: number) => bothDirections(number).every(({ cut, tcp }) => !cut && tcp === "open");
-    const [outbound, inbound] = bothDirections(best);
+    const route = compareNames(from.node, to.node) < 0 ? from.route(to.node) : to.route(from.node);
+    const best = route[0] ?? 0;
+    const outbound = this.link(from.node, to.node, best);
+    const inbound = this.link(to.node, from.node, best);
     if (outbound.cut || inbound.cut) return undefined;
     const stream = this.#stream(from, to);
     if (outbound.tcp === "open" && inbound.tcp === "open") {
       stream.brokenSince = undefined;
       return best;
     }
+    const works = (number: number) =>
+      [this.link(from.node, to.node, number), this.link(to.node, from.node, number)].every(
+        ({ cut, tcp }) => !cut && tcp === "open",
+      );
     if (outbound.tcp === "reset" || inbound.tcp === "reset" || this.#hasTimedOut(stream, to)) return route.find(works);
     // An established connection still works if only the return path drops large packets: TCP's ACKs are small.
     return outbound.tcp === "open" && inbound.tcp === "mtu" && stream.keepalives > 0 ? best : undefined;

@@ -6,6 +6,7 @@ import { assertNever, invariant } from "../../model/invariant.js";
 import { isHostAddress, parseIpAddress } from "../../model/ip-address.js";
 import { parseTime } from "../../model/iso8601.js";
 import { nearestName } from "../../model/nearest-name.js";
+import { memoize } from "../../model/records.js";
 import { parseRole, type Role } from "../../model/role.js";
 import { INFINITY, parseScore } from "../../model/score.js";
 import { parseTiming, TIMING_PROFILES, TIMING_SYNTAX } from "../../model/timing.js";
@@ -88,13 +89,22 @@ export function optionNames({ newName, name, oldName }: OptionSpec): readonly st
 
 /** Finds an option by any of its names. */
 export function findOption(table: readonly OptionSpec[], name: string): OptionSpec | undefined {
-  return table.find((spec) => spec.name === name || spec.newName === name || spec.oldName === name);
+  return optionsByName(table).get(name);
 }
 
+/** If two options share a name, the first one wins. */
+const optionsByName = memoize(
+  (table: readonly OptionSpec[]) =>
+    new Map(table.toReversed().flatMap((spec) => optionNames(spec).map((name) => [name, spec] as const))),
+);
+
+const parsedDefault = memoize(({ value: kind, defaultValue }: OptionSpec) => ({
+  value: defaultValue === "" ? undefined : parseValue(kind, defaultValue),
+}));
+
 /** The text that is set under any name of the option. */
-export function configuredValue(spec: OptionSpec, values: Values): string | undefined {
-  const name = optionNames(spec).find((each) => values[each] !== undefined);
-  return name === undefined ? undefined : values[name];
+export function configuredValue({ newName, name, oldName }: OptionSpec, values: Values): string | undefined {
+  return values[newName ?? name] ?? values[name] ?? values[oldName ?? name];
 }
 
 /**
@@ -108,11 +118,11 @@ export function readOption<Spec extends OptionSpec, Name extends Spec["name"]>(
 ): OptionValue<Spec, Name> {
   const spec = findOption(table, name);
   invariant(spec, "the option must be in the registry", { name });
-  const { value: kind, defaultValue } = spec;
+  const { value: kind } = spec;
   const text = configuredValue(spec, values);
   // Pacemaker CIBs, which crm_simulate reads without validation, spell keywords in any case.
   const value = text === undefined ? undefined : parseValue(kind, kind.kind === "enum" ? text.toLowerCase() : text);
-  return (value ?? (defaultValue === "" ? undefined : parseValue(kind, defaultValue))) as OptionValue<Spec, Name>;
+  return (value ?? parsedDefault(spec).value) as OptionValue<Spec, Name>;
 }
 
 /** Whether `text` means the same as the option's default. */

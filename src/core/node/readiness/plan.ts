@@ -26,7 +26,8 @@ export function updatePlan(context: StepContext): void {
   const isCurrent = previous?.revision === revision && previous.attributes === attributes;
   if (previous && ((isCurrent && now.wall < previous.expiresAt) || now.mono < previous.keepUntil)) return;
   const configuredMs = clusterProperty(revision.configuration, "readiness-check-interval");
-  const { targets, expiresAt } = configuredMs > 0 ? computePlan(context) : NOTHING_TO_CHECK;
+  const reusable = previous && hasSameTargets(context, previous) ? previous : undefined;
+  const { targets, expiresAt } = configuredMs > 0 ? (reusable ?? computePlan(context)) : NOTHING_TO_CHECK;
   const ids = configuredMs > 0 ? [WHOLE_NODE, ...Object.keys(targets)] : [];
   const intervalMs = Math.max(configuredMs, (ids.length - BURST) * CHECK_SPACING_MS);
   const keepUntil = now.mono + Math.max(0, revision.configuration.resources.length - BURST) * PLAN_SPACING_MS;
@@ -37,6 +38,18 @@ export function updatePlan(context: StepContext): void {
     return [id, carryOver(getCheck(context, id), due, id, previous, plan)];
   });
   setChecks(context, Object.fromEntries(checks));
+}
+
+/** Planning costs about half a scheduler run. Many revisions change only managed files, keys or the timing. */
+function hasSameTargets({ state, now, self }: StepContext, { revision, attributes, expiresAt }: CheckPlan): boolean {
+  const newest = newestRevision(state);
+  return (
+    now.wall < expiresAt &&
+    deepEqual(attributes, state.status.nodes[self]?.attributes) &&
+    (["configuration", "secrets", "membership", "previousMembership"] as const).every((key) =>
+      deepEqual(revision[key], newest[key]),
+    )
+  );
 }
 
 /** A result for other parameters no longer applies. */

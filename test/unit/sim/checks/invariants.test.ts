@@ -69,6 +69,25 @@ function violates(name: RegExp) {
   return (error: unknown) => error instanceof Error && name.test(error.message);
 }
 
+describe("S1 after a pause", () => {
+  const leased = { ...EMPTY_CONFIGURATION, resources: [{ ...DB, meta: optionsOf({ requires: "lease" }) }] };
+
+  it("a resumed node may answer for the rest of its lease, but no longer", () => {
+    const world = new World(false, leased);
+    world.start("a");
+    world.invariants.paused("a");
+    world.start("b");
+    assert.throws(() => world.invariants.outlivedPause("a"), violates(/S1: a resumed node kept its lease/));
+  });
+
+  it("a resource without a lease still needs fencing", () => {
+    const world = new World();
+    world.start("a");
+    world.invariants.paused("a");
+    assert.throws(() => world.start("b"), violates(/S1: active on two nodes/));
+  });
+});
+
 describe("S1", () => {
   it("nothing is active on two nodes", () => {
     const world = new World();

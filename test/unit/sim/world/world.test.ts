@@ -47,6 +47,18 @@ describe("sessions", () => {
     );
   });
 
+  it("stall after a loss until a retransmission, whose timeout doubles", () => {
+    const world = stubWorld(sendsAll);
+    const link = Object.assign(world.network.link("a", "b"), { loss: 1 });
+    trigger(world, "a");
+    world.runFor(700);
+    link.loss = 0;
+    world.runFor(600);
+    assert.deepEqual(receivedNumbers(world, "b"), []);
+    world.runFor(200);
+    assert.equal(receivedNumbers(world, "b").length, NUMBERED_MESSAGES.length);
+  });
+
   it("wait while one direction is cut, and resume when it is repaired", () => {
     const world = stubWorld(sendsAll);
     world.network.link("b", "a").cut = true;
@@ -179,6 +191,35 @@ describe("time", () => {
     world.machine("b").clock.rate = 1.5;
     world.runFor(10_000);
     assert.ok(Math.abs(receivedKinds(world, "b").length - 150) <= 1);
+  });
+
+  it("a pause stops the monotonic clock, the wall clock and the watchdog", () => {
+    const world = stubWorld((_, input) => (input ? [] : [{ kind: "watchdog", action: "open" }]), { watchdogMs: 1000 });
+    const machine = world.machine("a");
+    world.runFor(400);
+    const before = machine.clocks();
+    world.pause("a");
+    world.runFor(3000);
+    world.resume("a");
+    assert.deepEqual(machine.clocks(), before);
+    world.runFor(599);
+    assert.ok(machine.powered);
+    world.runFor(1);
+    assert.ok(!machine.powered);
+  });
+
+  it("a pending timer follows a change of the clock's rate and a pause", () => {
+    const world = stubWorld(() => []);
+    const firedAt: number[] = [];
+    world.machine("a").clock.after(1000, () => firedAt.push(world.now));
+    world.runFor(500);
+    world.changeClockRate("a", 0.5);
+    world.runFor(500);
+    world.pause("a");
+    world.runFor(2000);
+    world.resume("a");
+    world.runFor(5000);
+    assert.deepEqual(firedAt, [3500]);
   });
 
   it("a core whose deadline never advances fails the run", () => {
