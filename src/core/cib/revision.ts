@@ -48,7 +48,15 @@ export interface Revision {
   readonly previousMembership?: MembershipConfig;
   /** The timing in effect, which the DC moves towards the property `timing`. If absent, quorate.yaml applies. */
   readonly timing?: Timing;
+  /**
+   * A change of protection, which takes two revisions. This one keeps the previous content. Once it is committed, every
+   * later quorum knows of the change, and the next revision puts it into effect. Never sent to a client.
+   */
+  readonly pending?: PendingChange;
 }
+
+/** The content of the next revision. `files` is absent if they do not change. */
+export type PendingChange = Pick<Revision, "comment" | "configuration" | "secrets" | "files">;
 
 export function compareVersions(a: RevisionVersion, b: RevisionVersion): number {
   return a.epoch - b.epoch || a.number - b.number;
@@ -68,10 +76,10 @@ export function credentialsOf(revision: Revision): Credentials {
 /** Callers detect changes by object identity, so each revision is copied only once. */
 const redacted = new WeakMap<Revision, Revision>();
 
-/** The revision as clients get it: without keys, join tokens and the contents of managed files. */
+/** The revision as clients get it: without keys, join tokens, a pending change and the contents of managed files. */
 export function withoutCredentials(revision: Revision): Revision {
-  if (!revision.credentials && !revision.files) return revision;
-  const { credentials: _, files, ...rest } = revision;
+  if (!revision.credentials && !revision.files && !revision.pending) return revision;
+  const { credentials: _, pending: _pending, files, ...rest } = revision;
   const copy = redacted.get(revision) ?? { ...rest, ...(files && { files: withoutContents(files) }) };
   redacted.set(revision, copy);
   return copy;

@@ -41,6 +41,8 @@ function applyChange(status: ClusterStatus, change: StatusChange, self: NodeName
     case "operation":
       return changeNode(status, change.node, (node) => withOperation(node, change, change.node === self));
     case "clear-operations":
+      // Nothing can probe a node that has left, so its records are the only evidence of what it left running.
+      if (status.nodes[change.node]?.state === "left") return status;
       return changeNode(status, change.node, (node) => ({
         ...node,
         operations: Object.fromEntries(Object.entries(node.operations).filter(([key]) => !change.keys.includes(key))),

@@ -65,7 +65,7 @@ export interface QuorumStatus {
  * - `member`: in the current view
  * - `lost`: dropped out of the view unexpectedly; unclean until fenced
  * - `fenced`: confirmed off or rebooted by a fence device or an administrator
- * - `left`: stopped its resources and left cleanly
+ * - `left`: shut down cleanly. It keeps the records of the unmanaged resources that it left running
  */
 export type NodeState = "unseen" | "member" | "lost" | "fenced" | "left";
 
@@ -222,8 +222,8 @@ export function isLastFailureKey(key: string): boolean {
 }
 
 /** Whether the node is known to run nothing. */
-export function isDown(node: Pick<NodeStatus, "state"> | undefined): boolean {
-  return node?.state === "fenced" || node?.state === "left";
+export function isDown(node: NodeStatus | undefined): boolean {
+  return node?.state === "fenced" || (node?.state === "left" && Object.keys(node.operations).length === 0);
 }
 
 /** The status of a cluster in which these nodes are members and nothing has run yet. */

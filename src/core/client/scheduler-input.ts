@@ -10,5 +10,12 @@ export function extractSchedulerInput(
   now: number,
 ): ScheduleInput {
   const { configuration } = revision;
-  return { configuration, status, nodeIds: nodeIdsByName(membership), quorate, ...leaseInput(status, membership), now };
+  return {
+    configuration,
+    status,
+    nodeIds: nodeIdsByName(membership),
+    quorate,
+    ...leaseInput(status, membership, revision.previousMembership),
+    now,
+  };
 }

@@ -6,7 +6,7 @@
  *
  * Never: leases are declared expired without quorum.
  */
-import type { ClusterStatus, LeaseStatus } from "../cib/status.js";
+import { type ClusterStatus, isDown, type LeaseStatus } from "../cib/status.js";
 import { memberNames, type View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
@@ -33,20 +33,20 @@ export function mergeClaimEnds(before: ClaimEnds, reports: readonly LastSeen[], 
   return ends;
 }
 
-/** The nodes that may hold a lease outside the view: neither members nor known to be down. */
+/** The nodes that may hold a lease that the DC cannot end: they are outside the view or leaving it, and not known to be down. */
 export function absentNodes({ nodes }: ClusterStatus, view: View): readonly NodeName[] {
-  const isKnownDown = (node: NodeName) => nodes[node]?.state === "fenced" || nodes[node]?.state === "left";
-  return sortedKeys(nodes).filter((node) => !isKnownDown(node) && !memberNames(view).includes(node));
+  const isAbsent = (node: NodeName) => !memberNames(view).includes(node) || nodes[node]?.state === "left";
+  return sortedKeys(nodes).filter((node) => isAbsent(node) && !isDown(nodes[node]));
 }
 
 /** The status to publish for leases that expire at the monotonic time `expiresAt`. `published` itself if that holds. */
 export function leaseStatus(
   published: LeaseStatus | undefined,
   expiresAt: Millis,
-  isQuorate: boolean,
+  mayExpire: boolean,
   now: Now,
 ): LeaseStatus {
-  const expired = isQuorate && expiresAt <= now.mono;
+  const expired = mayExpire && expiresAt <= now.mono;
   const until = Math.round(now.wall + expiresAt - now.mono);
   if (!published || Math.abs(published.until - until) >= DRIFT_TOLERANCE_MS) return { expired, until };
   return published.expired === expired ? published : { expired, until: published.until };

@@ -7,7 +7,6 @@ import type { AgentName, Values } from "../cib/configuration.js";
 import { isFailedOperation, isProbe } from "../cib/operation-result.js";
 import { lockAttribute, lockAttributes } from "../cib/shutdown-locks.js";
 import {
-  isDown,
   isLastFailureKey,
   lastFailureKey,
   NEW_NODE_STATUS,
@@ -76,7 +75,7 @@ export class StatusEditor {
     // The membership that a CIB file recorded no longer applies.
     const details = imported && { imported: { utilization: imported.utilization } };
     node.status = { ...status, state, ...details, ...(state === "member" && { wasQuorate: true }) };
-    if (!isDown(node.status)) return;
+    if (state !== "left" && state !== "fenced") return;
     const keepsLocks = state === "left" || this.input.status.imported;
     const { conditions: _conditions, ...kept } = node.status;
     node.status = { ...kept, attributes: keepsLocks ? lockAttributes(status.attributes) : {} };

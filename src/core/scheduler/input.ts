@@ -39,15 +39,22 @@ export interface ScheduleInput {
 
 /**
  * The state of the leases as the DC reports it. Leases are unusable with `two_node`, where both partitions can have
- * quorum. A CIB file does not say whether they can be relied on.
+ * quorum. While `two_node` is being switched (`previous` is the other half of a joint configuration), neither leases nor
+ * availability mode apply. A CIB file does not say whether leases can be relied on.
  */
 export function leaseInput(
   { leases, imported }: ClusterStatus,
   { quorum }: MembershipConfig,
+  previous?: MembershipConfig,
 ): Pick<ScheduleInput, "leases" | "twoNode"> {
-  if (imported) return {};
+  if (imported || (previous && previous.quorum.twoNode !== quorum.twoNode)) return {};
   if (quorum.twoNode) return { twoNode: true };
   return { leases: leases ? (leases.expired ? "over" : "running") : "none" };
+}
+
+/** Whether the node shut down cleanly. In a CIB file, `left` also describes a node that was merely not expected to be up. */
+export function hasLeftCleanly({ status }: ScheduleInput, node: NodeName): boolean {
+  return !status.imported && getOwn(status.nodes, node)?.state === "left";
 }
 
 export function withStatus(input: ScheduleInput, change: Partial<ClusterStatus>): ScheduleInput {

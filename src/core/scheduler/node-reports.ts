@@ -2,7 +2,7 @@
 
 import { type AgentName, isSameAgent, primitivesOf } from "../cib/configuration.js";
 import { lockedResources } from "../cib/shutdown-locks.js";
-import { executionStatus, isDown, type NodeStatus, type OperationRecord } from "../cib/status.js";
+import { executionStatus, type NodeStatus, type OperationRecord } from "../cib/status.js";
 import { append } from "../model/collections.js";
 import { type NodeName, type ResourceId, sortedKeys } from "../model/names.js";
 import { memoize } from "../model/records.js";
@@ -38,7 +38,7 @@ export const nodeReports = memoize((input: ScheduleInput): ReadonlyMap<NodeName,
   for (const name of imported ? Object.keys(nodes) : sortedKeys(nodes)) {
     const { operations, ...node } = nodes[name] as NodeStatus;
     if (node.state === "unseen" && !node.imported) continue;
-    const keys = imported ? Object.keys(operations) : isDown(node) ? [] : sortedKeys(operations);
+    const keys = imported ? Object.keys(operations) : node.state === "fenced" ? [] : sortedKeys(operations);
     const histories = groupByResource(keys.map((key) => toHistory(key, operations[key] as OperationRecord)));
     // A node that is lost during its shutdown has not shut down cleanly, and holds no locks unless a CIB says so.
     const isLost = node.state === "lost";

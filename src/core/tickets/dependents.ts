@@ -18,6 +18,7 @@ import { type CompileContext, groupIn, isActiveOn } from "../scheduler/compile/c
 import { compileLocations } from "../scheduler/compile/locations.js";
 import { orderLinks } from "../scheduler/compile/order-links.js";
 import { dependentsOf } from "../scheduler/compile/tickets.js";
+import { hasLeftCleanly } from "../scheduler/input.js";
 import type { Activity, ObservedInstance } from "../scheduler/observe/observation.js";
 import { type PrimitiveSettings, primitivesIn } from "../scheduler/resolve/settings.js";
 import type { Selector } from "../scheduler/solve/problem.js";
@@ -274,7 +275,7 @@ function findResourceProblem(resource: PrimitiveSettings): string | undefined {
 }
 
 function findSuspension(
-  { settings, observation }: CompileContext,
+  { input, settings, observation }: CompileContext,
   instances: readonly ObservedInstance[],
 ): string | undefined {
   if (settings.options["maintenance-mode"]) return "maintenance-mode is on";
@@ -283,6 +284,8 @@ function findSuspension(
     const hosts = [...active.map(({ node }) => node), ...unprobed, ...probing].map((node) => observation.nodes[node]);
     const host = hosts.find((node) => node?.maintenance);
     if (host) return `${id} may be active on ${host.name}, which is in maintenance`;
+    const departed = hosts.find((node) => node && hasLeftCleanly(input, node.name));
+    if (departed) return `${id} was left running on ${departed.name}`;
     return blocked ? `${id} is blocked by a failure` : undefined;
   });
 }

@@ -72,7 +72,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     status,
     nodeIds: nodeIdsByName(membership),
     quorate,
-    ...leaseInput(status, membership),
+    ...leaseInput(status, membership, revision.previousMembership),
     dc: self,
     now,
   });

@@ -65,6 +65,8 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
       words.includes("-F"),
     );
   },
+  "cluster remove-witness": () =>
+    changeMembership([{ kind: "quorum", set: { two_node: "true" }, remove: ["witness"] }], "remove the witness"),
   "cluster rotate-key": (option) => ({
     kind: "change-credentials",
     change: { kind: "rotate-key", excludeOffline: option === "--exclude-offline" },

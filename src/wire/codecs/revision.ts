@@ -1,12 +1,19 @@
 /** Codecs for revisions, on the wire and on disk (proto/revision.proto). */
 
-import type { Revision } from "../../core/cib/revision.js";
+import type { PendingChange, Revision } from "../../core/cib/revision.js";
 import { count, dictionary, flag, number, optional, optionalItems, record, strict, text } from "../codec.js";
 import { revisionVersion, stringMap, timing } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentials } from "./credentials.js";
 import { managedFiles } from "./managed-files.js";
 import { membershipConfig } from "./membership-config.js";
+
+const pendingChange = record<PendingChange>({
+  comment: text,
+  configuration,
+  secrets: optionalItems(dictionary(stringMap)),
+  files: optional(managedFiles),
+});
 
 export const revision = strict(
   record<Revision>({
@@ -25,5 +32,6 @@ export const revision = strict(
     secrets: optionalItems(dictionary(stringMap)),
     credentials: optional(credentials),
     files: optional(managedFiles),
+    pending: optional(pendingChange),
   }),
 );

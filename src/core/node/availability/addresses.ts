@@ -5,6 +5,7 @@
 
 import { isAddressConflict } from "../../cib/address-agents.js";
 import { clusterProperty } from "../../cib/options/registry.js";
+import { isDown } from "../../cib/status.js";
 import type { AddressFindings } from "../../cib/two-node.js";
 import { isAvailabilityMode } from "../../cib/two-node.js";
 import { actingView } from "../../membership/membership.js";
@@ -96,7 +97,7 @@ function startDueProbes(context: StepContext, resource: ResourceId): void {
 
 /** Undefined if the peer is known to be down. */
 function absentPeer({ state, self }: StepContext) {
-  const mayRun = (node: string) => !["left", "fenced"].includes(state.status.nodes[node]?.state ?? "");
+  const mayRun = (node: string) => !isDown(state.status.nodes[node]);
   return Object.entries(state.membershipConfig.nodes).find(([node]) => node !== self && mayRun(node))?.[1];
 }
 

@@ -5,6 +5,9 @@
  * revision after a crash. It is therefore not deleted, but followed by a rollback revision that repeats the previous
  * content.
  *
+ * A change of protection takes two revisions (`Revision.pending`), because a node acts on its newest revision without
+ * knowing whether it is committed.
+ *
  * Never: the DC commits a change before every member of the view has it on disk.
  * Never: a revision number is used twice.
  */
@@ -16,7 +19,7 @@ import { newestFeatureUsed } from "../../cib/feature-level.js";
 import { isEmptyVersion } from "../../cib/history.js";
 import type { ManagedFiles } from "../../cib/managed-files.js";
 import type { MembershipConfig } from "../../cib/membership-config.js";
-import { formatVersion, type Revision, type SecretValues } from "../../cib/revision.js";
+import { formatVersion, type PendingChange, type Revision, type SecretValues } from "../../cib/revision.js";
 import { referencedSecrets } from "../../cib/secret-values.js";
 import { isAvailabilityMode } from "../../cib/two-node.js";
 import { isError, validateChange } from "../../cib/validation/validate.js";
@@ -32,14 +35,19 @@ import { currentMembershipConfig, isQuorate } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
+import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { driveFencer } from "../fencer/dispatch.js";
 import { journalRevision } from "../journal/replication.js";
+import { newLeaseError } from "../leases/new-leases.js";
 import { isWitnessUpToDate } from "../quorum/witness-client.js";
 import { changeStatus, replicate } from "../replication/broadcast.js";
 import { hasOnDisk } from "../replication/history-sync.js";
 import { setCommittedRevision } from "../replication/revision-store.js";
 import type { StepContext } from "./context.js";
+import { changesProtection } from "./protection-changes.js";
 import { setConfigDcState } from "./writer.js";
+
+const PENDING_COMMENT = "prepare a change of protection";
 
 /** The content of a revision, before the DC assigns its version. */
 export interface RevisionDraft {
@@ -59,21 +67,33 @@ export interface RevisionDraft {
   readonly previousMembership?: MembershipConfig | undefined;
   /** Defaults to the current timing. */
   readonly timing?: Timing | undefined;
+  readonly pending?: PendingChange;
+}
+
+/** Returns the reason why no new change may be written now, or undefined. */
+export function findWriteObstacle(context: StepContext): string | undefined {
+  if (!context.dc.replication.revision.pending) return findQuorumObstacle(context);
+  return findCompletionObstacle(context) ?? "an earlier change is still being committed";
+}
+
+/** Whether the DC is busy with a change that will end without an administrator, so that requests can wait for it. */
+export function isWriting(context: StepContext): boolean {
+  const { config, replication } = context.dc;
+  return config.writing || (replication.revision.pending !== undefined && !findCompletionObstacle(context));
 }
 
 /**
- * Returns the reason why no revision may be written now, or undefined.
- *
  * With two_node, both partitions are quorate until one has fenced the other, and a change acknowledged in that interval
  * could be lost. A single node therefore waits until its peer is known to be down.
  */
-export function findWriteObstacle(context: StepContext): string | undefined {
+function findQuorumObstacle(context: StepContext): string | undefined {
   const { membershipConfig } = context.state;
+  const { configuration, previousMembership } = context.dc.replication.revision;
   // In this mode nothing fences the peer, so the obstacle lasts until an administrator acts.
-  const needsHint = isAvailabilityMode(context.dc.replication.revision.configuration, membershipConfig);
+  const needsHint = isAvailabilityMode(configuration, membershipConfig);
   const hint = (command: string) => (needsHint ? ` (if the other node is off, run: ${command})` : "");
   if (!isQuorate(context.state)) return `this partition has no quorum${hint("crm cluster quorum cancel-wait")}`;
-  if (!membershipConfig.quorum.twoNode) return undefined;
+  if (!membershipConfig.quorum.twoNode && !previousMembership?.quorum.twoNode) return undefined;
   const { nodes } = context.state.status;
   const unconfirmedNode = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
   if (unconfirmedNode === undefined) return undefined;
@@ -103,6 +123,70 @@ export function validateRevision(
   const hint = problem.hint === undefined ? "" : ` (did you mean "${problem.hint}"?)`;
   const others = otherErrors.length > 0 ? ` (and ${otherErrors.length} more)` : "";
   return { code: "invalid", message: `${problem.path.join(".")}: ${problem.message}${hint}${others}` };
+}
+
+/** Proposes an administrator's change of the configuration, and replies with `message` once it is in effect. */
+export function proposeChange(
+  context: StepContext,
+  client: RequestOrigin,
+  draft: RevisionDraft,
+  message: string,
+): void {
+  const current = context.dc.replication.revision;
+  const { comment, configuration, files, requestId, author } = draft;
+  const secrets = selectSecrets(context, draft);
+  const pending = {
+    comment,
+    configuration,
+    ...(secrets && { secrets }),
+    ...(files && files !== current.files && { files }),
+  };
+  const first = changesProtection(currentSchedulerInput(context), configuration)
+    ? { ...unchangedContent(current), requestId, author, comment: PENDING_COMMENT, pending }
+    : draft;
+  proposeRevision(context, first, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
+}
+
+function unchangedContent({ configuration, membership, previousMembership }: Revision) {
+  return { configuration, membership, previousMembership };
+}
+
+/** A node that was lost before it stored the pending change may hold an address without the lease that begins. */
+function findCompletionObstacle(context: StepContext): string | undefined {
+  const { pending } = context.dc.replication.revision;
+  const leaseError = pending && newLeaseError(currentSchedulerInput(context), pending.configuration);
+  return findQuorumObstacle(context) ?? (leaseError && `an earlier change is waiting (${leaseError})`);
+}
+
+/** Puts a pending change into effect once every future quorum will know of it, whichever DC prepared it. */
+export function completePendingChange(context: StepContext, client?: RequestOrigin, message = ""): void {
+  const current = context.dc.replication.revision;
+  const { pending, author, comment } = current;
+  if (!pending || context.dc.config.writing) return;
+  if (findCompletionObstacle(context) || !isDurable(context)) {
+    const text = "the change is stored, and takes effect as soon as the cluster can complete it";
+    replyToClient(context, client, { kind: "refused", code: "outcome-unknown", message: text });
+    return;
+  }
+  const reply = { ...(client && { to: client }), message };
+  const draft = { ...unchangedContent(current), author, comment };
+  if (isFinal(context)) {
+    const secrets = pending.secrets ?? {};
+    const completed = { ...draft, ...pending, secrets };
+    proposeRevision(context, completed, (revision) => ({ kind: "change-completed", ...reply, revision }));
+  } else
+    proposeRevision(context, { ...draft, pending }, (revision) => ({ kind: "commit-revision", ...reply, revision }));
+}
+
+/** A member's failure to write this revision undoes nothing: a DC that lacks it would complete the change again. */
+export function onChangeCompleted(
+  context: StepContext,
+  client: RequestOrigin | undefined,
+  revision: Revision,
+  message: string,
+): void {
+  activateRevision(context, revision);
+  replyToClient(context, client, { kind: "done", message });
 }
 
 /** Broadcasts a new revision. `dc.writing` blocks further proposals until this one is committed or rolled back. */
@@ -170,7 +254,8 @@ export function commitRevision(
     return;
   }
   activateRevision(context, revision);
-  replyToClient(context, client, { kind: "done", message });
+  if (revision.pending) completePendingChange(context, client, message);
+  else replyToClient(context, client, { kind: "done", message });
 }
 
 /** Commits the revision that was waiting for the witness, if the witness has stored it. Returns true if so. */
@@ -260,7 +345,7 @@ export function confirmCurrentRevision(
   const obstacle = findWriteObstacle(context);
   if (obstacle) return { code: "no-quorum", message: `cannot confirm the current configuration: ${obstacle}` };
   const { version, configuration, membership: membershipConfig, previousMembership } = context.dc.replication.revision;
-  if ((version.epoch === context.dc.view.id.epoch || hasAllNodes(context)) && isDurable(context)) {
+  if (isFinal(context) && isDurable(context)) {
     changeStatus(context, [], { kind: "reply", to: client, message });
     return undefined;
   }
@@ -276,6 +361,11 @@ export function confirmCurrentRevision(
   };
   proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
   return undefined;
+}
+
+/** Whether no absent node can hold a revision that would supersede the current one. */
+function isFinal(context: StepContext): boolean {
+  return context.dc.replication.revision.version.epoch === context.dc.view.id.epoch || hasAllNodes(context);
 }
 
 function hasAllNodes(context: StepContext): boolean {
@@ -301,17 +391,19 @@ function isDurable(context: StepContext): boolean {
 
 /**
  * Puts a written revision into effect. A change of only the membership configuration does not abort the transition:
- * placement depends on quorum, not on the vote counts. The exception is a witness that replaces two_node, because
- * leased addresses can then start.
+ * placement depends on quorum, not on the vote counts. The exception is two_node, which changes what protects
+ * leased addresses.
  */
 export function activateRevision(context: StepContext, revision: Revision): void {
   const { configuration, secrets, previousMembership } = context.dc.replication.revision;
-  const enablesLeases =
-    previousMembership?.quorum.twoNode && revision.membership?.quorum.witness && !revision.previousMembership;
+  const isTwoNodeSwitched =
+    previousMembership &&
+    !revision.previousMembership &&
+    previousMembership.quorum.twoNode !== revision.membership?.quorum.twoNode;
   setConfigDcState(context, { writing: false });
   setCommittedRevision(context, revision);
-  journalRevision(context, revision);
-  if (revision.configuration === configuration && revision.secrets === secrets && !enablesLeases) return;
+  if (!revision.pending) journalRevision(context, revision);
+  if (revision.configuration === configuration && revision.secrets === secrets && !isTwoNodeSwitched) return;
   driveFencer(context, { kind: "changed" });
   clearOperationBackoff(context);
   abortTransition(

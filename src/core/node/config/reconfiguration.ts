@@ -37,6 +37,7 @@ import { type Credentials, withRotationRequested } from "../../cib/credentials.j
 import { nodeReferences, sharedDevicesForNode, withoutNode } from "../../cib/editing/node-references.js";
 import { type MembershipConfig, nodeIdsByName } from "../../cib/membership-config.js";
 import { compareVersions, credentialsOf, type Revision } from "../../cib/revision.js";
+import { isDown } from "../../cib/status.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames } from "../../membership/view.js";
@@ -179,7 +180,7 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
   for (const node of removed) {
     if (isMember(context, node)) return `${node} is a member of the cluster: stop its daemon first`;
     if (!force && !isKnownDown(context, node) && !isCoveredByLeases(context, node)) {
-      return `${node} may still be running: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
+      return `${node} may still be running resources: fence it (crm node fence ${node}), confirm that it is down (crm node clearstate ${node}), or use crm --force`;
     }
     const references = nodeReferences(configuration, node);
     if (!force && references.length > 0) {
@@ -190,7 +191,7 @@ function findRemovalObstacle(context: StepContext, removed: readonly NodeName[],
 }
 
 function isKnownDown({ state }: StepContext, node: NodeName): boolean {
-  return ["left", "fenced"].includes(state.status.nodes[node]?.state ?? "");
+  return isDown(state.status.nodes[node]);
 }
 
 /** Whether an absent node can run nothing that needs fencing, and its leases have expired. */
@@ -198,7 +199,7 @@ function isCoveredByLeases(context: StepContext, node: NodeName): boolean {
   const input = currentSchedulerInput(context);
   const view = tryView(input);
   if (!view?.settings.leasesReplaceFencing || input.leases !== "over") return false;
-  return view.nodes.some(({ name, unclean }) => name === node && unclean === undefined);
+  return view.nodes.some(({ name, unclean, active }) => name === node && unclean === undefined && !active);
 }
 
 function isMember({ dc }: StepContext, node: NodeName): boolean {

@@ -3,7 +3,13 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { recordKeyFile } from "../peers/mismatches.js";
 import { syncHistory } from "../replication/history-sync.js";
-import { commitIfWitnessStored, commitRevision, onRollbackWritten } from "./commit.js";
+import {
+  commitIfWitnessStored,
+  commitRevision,
+  completePendingChange,
+  onChangeCompleted,
+  onRollbackWritten,
+} from "./commit.js";
 import type { NodeState } from "./context.js";
 import { maintainCredentials } from "./credentials.js";
 import { onKeyGenerated, onWitnessKeyUpdated, updateKeyring } from "./key-rotation.js";
@@ -41,6 +47,10 @@ export const CONFIG = {
       commitRevision(context, to, revision, message, error);
       context.resumeAfterWrite();
     },
+    "change-completed"(context, { to, revision, message }) {
+      onChangeCompleted(context, to, revision, message);
+      context.resumeAfterWrite();
+    },
     "joint-written"(context, { to, revision, message }, error) {
       onJointRevisionWritten(context, to, revision, message, error);
       syncHistory(context);
@@ -62,6 +72,7 @@ export const CONFIG = {
   reconcile(context) {
     if (context.state.dc?.phase !== "ready") return;
     if (commitIfWitnessStored(context) || completePreflight(context)) context.resumeAfterWrite();
+    completePendingChange(context);
     maintainMembershipConfig(context);
     maintainCredentials(context);
     maintainTiming(context);

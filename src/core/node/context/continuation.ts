@@ -18,9 +18,16 @@ export type Continuation =
     }
   | { readonly kind: "execute"; readonly calls: readonly { readonly action: number; readonly callId: number }[] }
   | { readonly kind: "reply"; readonly to: RequestOrigin; readonly message: string }
-  /** In this and the next three variants, `to` is absent if the DC made the change automatically. */
+  /** In this and the next four variants, `to` is absent if the DC made the change automatically. */
   | {
       readonly kind: "commit-revision";
+      readonly to?: RequestOrigin;
+      readonly revision: Revision;
+      readonly message: string;
+    }
+  /** The second revision of a change of protection. */
+  | {
+      readonly kind: "change-completed";
       readonly to?: RequestOrigin;
       readonly revision: Revision;
       readonly message: string;

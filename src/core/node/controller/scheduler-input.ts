@@ -6,7 +6,7 @@ import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
 import { isAvailabilityMode } from "../../cib/two-node.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
-import { isQuorate } from "../context/queries.js";
+import { isQuorate, newestRevision } from "../context/queries.js";
 import { strandedByShutdowns } from "../quorum/departures.js";
 import { findUncommittedMembers } from "../quorum/uncommitted-members.js";
 import type { StepContext } from "./context.js";
@@ -20,7 +20,11 @@ export function currentSchedulerInput(context: StepContext): ScheduleInput {
     status: withImpliedStandby(context),
     nodeIds: context.state.nodeIds,
     quorate: isQuorate(context.state),
-    ...leaseInput(context.state.status, context.state.membershipConfig),
+    ...leaseInput(
+      context.state.status,
+      context.state.membershipConfig,
+      newestRevision(context.state).previousMembership ?? revision.previousMembership,
+    ),
     dc: context.self,
     ...(isAvailabilityMode(revision.configuration, context.state.membershipConfig) && { awaitsAddressProbes: true }),
     now: context.now.wall,

@@ -5,8 +5,9 @@
  */
 
 import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
-import { type Configuration, primitivesOf } from "../../cib/configuration.js";
+import { primitivesOf } from "../../cib/configuration.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
+import type { Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
 import { addressState, expiredAddresses, gateProblem, type HolderState, heldLeases } from "../../lease/state.js";
@@ -18,6 +19,7 @@ import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
 import { cause, storedText, traceCause } from "../../model/trace.js";
 import { tryView } from "../../scheduler/checked-view.js";
+import type { PrimitiveSettings } from "../../scheduler/resolve/settings.js";
 import { newestRevision } from "../context/queries.js";
 import { repairAddress } from "../executor/address-repair.js";
 import { forgetResources } from "../executor/operations.js";
@@ -88,20 +90,27 @@ function refreshLeasedResources(context: StepContext): void {
   const revision = newestRevision(context.state);
   if (context.state.leases.revision === revision) return;
   setLeasesState(context, { revision });
-  const resources = findLeasedResources(context, revision.configuration);
+  const resources = findLeasedResources(context, revision);
   if (resources) driveHolder(context, { kind: "configured", ...resources });
 }
 
-/** Asks the scheduler, because `requires` can be inherited. Undefined if the scheduler fails. */
+/**
+ * Asks the scheduler, because `requires` can be inherited. Undefined if the scheduler fails. During a change that takes
+ * two revisions, an address is leased if either side of the change leases it.
+ */
 function findLeasedResources(
   { state: { status, nodeIds, membershipConfig }, now }: StepContext,
-  configuration: Configuration,
+  { configuration: current, pending, previousMembership = membershipConfig }: Revision,
 ): Pick<HolderState, "leased" | "shared"> | undefined {
-  const hasAddress = configuration.resources.flatMap(primitivesOf).some(({ agent }) => implementsLease(agent));
-  if (!hasAddress || membershipConfig.quorum.twoNode) return { leased: [], shared: [] };
-  const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
-  if (!view) return undefined;
-  const leased = view.settings.primitives.filter(({ requires }) => requires === "lease");
+  if (membershipConfig.quorum.twoNode && previousMembership.quorum.twoNode) return { leased: [], shared: [] };
+  const byId = new Map<ResourceId, PrimitiveSettings>();
+  for (const configuration of pending ? [pending.configuration, current] : [current]) {
+    if (!configuration.resources.flatMap(primitivesOf).some(({ agent }) => implementsLease(agent))) continue;
+    const view = tryView({ configuration, status, nodeIds, quorate: true, leases: "none", now: now.wall });
+    if (!view) return undefined;
+    for (const each of view.settings.primitives) if (each.requires === "lease") byId.set(each.id, each);
+  }
+  const leased = [...byId.values()];
   const shared = leased.filter(({ agent, clone }) => clone !== undefined && isRoutedAddress(agent));
   return { leased: leased.map(({ id }) => id), shared: shared.map(({ id }) => id) };
 }

@@ -59,8 +59,7 @@ function newestQuorumAck({ state, self, now }: StepContext): number {
 }
 
 function mayBeActiveOn(status: ClusterStatus, node: NodeName, resource: ResourceId): boolean {
-  const state = status.nodes[node]?.state;
-  if (state !== "member" && (state !== "lost" || status.leases?.expired)) return false;
+  if (status.nodes[node]?.state !== "member" && status.leases?.expired) return false;
   const records = recordsOf(status, node, resource).sort((a, b) => a.callId - b.callId);
   const latest = records.at(-1);
   return latest !== undefined && !provesInactive(latest) && latest.rc !== OcfRc.notInstalled;

@@ -7,7 +7,7 @@ import { needsFencing } from "../../scheduler/resolve/settings.js";
 
 /** A lost node does not learn of the change, so its address would never expire. Returns the error, or undefined. */
 export function newLeaseError(input: ScheduleInput, configuration: Configuration): string | undefined {
-  if (!Object.values(input.status.nodes).some(({ state }) => state === "lost")) return undefined;
+  if (!Object.values(input.status.nodes).some(({ state }) => state === "lost" || state === "left")) return undefined;
   const leased = tryView({ ...input, configuration })?.settings.primitives.filter(
     ({ requires }) => requires === "lease",
   );
@@ -17,7 +17,7 @@ export function newLeaseError(input: ScheduleInput, configuration: Configuration
     const holder = active.map(({ node }) => before?.nodes[node]).find((node) => node?.presence !== "online")?.name;
     if (holder === undefined) continue;
     return (
-      `cannot set requires=lease on ${resource.id}: ${holder} is lost and may hold it without a lease; ` +
+      `cannot set requires=lease on ${resource.id}: ${holder} is offline and may hold it without a lease; ` +
       `wait until it is fenced or rejoins, or confirm that it is off with \`crm node clearstate ${holder}\``
     );
   }

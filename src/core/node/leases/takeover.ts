@@ -3,6 +3,7 @@
 import { peerClaimEnd } from "../../lease/acks.js";
 import { absentNodes, type LastSeen, leaseStatus, mergeClaimEnds } from "../../lease/takeover.js";
 import { leaseExpiredAt } from "../../lease/timing.js";
+import { memberNames } from "../../membership/view.js";
 import { cause } from "../../model/trace.js";
 import { witnessClaimsEndAt } from "../quorum/witness-client.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -28,8 +29,8 @@ export function mergeLastSeenReports(context: StepContext, reports: readonly Las
 export function updateLeaseStatus(context: StepContext): void {
   const { state, dc, now } = context;
   const expiresAt = leaseExpiryTime(state, dc);
-  const isQuorate = dc.quorum.quorateSince !== undefined;
-  const status = expiresAt === undefined ? undefined : leaseStatus(state.status.leases, expiresAt, isQuorate, now);
+  const status =
+    expiresAt === undefined ? undefined : leaseStatus(state.status.leases, expiresAt, mayExpire(state, dc), now);
   if (status === state.status.leases) return;
   changeStatus(context, [{ kind: "leases", ...(status && { status }) }], { kind: "nothing" });
   if (!status?.expired) return;
@@ -37,10 +38,19 @@ export function updateLeaseStatus(context: StepContext): void {
   context.abortTransition(cause("leases-expired", [nodes], `address leases of ${nodes.join(", ")} expired`));
 }
 
+/**
+ * An absent node may have completed a pending change and ended a lease. A node that has been granted its shutdown
+ * renews its leases for as long as it is in the view.
+ */
+function mayExpire({ status }: NodeState, dc: DcState): boolean {
+  if (dc.quorum.quorateSince === undefined) return false;
+  if (dc.replication.revision.pending && !status.leases?.expired) return false;
+  return !absentNodes(status, dc.view).some((node) => memberNames(dc.view).includes(node));
+}
+
 /** Monotonic time at which the leases expire; Infinity if the DC is not waiting for that. */
 export function leaseExpiryDeadline(state: NodeState, dc: DcState): number {
-  const isAwaited =
-    state.status.leases?.expired === false && dc.quorum.quorateSince !== undefined && dc.phase === "ready";
+  const isAwaited = state.status.leases?.expired === false && dc.phase === "ready" && mayExpire(state, dc);
   return isAwaited ? (leaseExpiryTime(state, dc) ?? Number.NEGATIVE_INFINITY) : Number.POSITIVE_INFINITY;
 }
 

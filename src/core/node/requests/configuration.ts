@@ -10,7 +10,7 @@ import { limitIssues } from "../../cib/validation/limits.js";
 import { sortedKeys } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { QueuedRequest, Request } from "../../protocol/client-api.js";
-import { confirmCurrentRevision, findWriteObstacle, proposeRevision, validateRevision } from "../config/commit.js";
+import { confirmCurrentRevision, findWriteObstacle, proposeChange, validateRevision } from "../config/commit.js";
 import { targetToken, witnessTimingError } from "../config/timing.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { panicConfigError } from "../fencer/fence-reaction.js";
@@ -119,6 +119,6 @@ function writeConfiguration(
   if (featureObstacle) return { code: "invalid", message: featureObstacle };
   const ticketRefusal = prepareTicketsFor(context, configuration);
   if (ticketRefusal) return ticketRefusal;
-  proposeRevision(context, draft, (revision) => ({ kind: "commit-revision", to: client, revision, message }));
+  proposeChange(context, client, draft, message);
   return undefined;
 }

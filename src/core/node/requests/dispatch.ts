@@ -9,7 +9,7 @@ import { formatVersion } from "../../cib/revision.js";
 import { assertNever } from "../../model/invariant.js";
 import type { Refusal } from "../../model/refusal.js";
 import { type QueuedRequest, REQUEST_CLASSES, type Request, type RequestOrigin } from "../../protocol/client-api.js";
-import { confirmCurrentRevision, findWriteObstacle } from "../config/commit.js";
+import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/commit.js";
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
@@ -31,8 +31,7 @@ import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
 export function handleDcRequest(context: StepContext, queued: QueuedRequest): void {
-  const busy =
-    context.dc.phase !== "ready" || (context.dc.config.writing && writesConfiguration(context, queued.request));
+  const busy = context.dc.phase !== "ready" || (isWriting(context) && writesConfiguration(context, queued.request));
   if (busy) {
     setRequestsDcState(context, { queue: [...context.dc.requests.queue, queued] });
     return;
@@ -75,7 +74,7 @@ function confirmRead(context: StepContext, client: RequestOrigin, request: Confi
 
 /** Handles the requests that were waiting for the join or for a revision write. */
 export function handleQueuedRequests(context: StepContext): void {
-  while (context.dc.phase === "ready" && context.dc.requests.queue.length > 0 && !context.dc.config.writing) {
+  while (context.dc.phase === "ready" && context.dc.requests.queue.length > 0 && !isWriting(context)) {
     const [first, ...queue] = context.dc.requests.queue;
     setRequestsDcState(context, { queue });
     if (first) handleDcRequest(context, first);

@@ -2,7 +2,7 @@
  * Clean shutdown of a node.
  *
  * The node requests shutdown from the DC, which sets its `shutdown` attribute so that the scheduler moves its resources
- * away. When the cluster is idle and nothing is active on the node, the DC marks it as left and grants the request.
+ * away. When the cluster is idle and no managed resource is active on the node, the DC marks it as left and grants the request.
  * If a stop fails while the whole partition shuts down, the node exits without leaving, and so stays unclean.
  */
 
@@ -17,8 +17,8 @@ import type { NodeStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import type { NodeName } from "../../model/names.js";
 import { cause } from "../../model/trace.js";
-import { tryView } from "../../scheduler/checked-view.js";
-import { instanceViews } from "../../scheduler/current.js";
+import { checkedView, tryView } from "../../scheduler/checked-view.js";
+import { type ClusterView, type InstanceView, instanceViews } from "../../scheduler/current.js";
 import type { Activity } from "../../scheduler/observe/observation.js";
 import { abortTransition } from "../controller/abort.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
@@ -155,10 +155,7 @@ function hasIncomingMigrations(context: StepContext, node: NodeName): boolean {
 function isDrained(context: StepContext, node: NodeName): boolean {
   const view = tryView(currentSchedulerInput(context));
   if (!view) return false;
-  const activeInstances = view.resources
-    .flatMap(instanceViews)
-    .filter((instance) => instance.agent.class !== "stonith" && (instance.managed || instance.blocked))
-    .filter((instance) => instance.on.some((active) => active.node === node));
+  const activeInstances = activeInstancesOn(view, node).filter(({ managed, blocked }) => managed || blocked);
   if (activeInstances.length > 0) {
     const ids = activeInstances.map((instance) => instance.id).join(", ");
     context.trace(
@@ -171,6 +168,22 @@ function isDrained(context: StepContext, node: NodeName): boolean {
   return activeInstances.length === 0;
 }
 
+/** The records of the resources that are still active on a drained node. Leaving does not prove that they have stopped. */
+function recordsLeftRunning(
+  context: StepContext,
+  node: NodeName,
+  { operations }: NodeStatus,
+): NodeStatus["operations"] {
+  const active = activeInstancesOn(checkedView(currentSchedulerInput(context)), node).map(({ historyId }) => historyId);
+  return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => active.includes(resource)));
+}
+
+function activeInstancesOn({ resources }: ClusterView, node: NodeName): InstanceView[] {
+  return resources
+    .flatMap(instanceViews)
+    .filter(({ agent, on }) => agent.class !== "stonith" && on.some((active) => active.node === node));
+}
+
 /** Marks the node as `left`. The node is allowed to exit once every member has acknowledged that. */
 function grantShutdown(context: StepContext, node: NodeName): void {
   const currentStatus = context.state.status.nodes[node];
@@ -178,12 +191,13 @@ function grantShutdown(context: StepContext, node: NodeName): void {
     ({ then }) => then.kind === "grant-shutdown" && then.node === node,
   );
   if (granted || !currentStatus || currentStatus.state === "left") return;
-  const { restartTimeoutMs: _restart, conditions: _conditions, ...previous } = currentStatus;
+  // The node disarms its watchdog when it exits.
+  const { restartTimeoutMs: _restart, watchdogMs: _watchdog, conditions: _conditions, ...previous } = currentStatus;
   const status: NodeStatus = {
     ...previous,
     state: "left",
     attributes: lockAttributes(previous.attributes),
-    operations: {},
+    operations: recordsLeftRunning(context, node, currentStatus),
   };
   // Clearing the node's history loses the record of its outgoing migrations, so their targets are probed again.
   const migrations = unconfirmedFromSource(context.state.status.nodes, currentStatus).flatMap(reprobeChanges);

@@ -46,9 +46,17 @@ export function examine(context: StepContext, ticket: string, configuration?: Co
 /** The cluster as this node last saw it. */
 function replicaSnapshot({ state, self, now }: StepContext): ScheduleInput {
   const { status, nodeIds, membershipConfig } = state;
-  const { configuration } = newestRevision(state);
+  const { configuration, previousMembership } = newestRevision(state);
   const quorate = isQuorate(state);
-  return { configuration, status, nodeIds, quorate, ...leaseInput(status, membershipConfig), dc: self, now: now.wall };
+  return {
+    configuration,
+    status,
+    nodeIds,
+    quorate,
+    ...leaseInput(status, membershipConfig, previousMembership),
+    dc: self,
+    now: now.wall,
+  };
 }
 
 /** The longest time for which a daemon that has announced a restart may be away; 0 if there is none. */

@@ -1,6 +1,8 @@
 /** Decides which instances the cluster must leave alone, and which it must restart. */
+
 import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
+import { hasLeftCleanly } from "../input.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { needsFencing, type PrimitiveSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
@@ -30,7 +32,7 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
     return { kind: "migrating" };
   }
   for (const { node } of active) {
-    const source = findNodeFixedReason(context.observation.nodes[node]);
+    const source = findNodeFixedReason(context, context.observation.nodes[node]);
     if (source) return source;
   }
   if (multipleActivePolicy(context, instance) === "block" || (resource.group && blockedGroups.has(resource.group))) {
@@ -54,8 +56,9 @@ function isManaged({ settings }: CompileContext, { kind, resource }: ObservedIns
   return kind === "orphan" ? settings.options["stop-orphan-resources"] && !resource.maintenance : resource.managed;
 }
 
-function findNodeFixedReason(node: ObservedNode | undefined): Source | undefined {
+function findNodeFixedReason({ input }: CompileContext, node: ObservedNode | undefined): Source | undefined {
   if (!node || node.fence) return undefined;
+  if (hasLeftCleanly(input, node.name)) return { kind: "left-running", node: node.index };
   if (node.maintenance) return { kind: "unmanaged" };
   // Quorate rule: a node whose daemon is expected back keeps its resources, because nothing can stop them meanwhile.
   if (node.presence === "awaited" || node.presence === "pending") return { kind: "node", state: node.presence };

@@ -50,6 +50,8 @@ export type Source =
   | { readonly kind: "no-quorum"; readonly policy: Name }
   /** Fencing is enabled, but no fence device is configured. */
   | { readonly kind: "no-fence-device" }
+  /** `node` shut down while the instance was unmanaged, and nothing has proven a stop since. */
+  | { readonly kind: "left-running"; readonly node: number }
   | { readonly kind: "shutdown-lock"; readonly node: number }
   | { readonly kind: "multiple-active"; readonly policy: Name }
   /** `is-managed` is false, or the resource, its node or the cluster is in maintenance. */

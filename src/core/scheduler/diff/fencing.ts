@@ -96,7 +96,7 @@ interface SuspectNode {
 const findSuspectNodes = memoize((model: Model): SuspectNode[] =>
   model.observation.nodes.flatMap((node) => {
     const state = nodeReports(model.input).get(node.name);
-    const isOff = node.presence === "offline" && isDown(state);
+    const isOff = node.presence === "offline" && isDown(model.input.status.nodes[node.name]);
     if (!node.unclean && (node.presence === "online" || isOff)) return [];
     return [{ node, reported: new Set(state?.histories.map(({ resource }) => resource)) }];
   }),

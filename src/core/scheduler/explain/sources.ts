@@ -203,6 +203,13 @@ function restrictionText(context: ExplainContext, instance: number, source: Sour
         text: publicText`stonith-enabled is true, but no fence device is configured`,
         command: "crm configure primitive NAME stonith:AGENT params ...",
       };
+    case "left-running": {
+      const holder = context.nodeName(source.node);
+      return {
+        text: publicText`${name} was left running when the daemon on ${holder} stopped, and waits for it to return`,
+        command: `crm cluster start  # on ${holder}; or, after making sure that it is powered off: crm node clearstate ${holder}`,
+      };
+    }
     case "shutdown-lock": {
       const holder = context.nodeName(source.node);
       const command = `crm resource refresh ${resource.id} ${holder}`;

@@ -5,10 +5,12 @@
  * Nothing here changes the status. The node stays `lost`, so it is unclean again as soon as the configuration has a
  * fence device, or a resource that needs fencing and could be active there.
  */
+
 import { ExecutionStatus } from "../../cib/status.js";
-import { primitiveId } from "../../model/names.js";
-import { hasGlobalCallIds, type ScheduleInput } from "../input.js";
+import { type NodeName, primitiveId } from "../../model/names.js";
+import { hasGlobalCallIds, hasLeftCleanly, type ScheduleInput } from "../input.js";
 import { type NodeReport, nodeReports, type ResourceHistory } from "../node-reports.js";
+import { protectionOf } from "../protection.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
 
 const ACTIVATIONS = ["start", "migrate_from"];
@@ -18,8 +20,13 @@ export function isHistoryObsolete(
   input: ScheduleInput,
   settings: Settings,
   resource: PrimitiveSettings,
+  node: NodeName,
   history: ResourceHistory,
 ): boolean {
+  if (hasLeftCleanly(input, node)) {
+    const { kind } = protectionOf({ input, settings }, resource, node);
+    if (kind !== "lease") return kind === "not-needed" || kind === "availability-mode";
+  }
   if (!settings.options["stonith-enabled"]) return true;
   if (!settings.hasLeases) return false;
   if (resource.requires === "lease") {

@@ -6,7 +6,7 @@
  */
 
 import type { ResourceId } from "../../model/names.js";
-import { hasGlobalCallIds, type ScheduleInput } from "../input.js";
+import { hasGlobalCallIds, hasLeftCleanly, type ScheduleInput } from "../input.js";
 import { nodeReports } from "../node-reports.js";
 import type { Settings } from "../resolve/settings.js";
 import { type ReportedInstance, reportedInstances } from "./instances.js";
@@ -34,6 +34,7 @@ export function observe(input: ScheduleInput, settings: Settings): Observation {
   });
   const reported = reportedInstances(input, settings, reporting).map((each) => keepStartFailures(each, settings.now));
   const nodes = escalateFailures(
+    input,
     reporting.map(({ node }) => node),
     reported,
   );
@@ -75,7 +76,11 @@ function keepStartFailures(instance: ReportedInstance, nowMs: number): ReportedI
 }
 
 /** Applies `on-fail=fence` and `on-fail=standby`, and distrusts a node that went offline with resources active. */
-function escalateFailures(nodes: readonly ObservedNode[], instances: readonly ReportedInstance[]): ObservedNode[] {
+function escalateFailures(
+  input: ScheduleInput,
+  nodes: readonly ObservedNode[],
+  instances: readonly ReportedInstance[],
+): ObservedNode[] {
   const unclean: UncleanCause[] = [];
   const standby: ResourceId[] = [];
   for (const {
@@ -84,8 +89,9 @@ function escalateFailures(nodes: readonly ObservedNode[], instances: readonly Re
     statuses,
   } of instances) {
     for (const { report, state, activity } of statuses) {
-      const { index, presence, maintenance } = report.node;
-      if (presence === "awaited") continue;
+      const { index, name, presence, maintenance } = report.node;
+      // Quorate rule: planned work fences no node, so a resource that it left running waits for its return.
+      if (presence === "awaited" || hasLeftCleanly(input, name)) continue;
       if (presence === "offline") {
         if (activity && managed && !maintenance) unclean[index] ??= { kind: "active-while-offline", resource };
         continue;

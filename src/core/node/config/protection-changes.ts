@@ -1,0 +1,34 @@
+/** Recognizes the changes that must be committed before any node acts on them (`Revision.pending`). */
+import type { Configuration } from "../../cib/configuration.js";
+import type { ScheduleInput } from "../../scheduler/input.js";
+import { resolve } from "../../scheduler/resolve/resolve.js";
+import { needsFencing, type PrimitiveSettings, type Settings } from "../../scheduler/resolve/settings.js";
+
+/**
+ * Whether `configuration` weakens the protection of an existing resource, or begins its lease. In both cases a node
+ * that alone has the change would disagree with the others on what proves a stop.
+ */
+export function changesProtection(input: ScheduleInput, configuration: Configuration): boolean {
+  try {
+    const [before, after] = [resolve(input), resolve({ ...input, configuration })];
+    const exclusive = before.primitives.filter(({ isExclusive }) => isExclusive);
+    return exclusive.length > 0 && (relaxesOptions(before, after) || exclusive.some((each) => isAffected(each, after)));
+  } catch {
+    // The scheduler does nothing with such a configuration, so the change may be the repair.
+    return false;
+  }
+}
+
+function relaxesOptions({ options: before }: Settings, { options: after }: Settings): boolean {
+  const policy = after["no-quorum-policy"];
+  if (policy !== before["no-quorum-policy"] && (policy === "ignore" || policy === "freeze")) return true;
+  return (["startup-fencing", "enable-startup-probes"] as const).some((name) => before[name] && !after[name]);
+}
+
+function isAffected(before: PrimitiveSettings, { resourcesById }: Settings): boolean {
+  const after = resourcesById.get(before.id);
+  if (after?.kind !== "primitive") return before.requires === "lease";
+  return (
+    (before.requires === "lease") !== (after.requires === "lease") || (needsFencing(before) && !needsFencing(after))
+  );
+}
