@@ -15,6 +15,7 @@ export const SECTIONS = [
   "nodes",
   "operations",
   "options",
+  "protection",
   "resources",
   "stack",
   "tickets",

@@ -8,11 +8,18 @@
  */
 
 import { describeWaitForDevice } from "../core/cib/validation/fencing.js";
-import { fencingPlan, lastConfirmedFencing } from "../core/fencing/summary.js";
+import { lastConfirmedFencing } from "../core/fencing/summary.js";
+import { groupBy } from "../core/model/collections.js";
 import { formatRoundedDuration } from "../core/model/duration.js";
-import { type NodeName, sortedKeys } from "../core/model/names.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
-import { needsFencing, type PrimitiveSettings, type Settings } from "../core/scheduler/resolve/settings.js";
+import { type NodeName, type ResourceId, sortedKeys } from "../core/model/names.js";
+import type { ClusterView } from "../core/scheduler/current.js";
+import {
+  allowsFailover,
+  describeGap,
+  nodeFencing,
+  type Protection,
+  protectionOf,
+} from "../core/scheduler/protection.js";
 import { hasArmedWatchdog } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { usesAvailabilityMode } from "./two-node.js";
@@ -34,22 +41,23 @@ export const NO_DEVICE_MESSAGE =
 export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
   const { state, view, now } = model;
   if (!view.settings.options["stonith-enabled"]) {
-    return isSafeWithoutFencing(view.settings)
+    return isSafeWithoutFencing(view)
       ? { style: "good", text: "off (not needed: addresses are leased)" }
       : { style: "bad", text: "off (unsafe)" };
   }
   if (view.resources.length === 0) return undefined;
   if (view.settings.leasesReplaceFencing) {
-    const waiting = view.settings.primitives.filter(needsFencing).map(({ id }) => id);
+    const waiting = resourcesProtectedBy("nothing", view);
     const reason = usesAvailabilityMode(model) ? "no resource requires it" : "addresses are leased";
     return waiting.length === 0
       ? { style: "good", text: `no device (not needed: ${reason})` }
       : { style: "bad", text: describeWaitForDevice(waiting) };
   }
   if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
-  const nodesWithoutWatchdog = sortedKeys(state.membership.nodes).filter((node) => !hasArmedWatchdog(node, state));
-  const withoutDevice = nodesWithoutWatchdog.filter((node) => !hasDevice(node, state));
-  if (withoutDevice.length > 0) return { style: "bad", text: `no device for ${withoutDevice.join(" ")}` };
+  const nodes = sortedKeys(state.membership.nodes);
+  const gaps = describeGaps(nodes, view);
+  if (gaps) return { style: "bad", text: gaps };
+  const nodesWithoutWatchdog = nodes.filter((node) => !hasArmedWatchdog(node, state));
   const tests = nodesWithoutWatchdog.map((node) => ({
     node,
     time: lastConfirmedFencing(state.status.fencing, node)?.time,
@@ -67,20 +75,37 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
   };
 }
 
-function isSafeWithoutFencing({ primitives }: Settings): boolean {
-  const isLeased = ({ requires }: PrimitiveSettings) => requires === "lease";
-  const mayRunOnTwoNodes = ({ meta }: PrimitiveSettings) =>
-    ["quorum", "nothing"].includes(meta.requires?.toLowerCase() ?? "");
-  return (
-    primitives.some(isLeased) && primitives.every((primitive) => isLeased(primitive) || mayRunOnTwoNodes(primitive))
-  );
+function isSafeWithoutFencing(view: ClusterView): boolean {
+  return resourcesProtectedBy("lease", view).length > 0 && resourcesProtectedBy("nothing", view).length === 0;
+}
+
+/** The primitives that have this kind of protection on at least one node. */
+function resourcesProtectedBy(kind: Protection["kind"], view: ClusterView): ResourceId[] {
+  return view.settings.primitives
+    .filter((resource) => view.nodes.some(({ name }) => protectionOf(view, resource, name).kind === kind))
+    .map(({ id }) => id);
+}
+
+/** Names the nodes that cannot be fenced, with the reason. Empty if there are none. */
+function describeGaps(nodes: readonly NodeName[], view: ClusterView): string {
+  const gaps = nodes.flatMap((node) => {
+    const fencing = nodeFencing(view, node);
+    return fencing.kind === "nothing" && !allowsFailover(fencing) ? { node, cause: fencing.cause } : [];
+  });
+  const texts = [...groupBy(gaps, ({ cause }) => cause)].map(([cause, group]) => {
+    const names = group.map(({ node }) => node).join(" ");
+    return cause === "no-device" ? `no device for ${names}` : `${names} cannot be fenced (${describeGap(cause)})`;
+  });
+  return texts.join("; ");
 }
 
 /** Assesses one node. Returns undefined if fencing is disabled or the cluster has no fence device. */
 export function assessNodeFencing(node: NodeName, { state, view, now }: StatusModel): FencingReadiness | undefined {
   if (!view.settings.options["stonith-enabled"] || !view.settings.hasFenceDevice) return undefined;
+  const fencing = nodeFencing(view, node);
+  if (fencing.kind === "nothing" && !allowsFailover(fencing))
+    return { style: "bad", text: fencing.cause === "no-device" ? "no fence device" : describeGap(fencing.cause) };
   if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
-  if (!hasDevice(node, state)) return { style: "bad", text: "no fence device" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
   if (!lastTest) return { style: "warning", text: "fencing never tested" };
   const ageMs = now - lastTest.time;
@@ -92,9 +117,4 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
 
 function testHint([node]: readonly NodeName[]): string {
   return ` (run: crm fence test ${node})`;
-}
-
-function hasDevice(node: NodeName, { revision }: ClusterState): boolean {
-  const { levels, dynamic } = fencingPlan(revision.configuration, node);
-  return levels.length + dynamic.length > 0;
 }

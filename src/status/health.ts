@@ -23,6 +23,7 @@ import { failedActions, failureBans } from "./history.js";
 import { failedLinks, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { passiveResources } from "./passive-resources.js";
+import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "./protection.js";
 import { describeTakeoverProblem, takeoverProblems } from "./readiness.js";
 import { pluralize, type Subject } from "./text/lines.js";
 import { ticketWarnings } from "./ticket-warnings.js";
@@ -71,6 +72,7 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
       : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
     ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
     ...unclean.map(({ name }) => nodeProblem(`unclean node: ${name}`, name, true)),
+    ...leftRunningProblems(model).filter(({ critical }) => critical),
     ...failed.map(({ id, historyId }) => resourceProblem(`failed resource: ${id}`, historyId, true)),
     ...multiplyActive.map(({ id, historyId, on }) =>
       resourceProblem(`active on ${on.length} nodes: ${id}`, historyId, true),
@@ -93,6 +95,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
       const cause = currentFencing(state.status, name)?.cause;
       return nodeProblem(`${pending ? "pending" : "offline"} node: ${name}${cause ? ` (fenced: ${cause})` : ""}`, name);
     }),
+    ...leftRunningProblems(model).filter(({ critical }) => !critical),
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...etcdProblems(state).map(clusterWarning),
@@ -106,6 +109,10 @@ function findWarnings(model: StatusModel): HealthProblem[] {
       nodeProblem(`stalled node: ${node} (${lateMs} ms, token ${tokenMs} ms)`, node),
     ),
   ];
+}
+
+function leftRunningProblems({ view }: StatusModel): HealthProblem[] {
+  return resourcesLeftRunning(view).map((each) => nodeProblem(describeLeftRunning(each), each.node, each.isWaiting));
 }
 
 /** A stopped fence device is only a warning, because it can still be used for fencing. */
@@ -164,6 +171,7 @@ function readinessWarnings(model: StatusModel): HealthProblem[] {
   return [
     ...takeoverProblems(model.view).map((problem) => nodeProblem(describeTakeoverProblem(problem), problem.node)),
     ...(fencing === undefined || fencing.style === "good" ? [] : [clusterWarning(`fencing: ${fencing.text}`)]),
+    ...protectionWarnings(model.view).map(clusterWarning),
     ...twoNodeWarnings(model).map(clusterWarning),
     ...(witness === undefined ? [] : [clusterWarning(`witness: ${witness}`)]),
   ];

@@ -1,12 +1,12 @@
 /** Status and health warnings for clusters of two nodes. */
 
-import { isAvailabilityMode } from "../core/cib/two-node.js";
+import { isAvailabilityMode } from "../core/fencing/availability-mode.js";
 import { getOwn } from "../core/model/records.js";
 import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
 import type { StatusModel } from "./model.js";
 
 const ADD_WITNESS = "add a witness: crm cluster init qdevice --qnetd-hostname HOST";
-const CAVEAT = `two-node-mode=availability: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
+const CAVEAT = `availability mode: both nodes may hold an address during a network split; to rule that out, ${ADD_WITNESS}`;
 
 export function usesAvailabilityMode({ state }: StatusModel): boolean {
   return isAvailabilityMode(state.revision.configuration, state.membership);

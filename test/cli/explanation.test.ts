@@ -71,6 +71,8 @@ haproxy is running on lb1 and will move to lb3.
   * haproxy failed once on lb1 (migration-threshold=1)
       to change that: crm resource cleanup haproxy lb1
   * haproxy is in group g-web after vip, which will run on lb3
+Protection of vip: fence device fence-lb1.
+Protection of haproxy: fence device fence-lb1.
 `,
   ],
   [

@@ -2,8 +2,11 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { chooseMode } from "../../src/cli/crm/setup/mode.js";
+import { planLoadBalancer } from "../../src/cli/crm/setup/configuration.js";
+import { describeMode } from "../../src/cli/crm/setup/mode.js";
+import { parseOptions } from "../../src/cli/crm/setup/options.js";
 import { DEFAULT_QUORUM } from "../../src/core/cib/membership-config.js";
+import { idleStatus } from "../../src/core/cib/status.js";
 import { readConfiguration } from "../../src/sim/scenario/configuration-text.js";
 import { CommandRunner } from "./support/command-runner.js";
 import { SimulatedCluster } from "./support/simulated-cluster.js";
@@ -55,7 +58,11 @@ test("a check that fails on another node changes nothing", async () => {
 });
 
 test("the plan is applied only when it is confirmed", async () => {
-  await expectNoChange(`${SETUP} --dry-run --yes`, 0, /Mode: leases.*- property two-node-mode.*\+ primitive lb-vip/s);
+  await expectNoChange(
+    `${SETUP} --dry-run --yes`,
+    0,
+    /Mode: leases.*property two-node-mode.*auto.*\+ primitive lb-vip/s,
+  );
   await expectNoChange(SETUP, 107, /confirmation required/);
   await expectNoChange(`${SETUP} --no`, 1, /cancelled/);
 });
@@ -84,7 +91,9 @@ test("the mode is the safest that the cluster allows", () => {
     const witness = { address: "198.18.0.9", port: 5403, algorithm: "ffsplit" } as never;
     const membership = { nodes, quorum: { ...DEFAULT_QUORUM, twoNode, ...(hasWitness && { witness }) } };
     const configuration = readConfiguration(["property cluster-name=web", ...lines], { lb1: 1, lb2: 2, lb3: 3 });
-    return chooseMode({ ...state, membership, revision: { ...state.revision, configuration } }).name;
+    const plan = planLoadBalancer(configuration, parseOptions({ proxy: "haproxy", vip: ["198.18.0.100"] }));
+    const status = idleStatus(Object.keys(nodes));
+    return describeMode({ ...state, membership, status }, plan).name;
   };
   const device = (hosts: string) => `primitive power stonith:fence_sim params pcmk_host_list="${hosts}"`;
   assert.equal(modeOf(1, []), "single node");

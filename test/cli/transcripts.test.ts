@@ -87,6 +87,9 @@ Full List of Resources:
   * Clone Set: cl-api [api]:
     * Started: [ lb1 lb2 ]
     * Stopped: [ lb3 ]
+
+Protection:
+  * vip haproxy api: fence device fence-lb1
 $ crm_mon -1D
 Node List:
   * Online: [ lb1 lb2 lb3 ]
@@ -514,12 +517,13 @@ $ crm node delete lb3
 exit 107
 $ crm node delete lb3 --yes
 ! ERROR: node.delete: lb3 is a member of the cluster: stop its daemon first
-> {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"}],"force":false,"comment":"crm node delete lb3 --yes"}
+> {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"},{"kind":"quorum","set":{"two_node":"true"},"remove":[]}],"force":false,"comment":"crm node delete lb3 --yes"}
 exit 107
 $ crm node delete lb3 -F
 ! INFO: removed lb3 from the cluster
+! INFO: enabled two_node: either node has quorum alone
 ! INFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid
-> {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"}],"force":true,"comment":"crm node delete lb3 -F"}
+> {"kind":"change-membership","edits":[{"kind":"remove-node","node":"lb3"},{"kind":"quorum","set":{"two_node":"true"},"remove":[]}],"force":true,"comment":"crm node delete lb3 -F"}
 $ crm cluster remove lb9 -F
 ! ERROR: cluster.remove: Node "lb9" is not a cluster node (did you mean "lb1"?)
 exit 105

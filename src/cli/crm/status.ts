@@ -51,7 +51,8 @@ export interface StatusArguments {
 export function parseStatusArguments(args: readonly string[]): StatusArguments {
   const keywords = args.map(parseKeyword);
   const form = keywords.find((meaning) => typeof meaning === "string") ?? "text";
-  const initialDisplay = form === "xml" ? FULL_DISPLAY : { ...DEFAULT_DISPLAY, inactive: args.length === 0 };
+  const initialDisplay =
+    form === "xml" ? FULL_DISPLAY : withSections({ ...DEFAULT_DISPLAY, inactive: args.length === 0 }, ["protection"]);
   const display = keywords.reduce<DisplayOptions>(
     (current, change) => (typeof change === "string" ? current : change(current)),
     initialDisplay,

@@ -3,6 +3,7 @@
 import { ExitCode } from "../common/exit-codes.js";
 import { waitForRotation } from "./key-rotation.js";
 import { requireNode } from "./object-names.js";
+import { withPairQuorum } from "./pair-quorum.js";
 import type { CommandContext } from "./session.js";
 import { reportDeclined } from "./session.js";
 
@@ -13,16 +14,19 @@ import { reportDeclined } from "./session.js";
 export async function removeNodes({ session, line }: CommandContext, names: readonly string[]): Promise<number> {
   const state = await session.state();
   const nodes = [...new Set(names.map((name) => requireNode(state, name)))];
+  const removals = nodes.map((node) => ({ kind: "remove-node", node }) as const);
+  const { edits, note } = withPairQuorum(state, removals);
   if (!(await session.confirm(`Do you want to remove ${nodes.join(" ")} from the cluster`)))
     return reportDeclined(session);
   const message = await session.request({
     kind: "change-membership",
-    edits: nodes.map((node) => ({ kind: "remove-node", node })),
+    edits,
     force: session.options.force,
     comment: line,
   });
   if (message) session.info(message);
   session.info(`removed ${nodes.join(" ")} from the cluster`);
+  if (note) session.info(note);
   await waitForRotation(session);
   return ExitCode.ok;
 }

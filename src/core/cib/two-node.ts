@@ -1,14 +1,7 @@
 /**
- * `two-node-mode=availability`: when it applies, and what each node tells the scheduler about the network of a leased
+ * `two-node-mode=availability`: what each node tells the scheduler about the network of a leased
  * address. See docs/internals/two-node-availability.md.
  */
-import type { Configuration } from "./configuration.js";
-import type { MembershipConfig } from "./membership-config.js";
-import { clusterProperty } from "./options/registry.js";
-
-export function isAvailabilityMode(configuration: Configuration, { quorum }: MembershipConfig): boolean {
-  return quorum.twoNode && clusterProperty(configuration, "two-node-mode") === "availability";
-}
 
 /**
  * Whether a node without its peer may have an address.

@@ -92,6 +92,10 @@ function findNodeFencing({ input, settings: { options } }: ProtectionScope, node
   return isArmed ? { kind: "watchdog" } : { kind: "nothing", cause: "watchdog-not-armed" };
 }
 
+export function describeGap(cause: keyof typeof GAPS): PublicText {
+  return publicText`${GAPS[cause].text}`;
+}
+
 /** Completes "Protection: ...", with the reason. */
 export function describeProtection(protection: Protection): PublicText {
   switch (protection.kind) {
@@ -109,7 +113,7 @@ export function describeProtection(protection: Protection): PublicText {
       const consequence = allowsFailover(protection)
         ? "may run twice if a node is lost"
         : "not recovered from a lost node";
-      return publicText`nothing (${GAPS[protection.cause].text}: ${consequence})`;
+      return publicText`nothing (${describeGap(protection.cause)}: ${consequence})`;
     }
   }
 }

@@ -252,7 +252,8 @@ function findClusterProblem(
   const frozen = constraints.find(({ lossPolicy }) => lossPolicy === "freeze");
   if (frozen) return `${frozen.id} has loss-policy=freeze: use stop, demote or fence`;
   if (policy === "ignore" || policy === "freeze") return `no-quorum-policy is ${policy}: use stop, demote or suicide`;
-  if (options["two-node-mode"] === "availability") return "two-node-mode is availability: use consistency";
+  if (options["two-node-mode"] === "availability" || settings.primitives.some(({ availability }) => availability))
+    return "two-node-mode is availability: use consistency";
   // The fence devices may be configured after the ticket, together with the resources.
   if (constraints.length === 0) return undefined;
   if (!options["stonith-enabled"] || !hasFenceDevice)

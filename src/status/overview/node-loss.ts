@@ -6,8 +6,8 @@ import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { StatusEditor } from "../../core/planner/status-editor.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { runScheduler } from "../../core/scheduler/pipeline.js";
-import { needsFencing, type PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
-import { assessNodeFencing } from "../fencing-readiness.js";
+import { allowsFailover, protectionOf } from "../../core/scheduler/protection.js";
+import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
 import { failureBans } from "../history.js";
 import type { StatusModel } from "../model.js";
 import { hasQuorumAfter } from "../node-events.js";
@@ -42,16 +42,14 @@ function simulateLoss(lost: NodeName, model: StatusModel): Map<ResourceId, Takeo
   if (affected.length === 0) return new Map();
   const quorate = hasQuorumAfter(model.state, { fail: [lost] });
   const placement = placeWithout(lost, quorate, model);
-  const cannotFence =
-    settings.options["stonith-enabled"] &&
-    (!settings.hasFenceDevice || assessNodeFencing(lost, model)?.style === "bad");
   const explain = obstacleFinder(lost, model);
   const takeover = (primitive: PrimitiveSettings): Takeover => {
     if (!placement) return { reason: "the scheduler fails" };
     const placed = placement(primitive.id);
     const nodes = placed.filter((node) => !unreadyReason(node, primitive.id, model));
     if (nodes.length === 0) return { reason: quorate ? explain(primitive) : "quorum would be lost" };
-    if (cannotFence && !primitive.clone && needsFencing(primitive)) return { reason: `${lost} cannot be fenced` };
+    if (!primitive.clone && !allowsFailover(protectionOf(model.view, primitive, lost)))
+      return { reason: `${lost} cannot be fenced` };
     return { nodes };
   };
   return new Map(affected.map((primitive) => [primitive.id, takeover(primitive)]));
@@ -82,15 +80,14 @@ function unreadyReason(node: NodeName, id: ResourceId, { view }: StatusModel): s
 
 /** Returns a function that names the likeliest reason why no other node would run a primitive. */
 function obstacleFinder(lost: NodeName, model: StatusModel): (primitive: PrimitiveSettings) => string {
-  const { observation, settings } = model.view;
+  const { observation } = model.view;
   const others = observation.nodes.filter(({ name, available }) => name !== lost && available).map(({ name }) => name);
   const problems = takeoverProblems(model.view).filter((each) => others.includes(each.node) && preventsStart(each));
   const bans = failureBans(model).filter(({ node }) => others.includes(node));
   return (primitive) => {
     if (!primitive.managed) return "it is not managed";
     if (others.length === 0) return "no other node is available";
-    if (settings.options["stonith-enabled"] && !settings.hasFenceDevice && needsFencing(primitive))
-      return `${lost} cannot be fenced`;
+    if (!allowsFailover(protectionOf(model.view, primitive, lost))) return `${lost} cannot be fenced`;
     const related = (primitive.group?.members ?? [primitive]).map(({ id }) => id);
     const problem = problems.find(({ resource }) => related.includes(resource));
     if (problem) return `${problem.node} is not ready: ${problem.reason}`;

@@ -12,6 +12,7 @@ import { failureBanLines, failureLines, historyLines } from "./history-lines.js"
 import { heading, item, joinSections, type Line } from "./lines.js";
 import { failedLinkLines } from "./link-lines.js";
 import { nodeLines, nodeNameSpans, nodeStateSpan, uncleanNodeLines } from "./node-lines.js";
+import { protectionLines } from "./protection-lines.js";
 import { readinessLines } from "./readiness-lines.js";
 import { requestLines } from "./request-lines.js";
 import { inactiveLines, nodeResourceLines, resourceLines } from "./resource-lines.js";
@@ -23,6 +24,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     summaryLines(model, options),
     maintenanceLines(model, options),
     ...nodeAndResourceSections(model, options),
+    protectionLines(model, options),
     backendLines(model, options),
     failedLinkLines(model, options),
     requestLines(model, options),

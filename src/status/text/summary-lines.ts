@@ -5,6 +5,7 @@ import type { DisplayOptions, Section } from "../display-options.js";
 import { etcdProblems } from "../etcd.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
 import type { BaseStatusModel, StatusModel } from "../model.js";
+import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "../protection.js";
 import { resourceCounts } from "../resources.js";
 import { twoNodeWarnings } from "../two-node.js";
 import { formatDate } from "./date.js";
@@ -88,6 +89,10 @@ function warningLines(model: StatusModel): Line[] {
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
+    ...protectionWarnings(view).map((warning) => item(1, styled(warning, "warning"))),
+    ...resourcesLeftRunning(view).map((each) =>
+      item(1, styled(describeLeftRunning(each), each.isWaiting ? "bad" : "warning")),
+    ),
     ...stallLines(model),
     ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
     ...etcdProblems(state).map((problem) => item(1, styled(problem, "bad"))),

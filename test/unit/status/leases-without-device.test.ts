@@ -47,3 +47,12 @@ test("health and validation name the resources that wait, and the remedy", () =>
   assert.match(warnings(VIP, PROXY, DB), WAITS);
   assert.doesNotMatch(warnings(VIP, PROXY), /fenc/);
 });
+
+test("a resource that a stopped daemon left running is reported with the remedy", () => {
+  const left = member(running(DB, PROXY), { state: "left" });
+  assert.match(
+    health([DB], left),
+    /^CLUSTER CRIT: left running on lb3 and not recovered elsewhere: db; .*clearstate lb3/,
+  );
+  assert.equal(health([], member(running(VIP, PROXY), { state: "left" })), "CLUSTER WARN: offline node: lb3");
+});

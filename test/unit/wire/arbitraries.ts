@@ -315,6 +315,7 @@ const revision: fc.Arbitrary<Revision> = withOptional(
     revertsParent: fc.boolean(),
     membership: membershipConfig,
     previousMembership: membershipConfig,
+    pending: withOptional({ comment: text, configuration }, { secrets: fc.constant({ db: { password: "y" } }) }),
     credentials,
     files: withOptional(
       { current: fileList, previous: fileList, results: fc.array(rolloutResult, few) },

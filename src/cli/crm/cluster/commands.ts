@@ -1,6 +1,5 @@
 /** `crm cluster`: sets up a cluster, controls the daemon, and changes membership and quorum options at run time. */
 
-import { quorumForSize } from "../../../core/joining/admission.js";
 import { quorumLines } from "../../../status/text/quorum-lines.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -54,15 +53,7 @@ export const CLUSTER: Commands = {
     run: async (call) => {
       const { args, options } = call;
       if (options.qdevice !== true && args.length === 0) throw usageError("specify the nodes to remove, or --qdevice");
-      const exitCode = options.qdevice === true ? await removeWitness(call) : await removeNodes(call, args);
-      if (exitCode !== ExitCode.ok) return exitCode;
-      const { membership, revision } = await call.session.state();
-      if (quorumForSize(membership, revision.configuration)) {
-        call.session.info(
-          "two nodes remain; to let one continue without the other, run: crm cluster quorum set two_node=true",
-        );
-      }
-      return exitCode;
+      return options.qdevice === true ? await removeWitness(call) : await removeNodes(call, args);
     },
   },
 };

@@ -5,6 +5,7 @@
  * The command does not log in to the witness host. It prints the commands to run there, and changes the quorum options
  * once the administrator confirms that the witness is running.
  */
+
 import { execFile } from "node:child_process";
 import { lookup } from "node:dns/promises";
 import { promisify } from "node:util";
@@ -12,6 +13,7 @@ import { ETCD_WITNESS } from "../../../core/cib/membership-config.js";
 import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { QUORATED } from "../../common/installation.js";
+import { withPairQuorum } from "../../operations/pair-quorum.js";
 import type { Invocation } from "../command.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 
@@ -56,10 +58,10 @@ async function setWitness({ options, session, line }: Invocation, address: strin
 }
 
 export async function removeWitness({ session, line }: Invocation): Promise<number> {
-  const change = { kind: "quorum", set: {}, remove: ["witness"] } as const;
-  session.info(
-    (await session.request(membershipChangeRequest(change, line, session.options.force))) || "removed the witness",
-  );
+  const { edits, note } = withPairQuorum(await session.state(), [{ kind: "quorum", set: {}, remove: ["witness"] }]);
+  const request = { kind: "change-membership", edits, force: session.options.force, comment: line } as const;
+  session.info((await session.request(request)) || "removed the witness");
+  if (note) session.info(note);
   return ExitCode.ok;
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { ExitCode } from "../../common/exit-codes.js";
-import { explainResources, explanationLines, scheduleCurrentState } from "../../operations/explanation.js";
+import { explanationLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
 
@@ -17,7 +17,7 @@ export const EXPLAIN: Command = {
 
 export const WHY: Command = {
   arguments: "<rsc>",
-  summary: "Summarize why a resource is running or stopped, and what will happen next.",
+  summary: "Summarize why a resource is running or stopped, what will happen next, and what protects it.",
   run: whyCommand,
 };
 
@@ -32,6 +32,10 @@ async function explainCommand({ args, session }: Invocation): Promise<number> {
 }
 
 async function whyCommand({ args, session }: Invocation): Promise<number> {
-  session.print((await explainResources(await session.state(), args[0] ?? "")).lines);
+  const state = await session.state();
+  const resource = requireResourceOrHistory(state, args[0] ?? "");
+  const { explainProtection, explainState } = await import("../../../core/scheduler/explain/explain.js");
+  const run = await scheduleCurrentState(state);
+  session.print(explanationLines([...explainState(run, resource), ...explainProtection(run, resource)]));
   return ExitCode.ok;
 }

@@ -21,7 +21,6 @@ import { INFINITY } from "../../../core/model/score.js";
 import { defined } from "../../../formats/common/defined.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import type { Mode } from "./mode.js";
 import type { AddressFamily, LoadBalancerOptions } from "./options.js";
 
 const DESCRIPTION = "created by crm setup load-balancer";
@@ -34,7 +33,7 @@ export interface LoadBalancer {
 }
 
 /** Throws CommandError if an id or an address belongs to something that this command did not create. */
-export function planLoadBalancer(current: Configuration, options: LoadBalancerOptions, mode: Mode): LoadBalancer {
+export function planLoadBalancer(current: Configuration, options: LoadBalancerOptions): LoadBalancer {
   const { name, families } = options;
   const vipIds = [vipId(name, 4), vipId(name, 6)];
   const cloneId = `${name}-proxies`;
@@ -51,7 +50,7 @@ export function planLoadBalancer(current: Configuration, options: LoadBalancerOp
   const configuration = {
     ...current,
     properties: withValues(current.properties, {
-      "two-node-mode": mode.name === "availability" ? "availability" : undefined,
+      "two-node-mode": "auto",
       ...(options.timing && { timing: options.timing }),
     }),
     resources: replaceById<Resource>(current.resources, [...vipIds, cloneId], [clone, ...vips]),

@@ -17,7 +17,7 @@ import { formatChanges } from "../configure/change-lines.js";
 import { formatImpact } from "../configure/plan.js";
 import { addressesOf, type LoadBalancer, planLoadBalancer } from "./configuration.js";
 import { checkHosts } from "./host-checks.js";
-import { chooseMode, type Mode } from "./mode.js";
+import { describeMode, type Mode } from "./mode.js";
 import { parseOptions } from "./options.js";
 
 export async function setUpLoadBalancer(call: Invocation): Promise<number> {
@@ -27,10 +27,10 @@ export async function setUpLoadBalancer(call: Invocation): Promise<number> {
   if (!session.isLive || session.pendingChanges.hasChanges)
     throw usageError("this command changes the live cluster: leave the shadow CIB or commit your changes first");
   const state = await session.state();
-  const mode = chooseMode(state);
-  const plan = planLoadBalancer(state.revision.configuration, options, mode);
+  const plan = planLoadBalancer(state.revision.configuration, options);
   const hasChanges = !isDeepStrictEqual(plan.configuration, state.revision.configuration);
   const issues = await requireValid(state, plan.configuration, !session.options.force);
+  const mode = describeMode(state, plan);
   if (hasChanges || dryRun) await checkHosts(session, state, plan);
   session.print([`Mode: ${mode.name}`, ...indent(mode.explanation), ""]);
   for (const issue of issues) session.warn(problemText(issue));

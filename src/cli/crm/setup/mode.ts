@@ -1,10 +1,12 @@
-/** Chooses the safest way to keep an address on one node that the cluster's membership and fence devices allow. */
-import { clusterProperty } from "../../../core/cib/options/registry.js";
-import { fencingPlan } from "../../../core/fencing/summary.js";
+/** Describes what will keep the address on one node. The cluster derives that from its shape, whenever it changes. */
+import { extractSchedulerInput } from "../../../core/client/scheduler-input.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { describeProtection, protectionOf } from "../../../core/scheduler/protection.js";
+import { resolve } from "../../../core/scheduler/resolve/resolve.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import type { LoadBalancer } from "./configuration.js";
 
 export interface Mode {
   readonly name: "leases" | "fencing" | "availability" | "single node";
@@ -17,16 +19,31 @@ export interface Mode {
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
 /** Throws CommandError if the quorum options rule out a failover. */
-export function chooseMode({ membership, revision: { configuration } }: ClusterState): Mode {
+export function describeMode(state: ClusterState, { configuration, vips }: LoadBalancer): Mode {
+  const { membership } = state;
   const nodes = sortedKeys(membership.nodes);
   if (nodes.length === 1) {
     return {
       name: "single node",
-      explanation: ["The proxy is restarted if it fails, but no other node can take over the address."],
-      advice: ["Add a node: run `crm cluster token` here and its output there, and then repeat this command."],
+      explanation: [
+        "The proxy is restarted if it fails, but no other node can take over the address.",
+        "With a second node, and no witness or fence devices, both may answer for the address during a network split.",
+      ],
+      advice: ["Add a node: run `crm cluster token` here and its output there."],
     };
   }
-  if (nodes.length > 2 || membership.quorum.witness) {
+  if (nodes.length === 2 && !membership.quorum.witness && !membership.quorum.twoNode) {
+    throw new CommandError(
+      ExitCode.invalidConfiguration,
+      "two_node is off, so losing one of the two nodes can stop the other; nothing was changed. " +
+        `Add a witness (${ADD_WITNESS}), or run: crm cluster quorum set two_node=true`,
+    );
+  }
+  const input = { ...extractSchedulerInput(state, Date.now()), configuration };
+  const settings = resolve(input);
+  const addresses = settings.primitives.filter(({ id }) => id === vips[0]?.id);
+  const protections = addresses.flatMap((vip) => nodes.map((node) => protectionOf({ input, settings }, vip, node)));
+  if (protections.every(({ kind }) => kind === "lease")) {
     const voters = `${nodes.length} nodes${membership.quorum.witness ? " and a witness" : ""}`;
     return {
       name: "leases",
@@ -37,23 +54,14 @@ export function chooseMode({ membership, revision: { configuration } }: ClusterS
       advice: [],
     };
   }
-  if (!membership.quorum.twoNode) {
-    throw new CommandError(
-      ExitCode.invalidConfiguration,
-      "two_node is off, so losing one of the two nodes can stop the other; nothing was changed. " +
-        `Add a witness (${ADD_WITNESS}), or run: crm cluster quorum set two_node=true`,
-    );
-  }
-  const hasDevice = (node: string) => {
-    const { levels, dynamic } = fencingPlan(configuration, node);
-    return levels.length + dynamic.length > 0;
-  };
-  if (clusterProperty(configuration, "stonith-enabled") && nodes.every(hasDevice)) {
+  if (!protections.some(({ kind }) => kind === "availability-mode")) {
+    const gaps = protections.filter(({ kind }) => kind === "nothing").map(describeProtection);
     return {
       name: "fencing",
       explanation: [
         "Two nodes have no majority when one fails, but both have a fence device.",
         "A lost node is fenced before the other one takes over the address.",
+        ...[...new Set(gaps)].map((gap) => `NOT YET: on one of the nodes, the protection is ${gap}.`),
       ],
       advice: [
         `Test the fence devices: crm fence test ${nodes[0]}`,
@@ -67,6 +75,6 @@ export function chooseMode({ membership, revision: { configuration } }: ClusterS
       "Two nodes without a witness or fence devices cannot tell a failed peer from a broken network.",
       "NOT GUARANTEED: while the nodes cannot reach each other, both may answer for the address, as with VRRP.",
     ],
-    advice: [`To rule out two holders, add a witness on a third machine and repeat this command: ${ADD_WITNESS}`],
+    advice: [`To rule out two holders, add a witness on a third machine: ${ADD_WITNESS}`],
   };
 }

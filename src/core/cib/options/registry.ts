@@ -91,9 +91,9 @@ export const CLUSTER_PROPERTIES = [
   ),
   option(
     "two-node-mode",
-    oneOf("consistency", "availability"),
+    oneOf("consistency", "availability", "auto"),
     "consistency",
-    "What a cluster of two nodes without a witness does with leased addresses when the peer is lost. consistency waits for fencing. availability takes over without it, as VRRP does, so both nodes may hold an address during a network split. No effect on other clusters.",
+    "What a cluster of two nodes without a witness does with leased addresses when the peer is lost. consistency waits for fencing. availability takes over without it, as VRRP does, so both nodes may hold an address during a network split. auto means consistency while both nodes have a fence device, and availability otherwise. No effect on other clusters.",
     { ignoresRules: true },
   ),
   option(
@@ -395,7 +395,7 @@ export const RESOURCE_META = [
     "requires",
     oneOf("nothing", "quorum", "fencing", "unfencing", "lease"),
     "",
-    "Precondition for starting the resource: nothing, quorum, fencing of lost nodes, unfencing of its own node, or expiry of the previous holder's address lease. Only ocf:quorate:vip and ocf:quorate:routed-vip implement a lease.",
+    "Precondition for starting the resource: nothing, quorum, fencing of lost nodes, unfencing of its own node, or expiry of the previous holder's address lease. Only ocf:quorate:vip and ocf:quorate:routed-vip implement a lease. The stateless agents ocf:quorate:ping, check and notify default to quorum.",
   ),
   option(
     "allow-migrate",

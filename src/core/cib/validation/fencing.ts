@@ -1,4 +1,5 @@
 /** Checks that the cluster can provide what each resource `requires`: a lease or fencing. */
+
 import { implementsLease, LEASE_AGENTS } from "../address-agents.js";
 import {
   type Configuration,
@@ -12,6 +13,7 @@ import { effectiveValues, inPrecedenceOrder } from "../options/attribute-sets.js
 import { readOption } from "../options/option.js";
 import { CLUSTER_PROPERTIES, usesWatchdogFencing } from "../options/registry.js";
 import { type Path, setPath } from "../path.js";
+import { isStateless } from "../stateless-agents.js";
 import type { Issues } from "./issue.js";
 
 /** A value of `requires`, in lower case, and the place where it is written. */
@@ -65,7 +67,9 @@ function isLeased({ primitive, candidates }: Requirement): boolean {
 }
 
 function needsFencing(requirement: Requirement): boolean {
-  return !isLeased(requirement) && !["quorum", "nothing"].includes(requirement.candidates[0]?.value ?? "");
+  const value = requirement.candidates[0]?.value;
+  if (value === undefined) return !isStateless(requirement.primitive.agent);
+  return !isLeased(requirement) && value !== "quorum" && value !== "nothing";
 }
 
 /** Names the resources that wait for a fence device in a cluster with leases, and both remedies. */

@@ -7,7 +7,7 @@ import { isAddressConflict } from "../../cib/address-agents.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { isDown } from "../../cib/status.js";
 import type { AddressFindings } from "../../cib/two-node.js";
-import { isAvailabilityMode } from "../../cib/two-node.js";
+import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { ResourceId } from "../../model/names.js";

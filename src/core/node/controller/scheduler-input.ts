@@ -3,7 +3,7 @@
 import { isProbe } from "../../cib/operation-result.js";
 import { withSecretValues } from "../../cib/secret-values.js";
 import type { ClusterStatus, NodeStatus } from "../../cib/status.js";
-import { isAvailabilityMode } from "../../cib/two-node.js";
+import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { type ExitCode, OcfRc } from "../../model/ocf.js";
 import { leaseInput, type ScheduleInput } from "../../scheduler/input.js";
 import { isQuorate, newestRevision } from "../context/queries.js";

@@ -13,7 +13,7 @@ import { type Configuration, primitivesOf } from "../../cib/configuration.js";
 import { isProbe } from "../../cib/operation-result.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { describeSchedulerError } from "../../cib/status.js";
-import { isAvailabilityMode } from "../../cib/two-node.js";
+import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { fencerDeadline, nextRetryTime } from "../../fencing/fencer.js";
 import type { FencerState } from "../../fencing/fencer-state.js";
 import type { Millis } from "../../model/duration.js";

@@ -1,5 +1,6 @@
 /** Decides which instances the cluster must leave alone, and which it must restart. */
 
+import { isStateless } from "../../cib/stateless-agents.js";
 import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import { hasLeftCleanly } from "../input.js";
@@ -42,13 +43,13 @@ export function findFixedReason(context: CompileContext, instance: ObservedInsta
 }
 
 /**
- * Quorate rule: in a cluster with leases, only the resources that need fencing wait for a device. A deleted resource is
- * stopped wherever leases are possible, because it may have been the last leased address.
+ * Quorate rule: in a cluster with leases, only the resources that need fencing wait for a device. A stateless agent
+ * never has to. A deleted resource is stopped wherever leases are possible, because it may have been the last leased address.
  */
 function waitsForFenceDevice({ input, settings }: CompileContext, { kind, resource }: ObservedInstance): boolean {
   if (!settings.options["stonith-enabled"] || settings.hasFenceDevice) return false;
   if (kind === "orphan") return input.leases === undefined;
-  return !settings.hasLeases || needsFencing(resource);
+  return needsFencing(resource) || !(settings.hasLeases || isStateless(resource.agent));
 }
 
 /** `stop-orphan-resources` overrides `is-managed`, but not maintenance (Pacemaker Explained, "Cluster Options"). */

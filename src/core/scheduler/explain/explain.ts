@@ -2,7 +2,9 @@
 
 import type { NodeName, ResourceId } from "../../model/names.js";
 import { publicText } from "../../model/public-text.js";
+import { summarizeProtection } from "../protection-summary.js";
 import type { Reason } from "../reason.js";
+import { primitivesIn } from "../resolve/settings.js";
 import { CHANGE_VERBS, type InstanceChange, instanceChanges, whyChanged, whyPlaced } from "./changes.js";
 import { ExplainContext, type ExplainedRun, type ExplanationPoint, fullText, withRootCauses } from "./context.js";
 import { topLevelId } from "./sources.js";
@@ -35,6 +37,14 @@ export function explainState(run: ExplainedRun, resource: ResourceId): Paragraph
     for (const each of covered) explained.add(each);
     return [{ heading: stateHeading(context, instance), points }];
   });
+}
+
+/** One line for each primitive of a resource, except fence devices. */
+export function explainProtection({ model }: ExplainedRun, resource: ResourceId): Paragraph[] {
+  const settings = model.settings.resourcesById.get(resource);
+  return (settings ? primitivesIn(settings) : [])
+    .filter(({ isFenceDevice }) => !isFenceDevice)
+    .map((each) => ({ heading: `Protection of ${each.id}: ${summarizeProtection(model, each).text}.`, points: [] }));
 }
 
 /** Why a resource is, or is not, placed on a node. */

@@ -1,4 +1,5 @@
 /** The first stage of the scheduler: applies templates, inheritance, defaults and rules to the configuration. */
+import { choosesAvailability } from "../../fencing/availability-mode.js";
 import { hasWatchdog, type ScheduleInput } from "../input.js";
 import { clusterOptions } from "./cluster-options.js";
 import { resolveNodes } from "./nodes.js";
@@ -22,6 +23,12 @@ export function resolve(input: ScheduleInput): Settings {
     splitOptions: optionSplitter(),
     unfencing: false,
     leasesReplaceFencing: false,
+    isAvailabilityMode:
+      input.twoNode === true &&
+      choosesAvailability(
+        configuration,
+        nodes.map(({ name }) => name),
+      ),
   });
   primitives.forEach(refuseRemote);
   refuseRemoteNodes(input.status);

@@ -4,6 +4,7 @@
  * A value comes from the first of these that sets it: the resource, its template, its group, its clone, `rsc_defaults`
  * (Pacemaker Explained, "Resource Options").
  */
+
 import { implementsLease, isRoutedAddress } from "../../cib/address-agents.js";
 import type {
   AttributeSet,
@@ -17,6 +18,7 @@ import type {
 } from "../../cib/configuration.js";
 import { NO_VALUES, override } from "../../cib/options/attribute-sets.js";
 import { CLONE_META, RESOURCE_META } from "../../cib/options/registry.js";
+import { isStateless } from "../../cib/stateless-agents.js";
 import { parseBoolean } from "../../model/boolean.js";
 import type { Role } from "../../model/role.js";
 import { clusterNodes, type ScheduleInput } from "../input.js";
@@ -43,6 +45,7 @@ export interface ClusterScope {
   readonly splitOptions: OptionSplitter;
   readonly unfencing: boolean;
   readonly leasesReplaceFencing: boolean;
+  readonly isAvailabilityMode: boolean;
 }
 
 /** The options written on one resource and its template. */
@@ -143,7 +146,8 @@ export function resolvePrimitive(primitive: Primitive, scope: ClusterScope, ance
   const isFenceDevice = agent.class === "stonith";
   // Quorate rule: the end of a lease stops nothing unless the agent implements it. Validation refuses such a value, but
   // one can still apply through a rule or to an orphan.
-  const requires = typed.requires === "lease" && !implementsLease(agent) ? "fencing" : typed.requires;
+  const configured = typed.requires ?? (isStateless(agent) ? "quorum" : undefined);
+  const requires = configured === "lease" && !implementsLease(agent) ? "fencing" : configured;
   // Availability mode probes for the other holder on the local network, where a routed address does not answer.
   const availability = isRoutedAddress(agent) ? undefined : availabilityKind(requires, isFenceDevice, scope);
   const deviceParameters = isFenceDevice
@@ -195,8 +199,8 @@ function effectiveRequires(configured: Requires | undefined, isFenceDevice: bool
   return configured ?? (scope.unfencing ? "unfencing" : "fencing");
 }
 
-function availabilityKind(configured: Requires | undefined, isFenceDevice: boolean, { input, options }: ClusterScope) {
-  if (!input.twoNode || options["two-node-mode"] !== "availability" || isFenceDevice) return undefined;
+function availabilityKind(configured: Requires | undefined, isFenceDevice: boolean, scope: ClusterScope) {
+  if (!scope.isAvailabilityMode || isFenceDevice) return undefined;
   if (configured === "lease") return "address";
   return configured === "quorum" ? "service" : undefined;
 }

@@ -1,8 +1,10 @@
 /** Reads a transition graph back: which actions belong to which instance, and in which state they leave it. */
+
 import { isProbe } from "../../cib/operation-result.js";
 import type { Model } from "../compile/model.js";
 import type { FenceAction, ResourceAction, TransitionGraph } from "../graph.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
+import { excludesSecondInstance, protectionOf } from "../protection.js";
 import type { NodeAndRole } from "../solve/problem.js";
 import { Precedence } from "./precedence.js";
 
@@ -98,8 +100,8 @@ function applyChange(placements: NodeAndRole[], { node, effect }: RoleChange): N
 }
 
 /**
- * Whether the instance may be recovered from a node without a stop or fencing: its lease has expired, or its `requires`
- * does not ask for fencing (Pacemaker Explained, "Resource Meta-Attributes").
+ * Whether the instance may be recovered from a node without a stop or fencing: its lease has expired, or its
+ * protection does not ask for fencing (Pacemaker Explained, "Resource Meta-Attributes").
  */
 export function isPresumedStopped(
   model: Model,
@@ -109,8 +111,9 @@ export function isPresumedStopped(
   if (node?.unclean && resource.isFenceDevice) return true;
   if (node?.presence !== "offline") return false;
   const isStarting = active.some((activity) => activity.node === node.index && activity.pending === "start");
-  if (resource.requires === "lease") return model.input.leases !== "running" && !isStarting;
-  return node.unclean !== undefined && (resource.requires === "nothing" || resource.requires === "quorum");
+  const protection = protectionOf(model, resource, node.name);
+  if (protection.kind === "lease") return model.input.leases !== "running" && !isStarting;
+  return node.unclean !== undefined && !excludesSecondInstance(protection);
 }
 
 /** The changes that start or promote the instance. */

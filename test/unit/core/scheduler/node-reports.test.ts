@@ -59,11 +59,11 @@ test("each membership state maps to a presence and a reason for being unclean", 
   assert.deepEqual(observeNode({ state: "left" }), ["offline", undefined]);
 });
 
-test("the history of a node that was fenced or has left is dropped", () => {
+test("the history of a node is dropped only if it was fenced", () => {
   assert.equal(reportOf({ state: "member", operations })?.histories.length, 1);
   assert.equal(reportOf({ state: "lost", operations })?.histories.length, 1);
   assert.equal(reportOf({ state: "fenced", operations })?.histories.length, 0);
-  assert.equal(reportOf({ state: "left", operations })?.histories.length, 0);
+  assert.equal(reportOf({ state: "left", operations })?.histories.length, 1);
 });
 
 test("a record keeps its key, call id and execution status; times are whole seconds", () => {

@@ -1,0 +1,24 @@
+/** When a cluster is in availability mode. See docs/internals/two-node-availability.md. */
+import type { Configuration } from "../cib/configuration.js";
+import type { MembershipConfig } from "../cib/membership-config.js";
+import { clusterProperty } from "../cib/options/registry.js";
+import type { NodeName } from "../model/names.js";
+import { fencingPlan } from "./summary.js";
+
+export function isAvailabilityMode(configuration: Configuration, { quorum, nodes }: MembershipConfig): boolean {
+  return quorum.twoNode && choosesAvailability(configuration, Object.keys(nodes));
+}
+
+/**
+ * Whether `two-node-mode` selects availability mode for this pair. `auto` looks at the configured devices and not at
+ * their health, so that a fault never weakens protection.
+ */
+export function choosesAvailability(configuration: Configuration, nodes: readonly NodeName[]): boolean {
+  const mode = clusterProperty(configuration, "two-node-mode");
+  if (mode !== "auto") return mode === "availability";
+  const hasDevice = (node: NodeName) => {
+    const { levels, dynamic } = fencingPlan(configuration, node);
+    return levels.length + dynamic.length > 0;
+  };
+  return !clusterProperty(configuration, "stonith-enabled") || !nodes.every(hasDevice);
+}

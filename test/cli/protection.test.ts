@@ -1,0 +1,41 @@
+/** What the commands say about protection, and how it follows the cluster's shape. */
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { CommandRunner } from "./support/command-runner.js";
+import { SimulatedCluster } from "./support/simulated-cluster.js";
+
+let cluster: SimulatedCluster;
+let runner: CommandRunner;
+
+before(async () => {
+  cluster = await SimulatedCluster.open(`primitive vip ocf:quorate:vip params ip=198.18.0.100 meta requires=lease
+primitive gateway ocf:quorate:ping params host_list=198.18.0.21
+clone gateways gateway
+primitive db ocf:test:Dummy`);
+  runner = await CommandRunner.start(cluster.socket);
+});
+after(async () => {
+  await runner.close();
+  await cluster.close();
+});
+
+const crm = async (line: string) => (await runner.run("crm", line.split(" "))).stdout;
+
+test("crm status and crm why name the protection, and crm_mon does not", async () => {
+  const status = await crm("status");
+  assert.match(
+    status,
+    /\nProtection:\n {2}\* vip: lease\n {2}\* gateway: not needed .*\n {2}\* db: nothing \(there is no/,
+  );
+  assert.match(await crm("why vip"), /\nProtection of vip: lease\.\n$/);
+  assert.doesNotMatch((await runner.run("crm_mon", ["-1"])).stdout, /Protection/);
+});
+
+test("a stateless agent runs without a fence device", async () => {
+  assert.match(await crm("status"), /Started: \[ lb1 lb2 lb3 \]/);
+});
+
+test("a node without a device is named beforehand", async () => {
+  await crm("--force configure primitive power stonith:fence_sim params pcmk_host_list=lb1,lb2");
+  assert.match(await crm("why db"), /Protection of db: fence device power on lb1 lb2; nothing \(.*\) on lb3\./);
+});
