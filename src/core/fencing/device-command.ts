@@ -129,6 +129,8 @@ export function candidateExecutors(
 ): readonly NodeName[] {
   if (action === "on" && device.unfences) return env.members.filter((node) => node === target);
   const candidates = env.members.filter((node) => node !== target);
+  // The only member may query the device and unfence itself.
+  if (candidates.length === 0 && action !== "reboot" && action !== "off") return env.members;
   const started = candidates.filter((node) => isStarted(device.id, node, env));
   const delegates = interruptedAttempts(env.status.fencing, target).map(({ delegate }) => delegate);
   return [...new Set([...candidates.filter((node) => delegates.includes(node)), ...started, ...candidates])];

@@ -88,8 +88,10 @@ function handleRequest(state: FencerState, fenceRequest: FenceRequest, env: Fenc
       (next) => handleRequest(next, fenceRequest, env, now),
     );
   }
-  if (current && !current.successReported)
-    return isFencing ? { state, effects: [] } : rejectRequest(state, fenceRequest, "the node is being fenced");
+  if (current && !current.successReported) {
+    const joinsCurrent = isFencing || current.request.action === "on";
+    return joinsCurrent ? { state, effects: [] } : rejectRequest(state, fenceRequest, "the node is being fenced");
+  }
   const retry = state.retryState[retryKey(fenceRequest)];
   if (retry && now.mono < retry.notBefore) {
     const seconds = Math.ceil((retry.notBefore - now.mono) / 1000);

@@ -28,7 +28,7 @@ import { fenceDelays } from "./race-delay.js";
 import { setFencerState } from "./writer.js";
 
 export function dispatchFenceAction(context: StepContext, action: FenceAction, schedulerInput: ScheduleInput): void {
-  if (action.node === context.self && isLastUnfencedMember(context)) {
+  if (action.action !== "on" && action.node === context.self && isLastUnfencedMember(context)) {
     context.trace(
       "warn",
       "fencing.no-peer-left",
@@ -171,6 +171,7 @@ function handleUnfencingEnded(
     changeStatus(context, [{ kind: "attributes", node: target, set, remove: [] }], { kind: "nothing" });
   }
   if (action) context.completeAction(action.id, succeeded);
+  else if (succeeded) context.abortTransition(cause("unfenced", [target], `${target} was unfenced`));
 }
 
 function isUnfencing(action: Action): action is FenceAction {
