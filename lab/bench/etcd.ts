@@ -80,7 +80,7 @@ export const etcd = defineBench(
 
 /** Two simulated clusters that share a ticket. */
 class SitePair {
-  private readonly scenario = new Scenario(productionCore, false);
+  private readonly scenario = new Scenario(productionCore, "events");
   /** The real time that corresponds to the virtual time 0. */
   private startedAt = 0;
   private readonly ticket: string;

@@ -4,31 +4,22 @@ import { readdirSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { type Millis, parseDuration } from "../core/model/duration.js";
-import type { FuzzOptions } from "./fuzz/cluster.js";
 import { testMutants } from "./fuzz/mutation-testing.js";
+import type { FuzzOptions } from "./fuzz/options.js";
 import { replay, search } from "./fuzz/search.js";
 import type { SeedRange } from "./fuzz/seed-pool.js";
 import { runFilesWithExtraFaults, runScenarioFiles } from "./scenario/files.js";
 
-interface Options
-  extends Partial<Pick<FuzzOptions, "seed" | "links" | "quorum" | "diskLoss" | "watchdog" | "leased" | "routed">> {
+interface Options extends Partial<FuzzOptions> {
   readonly rewrite?: boolean;
   readonly trace?: boolean;
   readonly extraFaults?: number;
   readonly seeds?: number;
   readonly from?: number;
-  readonly only?: readonly number[];
+  readonly match?: RegExp;
   readonly mutants?: boolean;
   readonly bound: number;
   readonly workers: number;
-  readonly nodes: number;
-  readonly minutes: number;
-  readonly token?: Millis;
-  readonly witness?: string;
-  readonly etcd?: boolean;
-  readonly availability?: boolean;
-  readonly sites?: boolean;
 }
 
 const USAGE_ERROR = 2;
@@ -37,8 +28,9 @@ const EXAMPLES = `
 Examples:
   npm run sim -- test/scenario                     check the output of all scenarios
   npm run sim -- test/scenario/lease --rewrite     update their output, then read git diff
-  npm run sim -- --seeds 100 --nodes 5             fuzz until an invariant is violated
-  npm run sim -- --seed 17 --only 3,7 --trace      replay one seed with two of its faults
+  npm run sim -- --seeds 1000                      fuzz until an invariant is violated
+  npm run sim -- --seeds 100 --match witness=etcd  only seeds whose scenario has this text
+  npm run sim -- --seed 17 --trace                 run one seed, and print its trace and its scenario
 
 Exit status: 0 on success; 1 if a scenario differs, an invariant is violated or a mutant is
 not caught; 2 for a usage error. The scenario verbs are listed in src/sim/scenario/verbs.ts.`;
@@ -73,33 +65,24 @@ function createCommand(): Command {
     .optionsGroup("Fuzzing:")
     .option("--seeds <count>", "run this many seeds; stop at the first violation", parseCount)
     .option("--from <seed>", "the first seed, also for --extra-faults (default: random)", parseCount)
-    .option("--seed <seed>", "replay one seed; repeat the cluster options that found it", parseCount)
-    .option("--only <faults>", "with --seed: inject only these faults, as in 3,7, or none", parseFaultNumbers)
+    .option(
+      "--match <pattern>",
+      "with --seeds: skip seeds whose scenario does not match this regular expression",
+      parsePattern,
+    )
+    .option(
+      "--seed <seed>",
+      "run one seed and shrink it if it fails; repeat the cluster options that found it",
+      parseCount,
+    )
     .option("--mutants", "check that the invariants catch each deliberately broken core")
     .option("--bound <count>", "with --mutants: the maximum number of seeds per mutant", parseCount, 200)
     .option("--workers <count>", "the number of threads; does not affect results", parseCount, availableParallelism())
     .optionsGroup("The fuzzed cluster:")
-    .option("--nodes <count>", "the number of nodes", parseCount, 3)
-    .option("--minutes <number>", "simulated minutes of faults per seed", parsePositive, 2)
-    .option("--token <duration>", "the token timeout (default: 250ms, 500ms or 1s, by seed)", parseToken)
-    .option("--links <count>", "the number of links between nodes (default: 1 to 3, by seed)", parseCount)
-    .option("--quorum <options>", "comma-separated votequorum(5) options (default: by seed)")
-    .addOption(new Option("--witness <algorithm>", "add a witness").choices(["ffsplit", "lms"]))
-    .addOption(new Option("--etcd", "use etcd as the witness").implies({ witness: "ffsplit" }))
-    .option("--disk-loss", "let power cuts wipe, roll back or damage disks")
-    .option("--watchdog", "fence with watchdogs only (default: one seed in eight)")
-    .option("--leased", "lease the service address (default: one seed in eight)")
-    .option("--routed", "lease the service address, make it a routed-vip, and add a clone of another")
-    .option("--availability", "check two nodes in two-node-mode=availability instead")
+    .option("--nodes <count>", "the number of nodes (default: 1 to 7, by seed; with --sites, 3)", parseCount)
+    .option("--minutes <number>", "simulated minutes of faults per seed (default: 1/3; with --sites, 2)", parsePositive)
     .addOption(
-      new Option("--sites", "check two or three clusters that share an automatic ticket instead").conflicts([
-        "links",
-        "quorum",
-        "witness",
-        "diskLoss",
-        "leased",
-        "availability",
-      ]),
+      new Option("--sites", "check two or three clusters that share an automatic ticket instead").conflicts("match"),
     )
     .addHelpText("after", EXAMPLES)
     .exitOverride();
@@ -111,10 +94,10 @@ async function run(files: readonly string[], options: Options): Promise<number> 
     if (extraFaults === undefined) return runScenarioFiles(files, rewrite, trace);
     return runFilesWithExtraFaults(files, seedRange(from, extraFaults), trace);
   }
-  const cluster = clusterOptions(options);
-  if (seed !== undefined) return replay({ ...cluster, seed }, options.only, trace);
+  const cluster = { nodes: options.nodes, minutes: options.minutes, sites: options.sites };
+  if (seed !== undefined) return replay({ ...cluster, seed }, trace);
   if (options.mutants) return testMutants(cluster, options.bound, workers);
-  if (seeds !== undefined) return search(seedRange(from, seeds), cluster, workers);
+  if (seeds !== undefined) return search({ ...seedRange(from, seeds), match: options.match }, cluster, workers);
   throw new RangeError("specify scenario files, --seeds, --seed or --mutants; see npm run sim -- --help");
 }
 
@@ -124,30 +107,11 @@ function scenarioFiles(path: string): readonly string[] {
   return names.sort().map((name) => join(path, name));
 }
 
-function clusterOptions(options: Options): Omit<FuzzOptions, "seed"> {
-  const { nodes, minutes, token, links, witness, diskLoss, watchdog, leased } = options;
-  const witnessOptions = witness && `witness=${options.etcd ? "etcd" : "198.18.9.9"},witness_algorithm=${witness}`;
-  const quorum = witnessOptions ? [options.quorum ?? [], witnessOptions].flat().join(",") : options.quorum;
-  return {
-    nodes,
-    minutes,
-    ...(diskLoss ? { diskLoss } : {}),
-    ...(watchdog ? { watchdog } : {}),
-    ...(leased ? { leased } : {}),
-    ...(options.routed ? { routed: true } : {}),
-    ...(options.availability ? { availability: true, nodes: 2 } : {}),
-    ...(options.sites ? { sites: true } : {}),
-    ...(token === undefined ? {} : { tokenMs: token }),
-    ...(links === undefined ? {} : { links }),
-    ...(quorum === undefined ? {} : { quorum }),
-  };
-}
-
 /** The first seed is random by default, so that repeated runs cover new cases. */
 function seedRange(first: number | undefined, count: number): SeedRange {
   if (first !== undefined) return { from: first, count };
   const from = randomInt(1, 2 ** 30);
-  console.log(`seeds ${from} to ${from + count - 1} (repeat with --from ${from})`);
+  console.log(`${count} seeds from ${from} (repeat with --from ${from})`);
   return { from, count };
 }
 
@@ -163,16 +127,12 @@ function parseCount(text: string): number {
   return value;
 }
 
-function parseToken(text: string): Millis {
-  const ms = parseDuration(text);
-  if (ms === undefined) throw new InvalidArgumentError("Expected a duration such as 500ms or 1s.");
-  return ms;
-}
-
-function parseFaultNumbers(text: string): readonly number[] {
-  if (text === "none") return [];
-  if (!/^\d+(,\d+)*$/.test(text)) throw new InvalidArgumentError("Expected fault numbers such as 3,7, or none.");
-  return text.split(",").map(Number);
+function parsePattern(text: string): RegExp {
+  try {
+    return new RegExp(text, "s");
+  } catch {
+    throw new InvalidArgumentError("Expected a regular expression.");
+  }
 }
 
 /** An error of the operating system, such as a missing file. */

@@ -6,6 +6,8 @@
  */
 import { roundToTick } from "./event-queue.js";
 
+export type Weighted<T> = readonly [weight: number, choice: T];
+
 export class Random {
   #a: number;
   #b: number;
@@ -48,6 +50,16 @@ export class Random {
     const choice = choices[this.integer(choices.length)];
     if (choice === undefined) throw new RangeError("nothing to pick from");
     return choice;
+  }
+
+  /** The weights are integers. */
+  pickWeighted<T>(choices: readonly Weighted<T>[]): T {
+    let remaining = this.integer(choices.reduce((sum, [weight]) => sum + weight, 0));
+    for (const [weight, choice] of choices) {
+      if (remaining < weight) return choice;
+      remaining -= weight;
+    }
+    throw new RangeError("nothing to pick from");
   }
 }
 

@@ -7,8 +7,6 @@
  * A3: A cut or healed cluster link interrupts no client, and restarts no proxy.
  * A4: No fail count is recorded.
  */
-import type { Configuration, Primitive } from "../../core/cib/configuration.js";
-import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import { Random } from "../random.js";
@@ -17,39 +15,11 @@ import { Violation } from "./violation.js";
 
 /** Covers the detection of a lost gateway, a restart grace period, and the damping of a flapping node. */
 const SETTLE_MS: Millis = 15_000;
+const DURATION_MS: Millis = 90_000;
 const SAMPLE_MS: Millis = 10;
 
-function primitive(id: string, type: string, requires: string): Primitive {
-  const operations = [{ name: "monitor", interval: 5000, options: {} }];
-  const agent = { class: "ocf", provider: requires === "lease" ? "quorate" : "test", type } as const;
-  return {
-    kind: "primitive",
-    id,
-    agent,
-    params: [],
-    meta: optionsOf({ requires, "allow-migrate": "false" }),
-    operations,
-  };
-}
-
-/** Replaces the resources. `db` needs fencing, so S1 applies to it. */
-export function withAvailabilityMode(configuration: Configuration): Configuration {
-  const proxy = primitive("proxy", "Dummy", "quorum");
-  return {
-    ...configuration,
-    properties: optionsOf({ "two-node-mode": "availability" }),
-    resources: [
-      primitive("vip", "vip", "lease"),
-      { kind: "clone", id: "proxy-clone", meta: [], child: proxy },
-      primitive("db", "Dummy", "fencing"),
-    ],
-    constraints: [],
-    fencingTopology: [],
-  };
-}
-
-/** Throws a Violation. */
-export function checkAvailability<State>(world: World<State>, durationMs: Millis): void {
+/** The cluster must have the address `vip` and a clone of `proxy`. Throws a Violation. */
+export function checkAvailability<State>(world: World<State>): void {
   const random = new Random(world.options.seed, "availability");
   const { nodes } = world.options;
   let isCut = false;
@@ -59,7 +29,7 @@ export function checkAvailability<State>(world: World<State>, durationMs: Millis
     else world.heal();
   };
   world.runFor(SETTLE_MS);
-  while (world.now < durationMs) {
+  while (world.now < DURATION_MS) {
     const node = random.pick(nodes);
     const fault = random.pick(["link", "link", "isolation", "isolation", "gateway", "power", "daemon", "freeze"]);
     const isLinkOnly = fault === "link" || (fault === "isolation" && isCut && world.segment.detached.has(node));

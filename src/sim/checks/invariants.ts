@@ -4,10 +4,9 @@
  *
  * S1: A primitive is active on at most one machine, and is not started while it could still be active on an unreachable
  * one. A machine without power looks like one with a pulled cable, so its resources count as active until it is fenced
- * or boots. The same holds for the promoted instance of a clone with promoted-max=1. Disabling fencing gives this up,
- * except for a leased address (`requires=lease`), for which two nodes never answer at once. The source and the target
- * of the migration of a routed address may both be active. A machine that was paused may answer for the rest of its old
- * lease, but no longer.
+ * or boots. The same holds for the promoted instance of a clone with promoted-max=1. The only exemptions are those of
+ * exemptions.ts. The source and the target of the migration of a routed address are one instance. A machine that was
+ * paused may answer for the rest of its old lease, but no longer.
  *
  * S2: Two revisions with the same version are identical. A write is acknowledged only when every member of its view has
  * it on disk. Every later revision contains it, unless the disks of all those members have lost it. A write that was
@@ -23,7 +22,9 @@
  * knows everything that could be active. Also, a node leaves only when nothing runs on it, and never runs a fence agent
  * against itself.
  */
-import { type Configuration, EMPTY_CONFIGURATION, primitivesOf } from "../../core/cib/configuration.js";
+
+import { allResources, type Configuration, EMPTY_CONFIGURATION, primitivesOf } from "../../core/cib/configuration.js";
+import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
 import { clusterProperty } from "../../core/cib/options/registry.js";
@@ -36,6 +37,7 @@ import { OcfRc } from "../../core/model/ocf.js";
 import { compareViewIds, formatViewId, sameViewId, type ViewId, viewKey } from "../../core/model/view-id.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import type { PeerMessage } from "../../core/protocol/peer-messages.js";
+import { Exemptions } from "./exemptions.js";
 import { catchViolation, Violation } from "./violation.js";
 
 /**
@@ -96,13 +98,15 @@ export class Invariants {
   #singlyPromoted: ReadonlySet<ResourceId> = new Set();
   /** Leased addresses, which must have a single holder even without fencing. */
   #leased: ReadonlySet<ResourceId> = new Set();
-  /** The resources that `two-node-mode=availability` exempts from S1 while `two_node` is on. */
-  #mayRunTwice: ReadonlySet<ResourceId> = new Set();
-  #unmanaged: ReadonlySet<ResourceId> = new Set();
-  #fencing = true;
-  #maintenance = false;
+  /** Whether any revision has made a resource unmanaged, which may also keep others from stopping. */
+  #hadUnmanaged = false;
+  readonly #exemptions: Exemptions;
+  /** Per node, the view and the revision of its last commit. */
+  readonly #lastCommit = new Map<NodeName, { readonly view: View; readonly revision: Revision }>();
 
-  constructor(private readonly truth: GroundTruth) {}
+  constructor(private readonly truth: GroundTruth) {
+    this.#exemptions = new Exemptions(truth.nodes);
+  }
 
   /** The addresses with `requires=lease`. */
   get leased(): ReadonlySet<ResourceId> {
@@ -114,15 +118,16 @@ export class Invariants {
   }
 
   becameActive(node: NodeName, resource: ResourceId): void {
-    if (this.#mayRunTwice.has(resource) && this.#beliefs.get(node)?.twoNode) return;
-    if (!(this.#fencing || this.#leased.has(resource)) || this.#multiInstance.has(resource)) return;
+    if (this.#multiInstance.has(resource)) return;
     const isRival = (other: NodeName) =>
       other !== node &&
       !(this.#leased.has(resource) && (this.#recentPauses.has(node) || this.#recentPauses.has(other))) &&
       this.truth.migrationTarget(other, resource) !== node &&
-      this.truth.migrationTarget(node, resource) !== other;
-    const candidates = this.truth.nodes.filter((other) => isRival(other) && !this.#falselyFenced.has(other));
-    const elsewhere = candidates.filter((other) => this.truth.answers(other, resource));
+      this.truth.migrationTarget(node, resource) !== other &&
+      !this.#exemptions.allowsSecondInstance(resource, node, other);
+    const elsewhere = this.truth.nodes.filter(
+      (other) => this.truth.answers(other, resource) && !this.#falselyFenced.has(other) && isRival(other),
+    );
     if (elsewhere.length > 0) throw new Violation("S1: active on two nodes", { resource, node, elsewhere });
     const unfenced = [...(this.#unfenced.get(resource) ?? [])].filter(isRival);
     if (unfenced.length > 0)
@@ -130,11 +135,12 @@ export class Invariants {
   }
 
   becamePromoted(node: NodeName, resource: ResourceId): void {
-    if (this.#mayRunTwice.has(resource) && this.#beliefs.get(node)?.twoNode) return;
-    if (!this.#fencing || !this.#singlyPromoted.has(resource)) return;
-    const elsewhere = this.truth.nodes.filter((other) => other !== node && this.truth.promoted(other).has(resource));
+    if (!this.#singlyPromoted.has(resource)) return;
+    const isRival = (other: NodeName) =>
+      other !== node && !this.#exemptions.allowsSecondInstance(resource, node, other);
+    const elsewhere = this.truth.nodes.filter((other) => this.truth.promoted(other).has(resource) && isRival(other));
     if (elsewhere.length > 0) throw new Violation("S1: promoted on two nodes", { resource, node, elsewhere });
-    const unfenced = [...(this.#unfencedPromoted.get(resource) ?? [])].filter((other) => other !== node);
+    const unfenced = [...(this.#unfencedPromoted.get(resource) ?? [])].filter(isRival);
     if (unfenced.length > 0)
       throw new Violation("S1: promoted before fencing", { resource, node, lastSeenOn: unfenced });
   }
@@ -207,6 +213,18 @@ export class Invariants {
     if (quorate && !twoNode && !reliesOnWitness) this.#checkSingleQuorum(node, view);
   }
 
+  /** Notes when the node's revision is on the disk of every member of its quorate view. */
+  observeCommit({ self, view, quorate, revision, membership, status }: ClusterState): void {
+    const last = this.#lastCommit.get(self);
+    if (!view || !quorate || (last?.view === view && last.revision === revision)) return;
+    const members = memberNames(view);
+    const isStored = (member: NodeName) =>
+      this.truth.revisionsOnDisk(member).some(({ version }) => compareVersions(version, revision.version) === 0);
+    if (view.id.node !== self || !members.every(isStored)) return;
+    this.#lastCommit.set(self, { view, revision });
+    this.#exemptions.committed(members, { configuration: revision.configuration, membership, status });
+  }
+
   /** The node has stalled for longer than the token timeout, whether or not it noticed. */
   stalled(node: NodeName): void {
     const belief = this.#beliefs.get(node);
@@ -240,10 +258,8 @@ export class Invariants {
       case "handover-data":
         return;
       case "leave": {
-        const mayKeepRunning = (resource: ResourceId) =>
-          this.#multiInstance.has(resource) || this.#unmanaged.has(resource);
-        const active = [...this.truth.active(node)].filter((resource) => !mayKeepRunning(resource));
-        if (active.length === 0 || this.#maintenance || isRestarting) return;
+        const active = [...this.truth.active(node)].filter((resource) => !this.#multiInstance.has(resource));
+        if (active.length === 0 || this.#hadUnmanaged || isRestarting) return;
         throw new Violation("a node left with resources still active", { node, active });
       }
       default: {
@@ -342,21 +358,23 @@ export class Invariants {
   }
 
   /** Registers the revision that is on every disk at the start. */
-  preloaded(revision: Revision): void {
+  preloaded(revision: Revision, membership: MembershipConfig): void {
     this.#revisions.set(formatVersion(revision.version), revision);
-    this.configured(revision.configuration);
+    this.configured(revision.configuration, membership);
   }
 
-  /** Sets the configuration in force. */
-  configured(configuration: Configuration): void {
+  /** Sets the configuration with which all nodes start. */
+  configured(configuration: Configuration, membership?: MembershipConfig): void {
+    this.#exemptions.preloaded(configuration, membership);
+    this.#setConfiguration(configuration);
+  }
+
+  #setConfiguration(configuration: Configuration): void {
     this.configuration = configuration;
     this.#multiInstance = multiInstanceResources(configuration);
     this.#singlyPromoted = singlyPromotedResources(configuration);
     this.#leased = leasedResources(configuration);
-    this.#mayRunTwice = availabilityResources(configuration);
-    this.#unmanaged = unmanagedResources(configuration);
-    this.#fencing = clusterProperty(configuration, "stonith-enabled");
-    this.#maintenance = clusterProperty(configuration, "maintenance-mode");
+    this.#hadUnmanaged ||= hasUnmanagedResource(configuration);
   }
 
   #checkNewRevision(node: NodeName, { version, configuration, parent, comment }: Revision): void {
@@ -370,7 +388,7 @@ export class Invariants {
     }
     if (this.#newest && compareVersions(this.#newest, version) > 0) return;
     this.#newest = version;
-    this.configured(configuration);
+    this.#setConfiguration(configuration);
   }
 
   #checkInstalledView(node: NodeName, view: View): void {
@@ -416,22 +434,15 @@ function leasedResources({ resources }: Configuration): ReadonlySet<ResourceId> 
   return new Set(leased.map(({ id }) => id));
 }
 
-function availabilityResources(configuration: Configuration): ReadonlySet<ResourceId> {
-  if (clusterProperty(configuration, "two-node-mode") !== "availability") return new Set();
-  const primitives = configuration.resources.flatMap(primitivesOf);
-  return new Set(
-    primitives
-      .filter(({ meta }) => ["lease", "quorum"].includes(effectiveValues(meta).requires ?? ""))
-      .map(({ id }) => id),
+function hasUnmanagedResource(configuration: Configuration): boolean {
+  const options = [
+    ...allResources(configuration).map(({ meta }) => meta),
+    ...Object.values(configuration.nodes).map(({ attributes }) => attributes),
+  ].map((each) => effectiveValues(each));
+  return (
+    clusterProperty(configuration, "maintenance-mode") ||
+    options.some((values) => values["is-managed"] === "false" || ["true", "on"].includes(values.maintenance ?? ""))
   );
-}
-
-/** The primitives with `is-managed=false`. Values inherited from a parent or from defaults are not considered. */
-function unmanagedResources({ resources }: Configuration): ReadonlySet<ResourceId> {
-  const unmanaged = resources
-    .flatMap(primitivesOf)
-    .filter(({ meta }) => effectiveValues(meta)["is-managed"] === "false");
-  return new Set(unmanaged.map(({ id }) => id));
 }
 
 /** The primitives of clones with promoted-max=1, the default. */

@@ -1,14 +1,14 @@
 /** Liveness after agent faults (S9): once one node can run every service, they all run again within a bounded time. */
-import type { Configuration } from "../../core/cib/configuration.js";
+import { type Configuration, primitivesOf } from "../../core/cib/configuration.js";
 import { effectiveValues, optionsOf } from "../../core/cib/options/attribute-sets.js";
 import { NEW_CLUSTER_PROPERTIES } from "../../core/joining/initial-configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import { OcfRc } from "../../core/model/ocf.js";
-import { FUZZ_RESOURCES, PROMOTABLE } from "../fuzz/configuration.js";
 import { Random } from "../random.js";
 import type { AgentFault } from "../world/resources.js";
 import type { World } from "../world/world.js";
 import { dcStates } from "./convergence.js";
+import { expectedServices, removeRestrictions, servicesDown } from "./recovery.js";
 import { Violation } from "./violation.js";
 
 /** The longest delay of a retry that moves running resources, and time for the attempts on the other nodes. */
@@ -18,38 +18,36 @@ const STEADY_MS: Millis = 7000;
 const POLL_MS: Millis = 500;
 const EXIT_CODES = [OcfRc.error, OcfRc.error, OcfRc.notInstalled, OcfRc.insufficientPrivileges];
 
-/** Failures never expire in this configuration, so only a retry can bring a resource back. */
-export function withRetries(configuration: Configuration): Configuration {
-  const properties = optionsOf({ ...effectiveValues(configuration.properties), ...NEW_CLUSTER_PROPERTIES });
-  return { ...configuration, properties, rscDefaults: optionsOf({ "migration-threshold": "2" }) };
-}
-
 /** Makes agents fail on all nodes of a new world, then repairs one node or all. Throws a `Violation`. */
 export function checkServiceRecovery<State>(world: World<State>): void {
   const { seed, nodes } = world.options;
   const random = new Random(seed, "service recovery");
-  world.runFor(8000);
-  const broken = new Set([random.pick(FUZZ_RESOURCES), random.pick(FUZZ_RESOURCES)]);
-  const faults = [...broken].flatMap((resource) => {
-    const operation = random.pick(resource === PROMOTABLE ? ["start", "monitor", "promote"] : ["start", "monitor"]);
+  world.runFor(4000);
+  removeRestrictions(world, withRetries);
+  world.runUntilIdle(RECOVERY_MS);
+  const services = expectedServices(world);
+  if (services.length === 0) return;
+  const broken = new Set([random.pick(services), random.pick(services)]);
+  const faults = [...broken].flatMap(({ resource, isPromotable }) => {
+    const operation = random.pick(isPromotable ? ["start", "monitor", "promote"] : ["start", "monitor"]);
     return nodes.map((node): AgentFault => {
       const failure = { kind: "fails", rc: random.pick(EXIT_CODES), leavesRunning: false } as const;
       return { resource, operation, node, times: Number.POSITIVE_INFINITY, failure };
     });
   });
   world.agentFaults.push(...faults);
-  for (const resource of broken)
+  for (const { resource } of broken)
     for (const node of world.holders(resource)) world.killResource(node, resource, "silent");
   world.runFor(random.between(5000, 30_000));
   const [dc] = dcStates(world);
-  if (dc && nodes.length > 2 && random.chance(0.3)) world.crash(dc.self);
+  if (dc && nodes.length > 2 && hasFenceDevice(dc.revision.configuration) && random.chance(0.3)) world.crash(dc.self);
 
   const survivors = nodes.filter((node) => world.machine(node).powered);
   const repaired = random.chance(0.5) ? nodes : [random.pick(survivors)];
   for (const fault of faults) if (repaired.some((node) => node === fault.node)) fault.times = 0;
   const deadline = world.now + RECOVERY_MS;
   for (let downAt = world.now; world.now - downAt < STEADY_MS; world.runFor(POLL_MS)) {
-    const down = servicesDown(world);
+    const down = servicesDown(world, services);
     if (down.length === 0) continue;
     downAt = world.now;
     if (world.now > deadline)
@@ -57,11 +55,12 @@ export function checkServiceRecovery<State>(world: World<State>): void {
   }
 }
 
-function servicesDown<State>(world: World<State>): readonly string[] {
-  return FUZZ_RESOURCES.filter(
-    (resource) =>
-      !world.machines.some(({ resources: { active, promoted } }) =>
-        resource === PROMOTABLE ? promoted.has(resource) : active.get(resource) === "started",
-      ),
-  );
+/** Failures never expire in this configuration, so only a retry can bring a resource back. */
+function withRetries(configuration: Configuration): Configuration {
+  const properties = optionsOf({ ...NEW_CLUSTER_PROPERTIES, ...effectiveValues(configuration.properties) });
+  return { ...configuration, properties, rscDefaults: optionsOf({ "migration-threshold": "2" }) };
+}
+
+function hasFenceDevice({ resources }: Configuration): boolean {
+  return resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
 }

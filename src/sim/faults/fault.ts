@@ -5,7 +5,6 @@
  * stopped, because no cluster can defend against that.
  */
 
-import type { Values } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { Request } from "../../core/protocol/client-api.js";
@@ -55,6 +54,7 @@ type DaemonFault =
   | { readonly kind: "upgrade"; readonly node: NodeName; readonly downMs: Millis };
 
 export type NetworkFault =
+  /** The nodes that are in no group form one more. */
   | { readonly kind: "partition"; readonly groups: readonly (readonly NodeName[])[] }
   /** One direction between two nodes, on link `linkNumber` or on all links. */
   | {
@@ -92,14 +92,8 @@ type ClockFault =
   | { readonly kind: "clock-drift"; readonly node: NodeName; readonly rate: number }
   | { readonly kind: "wall-jump"; readonly node: NodeName; readonly byMs: Millis };
 
-/** Membership changes by an administrator, which the plan schedules like faults. */
-type MembershipFault =
-  | { readonly kind: "votes"; readonly node: NodeName; readonly votes: number }
-  /** Sets the property `timing`. When the fault ends, it is unset, often in the middle of the change. */
-  | { readonly kind: "timing"; readonly tokenMs: Millis }
-  | { readonly kind: "quorum-options"; readonly set: Values }
-  /** The node is stopped and removed, and added again when the fault ends. */
-  | { readonly kind: "replaced-node"; readonly node: NodeName };
+/** The node is stopped and removed, and added again when the fault ends. */
+type MembershipFault = { readonly kind: "replaced-node"; readonly node: NodeName };
 
 /** How the daemon learns that a resource has died: its process exited, its address was removed, or not at all. */
 export type DeathDetection = "process" | "address" | "silent";
@@ -113,12 +107,7 @@ type ResourceFault =
       readonly resource: ResourceId;
       readonly nodes: readonly NodeName[];
       readonly precondition: Precondition;
-    }
-  | { readonly kind: "standby"; readonly node: NodeName }
-  | { readonly kind: "move"; readonly resource: ResourceId; readonly to: NodeName }
-  | { readonly kind: "restart"; readonly resource: ResourceId }
-  | { readonly kind: "cleanup" }
-  | { readonly kind: "write"; readonly via: NodeName; readonly mark: string };
+    };
 
 type WitnessFault =
   | { readonly kind: "witness-cut"; readonly nodes: readonly NodeName[] }

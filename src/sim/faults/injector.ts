@@ -5,6 +5,7 @@
  * already run. The network is recomputed from all active faults on every change, so that ending one fault does not
  * repair a link that another has cut.
  */
+import type { Millis } from "../../core/model/duration.js";
 import { assertNever } from "../../core/model/invariant.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
@@ -23,6 +24,7 @@ interface ActiveFault {
 
 export class FaultInjector<State> {
   #networkFaults: ActiveFault[] = [];
+  #healCount = 0;
   readonly #etcdSnapshots = new Map<Fault, EtcdSnapshot>();
 
   constructor(private readonly world: World<State>) {}
@@ -79,12 +81,6 @@ export class FaultInjector<State> {
       case "wall-jump":
         world.machine(fault.node).wallOffsetMs = fault.byMs;
         return;
-      case "votes":
-        this.#changeMembership([{ kind: "node-votes", node: fault.node, votes: fault.votes }]);
-        return;
-      case "quorum-options":
-        this.#changeMembership([{ kind: "quorum", set: fault.set, remove: [] }]);
-        return;
       case "replaced-node":
         if (world.machine(fault.node).daemon) world.shutdown(fault.node);
         world.queue.after(STOPS_WITHIN_MS, () => this.#changeMembership([{ kind: "remove-node", node: fault.node }]));
@@ -134,26 +130,8 @@ export class FaultInjector<State> {
       case "resource-dies":
         for (const node of world.holders(fault.resource)) world.killResource(node, fault.resource, fault.detection);
         return;
-      case "timing":
-        this.#setProperties({ timing: `${fault.tokenMs}ms` }, []);
-        return;
-      case "standby":
-        this.#setStandby(fault.node, "on");
-        return;
-      case "move":
-        this.#request({ kind: "move", resource: fault.resource, to: fault.to });
-        return;
-      case "restart":
-        this.#request({ kind: "restart", resource: fault.resource });
-        return;
-      case "cleanup":
-        this.#request({ kind: "cleanup" });
-        return;
       case "command":
         this.#request(fault.request);
-        return;
-      case "write":
-        if (world.machine(fault.via).daemon) world.writeMark(fault.via, fault.mark);
         return;
       default:
         assertNever(fault);
@@ -214,12 +192,6 @@ export class FaultInjector<State> {
       case "precondition":
         for (const node of fault.nodes) world.setPrecondition(node, fault.resource, "met", false);
         return;
-      case "timing":
-        this.#setProperties({}, ["timing"]);
-        return;
-      case "standby":
-        this.#setStandby(fault.node, "off");
-        return;
       case "replaced-node":
         this.#addNode(fault.node);
         this.#restart(fault.node);
@@ -256,24 +228,29 @@ export class FaultInjector<State> {
         return;
       case "etcd-leases-revoked":
       case "etcd-keys-deleted":
-      case "votes":
-      case "quorum-options":
       case "bad-agent":
       case "resource-dies":
-      case "move":
-      case "restart":
-      case "cleanup":
       case "upgrade":
-      case "write":
         return;
       default:
         assertNever(fault);
     }
   }
 
+  /** Ends the fault after `delayMs`, unless `healEverything` comes first. */
+  endAfter(delayMs: Millis, fault: Fault, onEnd: () => void): void {
+    const healCount = this.#healCount;
+    this.world.queue.after(delayMs, () => {
+      if (this.#healCount !== healCount) return;
+      onEnd();
+      this.end(fault);
+    });
+  }
+
   /** Ends all faults. */
   healEverything(): void {
     const { world } = this;
+    this.#healCount++;
     this.#networkFaults = [];
     world.network.heal();
     world.devices.heal();
@@ -405,15 +382,6 @@ export class FaultInjector<State> {
   }
 
   // --- administrator commands
-
-  #setProperties(set: Readonly<Record<string, string>>, remove: readonly string[]): void {
-    this.#request({ kind: "edit", edit: { kind: "property", set, remove }, comment: "change properties" });
-  }
-
-  #setStandby(node: NodeName, value: "on" | "off"): void {
-    const edit = { kind: "node-attribute", node, set: { standby: value }, remove: [] } as const;
-    this.#request({ kind: "edit", edit, comment: `standby ${value} ${node}` });
-  }
 
   #addNode(node: NodeName): void {
     const addresses = this.world.addressesOf(node);

@@ -1,14 +1,8 @@
-/**
- * Generates a fault plan from a seed: which faults begin when, and how long they last. The plan is plain data, made
- * before the run, so that it can be shrunk to the faults that cause a violation.
- */
+/** Draws random faults and their durations, as plain data. */
 
-import type { Values } from "../../core/cib/configuration.js";
 import { formatDuration, type Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
-import { TIMING_PROFILES } from "../../core/model/timing.js";
-import { MIGRATABLE, PROMOTABLE } from "../fuzz/configuration.js";
-import { Random } from "../random.js";
+import type { Random, Weighted } from "../random.js";
 import { ETCD_LINK_CONDITIONS } from "../world/etcd.js";
 import type { Link } from "../world/network.js";
 import type { DeathDetection, DiskDamage, Fault } from "./fault.js";
@@ -24,70 +18,34 @@ export interface PlannedFault {
   readonly fault: Fault;
 }
 
-export interface PlanOptions {
-  readonly seed: number;
+/** The parts of a cluster that decide which faults it can have. */
+interface Equipment {
   readonly nodes: readonly NodeName[];
+  readonly devices: readonly string[];
+  readonly witness: boolean;
+  readonly etcd: boolean;
+  /** Whether an address may be leased, which adds faults of the lease gate. */
+  readonly leased: boolean;
+}
+
+interface DrawContext extends Pick<Equipment, "nodes" | "devices"> {
+  readonly random: Random;
   readonly tokenMs: Millis;
   readonly links: number;
   /** Whether a power cut may corrupt a disk. */
   readonly diskLoss: boolean;
-  /** Faults begin within this time. */
-  readonly duration: Millis;
-  /** The resources that may be killed, moved or restarted, and whose agents may misbehave. */
-  readonly resources: readonly string[];
-  readonly devices: readonly string[];
-  /** Whether the cluster has a witness, which adds witness faults. */
-  readonly witness: boolean;
-  /** Whether the cluster uses etcd, which adds faults of etcd and of the links to it. */
-  readonly etcd?: boolean;
-  /** Whether an address is leased, which adds faults of the lease gate. */
-  readonly leased?: boolean;
-}
-
-const DETECTIONS: readonly DeathDetection[] = ["process", "address", "silent"];
-
-type TimedFault = Pick<PlannedFault, "durationMs" | "fault">;
-
-interface DrawContext extends PlanOptions {
-  readonly random: Random;
+  /** The subjects of the fault, if it has any. */
   readonly node: NodeName;
   readonly resource: string;
-  readonly number: number;
+  readonly isPromotable: boolean;
 }
 
-/** Time for the cluster to form before the first fault. */
-const FIRST_FAULT_MS = 5000;
-/** The mean time between the beginnings of two faults. */
-const MEAN_GAP_MS = 6000;
+export type TimedFault = Pick<PlannedFault, "durationMs" | "fault">;
+export type FaultGenerator = (context: DrawContext) => TimedFault;
+
+const DETECTIONS: readonly DeathDetection[] = ["process", "address", "silent"];
 const MAX_FLAPPING_MS = 20_000;
-
-export function planFaults(options: PlanOptions): readonly PlannedFault[] {
-  const random = new Random(options.seed, "plan");
-  const generators = pickGenerators(options, random);
-  const plan: PlannedFault[] = [];
-  let at = FIRST_FAULT_MS;
-  while (at < options.duration) {
-    plan.push({ number: plan.length, at, ...drawFault(options, random, generators, plan.length) });
-    at += random.between(0, 2 * MEAN_GAP_MS);
-  }
-  return [...plan, ...planTimingChanges(options, plan)];
-}
-
-/** One seed in four changes the token shortly before some of its faults, so that these hit a change in progress. */
-function planTimingChanges({ seed, tokenMs }: PlanOptions, plan: readonly PlannedFault[]): readonly PlannedFault[] {
-  const random = new Random(seed, "timing");
-  if (!random.chance(0.25)) return [];
-  return plan
-    .filter(() => random.chance(0.4))
-    .map(({ at }, index) => ({
-      number: plan.length + index,
-      at: Math.max(0, at - random.between(0, random.pick([30, 4 * tokenMs]))),
-      ...withRandomDuration(random, 15_000, {
-        kind: "timing",
-        tokenMs: Math.max(TIMING_PROFILES.fast, random.pick([0.15, 0.5, 1.5, 3]) * tokenMs),
-      }),
-    }));
-}
+const MAX_BACKUP_AGE_MS = 20_000;
 
 export function describeFault({ number, site, at, durationMs, fault }: PlannedFault): string {
   const { kind, ...details } = fault;
@@ -96,76 +54,37 @@ export function describeFault({ number, site, at, durationMs, fault }: PlannedFa
   return `#${number} ${time} for ${formatDuration(Math.round(durationMs))}: ${kind} ${text}`;
 }
 
-/**
- * Picks about half of the fault kinds (swarm testing: Groce et al., 2012). With all kinds enabled, some faults mask
- * others, and bugs that need two faults of one kind are rarely hit.
- */
-function pickGenerators({ witness, leased, etcd }: PlanOptions, random: Random): readonly FaultGenerator[] {
-  const all = [
+export function faultGenerators({
+  nodes,
+  devices,
+  witness,
+  leased,
+  etcd,
+}: Equipment): readonly Weighted<FaultGenerator>[] {
+  return [
     ...GENERATORS,
+    ...(nodes.length > 1 ? PEER_GENERATORS : []),
+    ...(devices.length > 0 ? DEVICE_GENERATORS : []),
     ...(witness ? WITNESS_GENERATORS : []),
     ...(leased ? GATE_GENERATORS : []),
     ...(etcd ? ETCD_GENERATORS : []),
   ];
-  const subset = all.filter(() => random.chance(0.5));
-  return subset.length > 0 ? subset : all;
 }
 
-function drawFault(
-  options: PlanOptions,
-  random: Random,
-  generators: readonly FaultGenerator[],
-  number: number,
-): TimedFault {
-  const node = random.pick(options.nodes);
-  const resource = random.pick(options.resources);
-  return pickByWeight(generators, random)({ ...options, random, node, resource, number });
-}
-
-type FaultGenerator = readonly [weight: number, generate: (context: DrawContext) => TimedFault];
-
-const GENERATORS: readonly FaultGenerator[] = [
-  [3, powerCut],
+const GENERATORS: readonly Weighted<FaultGenerator>[] = [
+  [5, powerCut],
   [3, ({ random, node }) => ({ durationMs: random.between(10, 10_000), fault: { kind: "daemon-killed", node } })],
   [
     3,
     ({ random, node, tokenMs }) => ({ durationMs: random.between(0.2, 8) * tokenMs, fault: { kind: "frozen", node } }),
   ],
   [2, slowLoop],
-  [2, ({ random, node }) => ({ durationMs: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
+  [4, ({ random, node }) => ({ durationMs: random.between(1000, 30_000), fault: { kind: "clean-stop", node } })],
   [2, ({ random, node }) => ({ durationMs: 0, fault: { kind: "upgrade", node, downMs: random.between(200, 25_000) } })],
-  [
-    3,
-    ({ random, nodes }) =>
-      withRandomDuration(random, 30_000, { kind: "partition", groups: splitAtRandom(nodes, random) }),
-  ],
-  [3, ({ random, ...context }) => withRandomDuration(random, 20_000, badLink(context, random))],
-  [2, badNetwork],
-  [1, interfaceDown],
-  [
-    1,
-    ({ random, nodes }) =>
-      withRandomDuration(random, 20_000, { kind: "partial-partition", cutPairs: randomCutPairs(nodes, random) }),
-  ],
-  [1, flappingLink],
-  [
-    3,
-    ({ random, node, nodes, links }) => withRandomDuration(random, 40_000, partialFailure(node, nodes, links, random)),
-  ],
   [2, ({ random, node }) => withRandomDuration(random, 10_000, badDisk(node, random))],
   [1, clockDrift],
   [1, wallJump],
-  [1, ({ random, node }) => ({ durationMs: 0, fault: { kind: "votes", node, votes: random.integer(4) } })],
-  [
-    1,
-    ({ random, nodes }) => ({
-      durationMs: 0,
-      fault: { kind: "quorum-options", set: randomQuorumOptions(nodes, random) },
-    }),
-  ],
-  [1, ({ random, node }) => ({ durationMs: random.between(5000, 40_000), fault: { kind: "replaced-node", node } })],
-  [3, ({ random, resource }) => ({ durationMs: 0, fault: badAgent(resource, random) })],
-  [3, ({ random, devices }) => withRandomDuration(random, 40_000, badDevice(random.pick(devices), random))],
+  [5, ({ random, resource, isPromotable }) => ({ durationMs: 0, fault: badAgent(resource, isPromotable, random) })],
   [
     2,
     ({ random, resource }) => ({
@@ -185,14 +104,36 @@ const GENERATORS: readonly FaultGenerator[] = [
       },
     }),
   ],
-  [2, ({ random, node }) => ({ durationMs: random.between(1000, 20_000), fault: { kind: "standby", node } })],
-  [2, ({ resource, node }) => ({ durationMs: 0, fault: { kind: "move", resource, to: node } })],
-  [2, ({ resource }) => ({ durationMs: 0, fault: { kind: "restart", resource } })],
-  [2, () => ({ durationMs: 0, fault: { kind: "cleanup" } })],
-  [4, ({ node, number }) => ({ durationMs: 0, fault: { kind: "write", via: node, mark: String(number) } })],
 ];
 
-const GATE_GENERATORS: readonly FaultGenerator[] = [
+const PEER_GENERATORS: readonly Weighted<FaultGenerator>[] = [
+  [5, ({ random, node }) => withRandomDuration(random, 30_000, { kind: "partition", groups: [[node]] })],
+  [
+    3,
+    ({ random, nodes }) =>
+      withRandomDuration(random, 30_000, { kind: "partition", groups: splitAtRandom(nodes, random) }),
+  ],
+  [3, ({ random, ...context }) => withRandomDuration(random, 20_000, badLink(context, random))],
+  [2, badNetwork],
+  [1, interfaceDown],
+  [
+    1,
+    ({ random, nodes }) =>
+      withRandomDuration(random, 20_000, { kind: "partial-partition", cutPairs: randomCutPairs(nodes, random) }),
+  ],
+  [1, flappingLink],
+  [
+    3,
+    ({ random, node, nodes, links }) => withRandomDuration(random, 40_000, partialFailure(node, nodes, links, random)),
+  ],
+  [1, ({ random, node }) => ({ durationMs: random.between(5000, 40_000), fault: { kind: "replaced-node", node } })],
+];
+
+const DEVICE_GENERATORS: readonly Weighted<FaultGenerator>[] = [
+  [3, ({ random, devices }) => withRandomDuration(random, 40_000, badDevice(random.pick(devices), random))],
+];
+
+const GATE_GENERATORS: readonly Weighted<FaultGenerator>[] = [
   [6, ({ random, node }) => withRandomDuration(random, 60_000, { kind: "bad-gate", node, broken: true, delayMs: 0 })],
   [
     3,
@@ -206,7 +147,7 @@ const GATE_GENERATORS: readonly FaultGenerator[] = [
   ],
 ];
 
-const WITNESS_GENERATORS: readonly FaultGenerator[] = [
+const WITNESS_GENERATORS: readonly Weighted<FaultGenerator>[] = [
   [
     5,
     ({ random, nodes }) =>
@@ -215,10 +156,9 @@ const WITNESS_GENERATORS: readonly FaultGenerator[] = [
   [2, ({ random, node, tokenMs }) => withRandomDuration(random, 20_000, slowWitness(node, tokenMs, random))],
   [5, ({ random }) => withRandomDuration(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
   [1, ({ random }) => withRandomDuration(random, 60_000, { kind: "witness-drift", rate: random.between(0.99, 1.01) })],
-  [2, ({ random }) => ({ durationMs: 0, fault: { kind: "quorum-options", set: randomWitnessOptions(random) } })],
 ];
 
-const ETCD_GENERATORS: readonly FaultGenerator[] = [
+const ETCD_GENERATORS: readonly Weighted<FaultGenerator>[] = [
   [
     8,
     ({ random, nodes }) =>
@@ -252,32 +192,23 @@ const ETCD_GENERATORS: readonly FaultGenerator[] = [
   ],
 ];
 
-function pickByWeight(generators: readonly FaultGenerator[], random: Random): (context: DrawContext) => TimedFault {
-  let remainingWeight = random.integer(generators.reduce((sum, [weight]) => sum + weight, 0));
-  for (const [weight, generate] of generators) {
-    if (remainingWeight < weight) return generate;
-    remainingWeight -= weight;
-  }
-  throw new RangeError("unreachable: the drawn number exceeds the total weight");
-}
-
 function withRandomDuration(random: Random, maxMs: Millis, fault: Fault): TimedFault {
   return { durationMs: random.between(500, maxMs), fault };
 }
 
 /** Usually one machine with its disk intact; sometimes all machines, a reset clock or a corrupted disk. */
-function powerCut({ random, node, duration, diskLoss }: DrawContext): TimedFault {
+function powerCut({ random, node, diskLoss }: DrawContext): TimedFault {
   const durationMs = random.between(100, 30_000);
   if (random.chance(0.08)) return { durationMs, fault: { kind: "blackout" } };
   const clock = random.chance(0.1) ? { clockReset: true } : {};
-  const disk = diskLoss && random.chance(0.2) ? { disk: randomDiskDamage(random, duration) } : {};
+  const disk = diskLoss && random.chance(0.4) ? { disk: randomDiskDamage(random) } : {};
   return { durationMs, fault: { kind: "power-cut", node, ...disk, ...clock } };
 }
 
-function randomDiskDamage(random: Random, duration: Millis): DiskDamage {
+function randomDiskDamage(random: Random): DiskDamage {
   return random.pick([
     { kind: "lost" },
-    { kind: "restored", ageMs: random.between(0, duration) },
+    { kind: "restored", ageMs: random.between(0, MAX_BACKUP_AGE_MS) },
     { kind: "damaged", file: random.pick(["epoch", "history"] as const) },
   ] as const);
 }
@@ -382,17 +313,6 @@ function wallJump({ random, node }: DrawContext): TimedFault {
   return withRandomDuration(random, 60_000, { kind: "wall-jump", node, byMs });
 }
 
-function randomQuorumOptions(nodes: readonly NodeName[], random: Random): Values {
-  return random.pick<Values>([
-    { wait_for_all: String(random.chance(0.5)) },
-    { auto_tie_breaker: "false" },
-    { auto_tie_breaker: "true", auto_tie_breaker_node: random.pick(["lowest", "highest"]) },
-    { auto_tie_breaker: "true", auto_tie_breaker_node: nodes.filter(() => random.chance(0.5)).join(" ") || "lowest" },
-    { last_man_standing: String(random.chance(0.7)), last_man_standing_window: "2s" },
-    { expected_votes: String(nodes.length + random.integer(2)) },
-  ]);
-}
-
 function randomSubset(nodes: readonly NodeName[], random: Random): readonly NodeName[] {
   return random.chance(0.3) ? nodes : [random.pick(nodes)];
 }
@@ -401,18 +321,10 @@ function slowWitness(node: NodeName, tokenMs: Millis, random: Random): Fault {
   return { kind: "witness-slow", node, delayMs: random.between(0.01, 0.6) * tokenMs };
 }
 
-function randomWitnessOptions(random: Random): Values {
-  return random.pick<Values>([
-    { witness_algorithm: random.pick(["ffsplit", "lms"]) },
-    { witness_tie_breaker: random.pick(["lowest", "highest"]) },
-    { witness_port: String(random.pick([5403, 5404])) },
-  ]);
-}
-
-function badAgent(resource: string, random: Random): Fault {
-  // Monitors of the promotable resource never misreport its role: no cluster could detect that.
-  const stateOperations = resource === PROMOTABLE ? ["promote", "demote"] : ["monitor", "monitor"];
-  const migrateOperations = MIGRATABLE.includes(resource) ? ["migrate_to", "migrate_from"] : [];
+function badAgent(resource: string, isPromotable: boolean, random: Random): Fault {
+  // Monitors of a promotable resource never misreport its role: no cluster could detect that.
+  const stateOperations = isPromotable ? ["promote", "demote"] : ["monitor", "monitor"];
+  const migrateOperations = isPromotable ? [] : [random.pick(["migrate_to", "migrate_from"])];
   const operation = random.pick(["start", "stop", ...stateOperations, ...migrateOperations]);
   const leavesRunning = random.chance(0.5);
   const exitCodes = operation === "start" && !leavesRunning ? [1, 2, 5, 7] : [1];

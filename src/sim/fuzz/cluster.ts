@@ -1,132 +1,98 @@
-/**
- * Derives the cluster of a seed: token, links, quorum options, no-quorum policy and fencing. These use random streams
- * of their own, so that an option can override one of them without changing the others.
- */
-import type { Configuration } from "../../core/cib/configuration.js";
-import type { QuorumOptions } from "../../core/cib/membership-config.js";
-import { readQuorumOptions } from "../../core/cib/options/quorum-options.js";
-import { minWatchdogTimeout } from "../../core/fencing/watchdog.js";
+/** Draws the machines of a seed: nodes, links, token, quorum options and the means of fencing. */
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
-import { Random } from "../random.js";
-import { type ConfigurationVariant, fuzzConfiguration } from "./configuration.js";
+import type { Random } from "../random.js";
 
-export interface FuzzOptions {
-  readonly seed: number;
-  /** At least 2. */
-  readonly nodes: number;
-  /** Simulated minutes in which faults begin. */
-  readonly minutes: number;
-  /** By default one of 250, 500 and 1000 ms. */
-  readonly tokenMs?: Millis;
-  /** By default 1 to 3. */
-  readonly links?: number;
-  /** Quorum options, as in `auto_tie_breaker,last_man_standing_window=2s`; empty for none. Random by default. */
-  readonly quorum?: string;
-  /** Whether a power cut may wipe, roll back or damage a disk. Off by default. */
-  readonly diskLoss?: boolean;
-  /** Fence with watchdogs only. By default one seed in eight does, but never with two_node. */
-  readonly watchdog?: boolean;
-  /** Lease the service address. By default one seed in eight does. */
-  readonly leased?: boolean;
-  /** Lease the service address and make it a routed one. Off by default. */
-  readonly routed?: boolean;
-  /** Check two nodes in `two-node-mode=availability` instead (checks/availability.ts). */
-  readonly availability?: boolean;
-  /** Check several clusters that share an automatic ticket instead (sites.ts). */
-  readonly sites?: boolean;
-}
+/**
+ * `one`: a single device. `fallback`: a second device is tried if the first fails. `both`: two devices must both
+ * succeed. `watchdog`: no device, and a watchdog in every machine. `none`: nothing can fence. `disabled`:
+ * `stonith-enabled=false`.
+ */
+export type Fencing = "one" | "fallback" | "both" | "watchdog" | "none" | "disabled";
 
-export interface FuzzCluster {
+export interface DrawnCluster {
   readonly nodes: readonly NodeName[];
   readonly tokenMs: Millis;
   readonly links: number;
+  /** As arguments of the `cluster` step. */
+  readonly quorum: readonly string[];
+  readonly fencing: Fencing;
+  readonly devices: readonly string[];
+  /** The watchdog timeout of every machine, if they have one. */
+  readonly watchdogMs: Millis | undefined;
+  /** The duration of a scheduler run. */
   readonly schedulerMs: Millis;
-  readonly quorum: QuorumOptions;
-  readonly configuration: Configuration;
-  readonly leased: boolean;
-  /** The watchdog timeout of every machine, if watchdogs are the only fencing. */
-  readonly watchdogMs?: Millis;
+  readonly bootMs: Millis;
 }
 
-/** Short tokens and many links cost simulation time for heartbeats and find few bugs, so they are rare. */
-const TOKENS_MS: readonly Millis[] = [250, 500, 1000, 1000, 1000, 1000, 1000, 1000];
-const LINKS: readonly number[] = [1, 1, 1, 1, 1, 2, 2, 3];
-/** The duration of a scheduler run. Most clusters are small. */
+/** Large clusters, short tokens and many links cost time for heartbeats and find few bugs, so they are rare. */
+const NODE_COUNTS = [1, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7];
+const TOKENS_MS: readonly Millis[] = [250, 500, 1000, 1000, 1000, 1000, 1000, 1000, 1000, 1000];
+const LINKS = [1, 1, 1, 1, 1, 1, 1, 2, 2, 3];
 const SCHEDULER_MS: readonly Millis[] = [0, 0, 0, 0, 1, 20, 400];
-/** Excludes `ignore`, under which two partitions may legitimately start the same resource. */
-const POLICIES: readonly string[] = ["stop", "stop", "freeze", "demote", "suicide"];
-const FENCING: readonly ConfigurationVariant["fencing"][] = ["one", "one", "fallback", "both"];
-
-const LEASED_SHARE = 1 / 8;
-/** Among the leased clusters. The others have devices, which the fault plan makes slow or broken. */
-const NO_DEVICE_SHARE = 1 / 2;
-const WATCHDOG_SHARE = 1 / 8;
 const WATCHDOG_TOKENS = 6;
 
-const LAST_MAN_STANDING = "last_man_standing,last_man_standing_window=2s";
-const QUORUMS: readonly string[] = [
-  "",
-  "",
-  "",
+const FENCING: readonly Fencing[] = ["one", "one", "one", "fallback", "both", "watchdog", "none", "none", "disabled"];
+const DEVICES: Readonly<Partial<Record<Fencing, readonly string[]>>> = {
+  one: ["power"],
+  fallback: ["power", "switch"],
+  both: ["power", "switch"],
+};
+
+const WITNESSES = [
+  "witness=198.18.9.9 witness_algorithm=ffsplit",
+  "witness=198.18.9.9 witness_algorithm=lms",
+  "witness=etcd witness_algorithm=ffsplit",
+];
+const LAST_MAN_STANDING = "last_man_standing last_man_standing_window=2s";
+const PAIR_QUORUMS = ["two_node", "two_node", "two_node", "", "auto_tie_breaker", ...WITNESSES];
+const QUORUMS = [
   "wait_for_all",
   "auto_tie_breaker",
-  "auto_tie_breaker,auto_tie_breaker_node=2 1 3",
+  "auto_tie_breaker auto_tie_breaker_node=highest",
   LAST_MAN_STANDING,
-  `${LAST_MAN_STANDING},auto_tie_breaker`,
+  `${LAST_MAN_STANDING} auto_tie_breaker`,
+  ...WITNESSES,
 ];
 
-export function fuzzCluster({ seed, nodes, tokenMs, links, quorum, ...overrides }: FuzzOptions): FuzzCluster {
-  const random = new Random(seed, "kind of cluster");
-  const drawn = { tokenMs: random.pick(TOKENS_MS), links: random.pick(LINKS) };
-  const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-  const token = tokenMs ?? drawn.tokenMs;
-  const noQuorumPolicy = random.pick(POLICIES);
-  const fencing = random.pick(FENCING);
-  const options = quorum ?? (nodes === 2 ? "two_node" : new Random(seed, "quorum").pick(QUORUMS));
-  const withWatchdog = overrides.watchdog ?? new Random(seed, "watchdog").chance(WATCHDOG_SHARE);
-  const watchdog = withWatchdog && !options.includes("two_node");
-  const leased = overrides.leased ?? (overrides.routed || new Random(seed, "leased").chance(LEASED_SHARE));
-  const hasNoDevice = leased && !options.includes("two_node") && new Random(seed, "no device").chance(NO_DEVICE_SHARE);
+export function drawNodeCount(random: Random): number {
+  return random.pick(NODE_COUNTS);
+}
+
+/** `fencing` is drawn unless it is given. */
+export function drawCluster(random: Random, nodeCount: number, fencing?: Fencing): DrawnCluster {
+  const tokenMs = random.pick(TOKENS_MS);
+  const quorum = drawQuorum(random, nodeCount);
+  const drawn = fencing ?? random.pick(FENCING);
+  const hasWatchdog = drawn === "watchdog" || random.chance(0.05);
   return {
-    nodes: names,
-    tokenMs: token,
-    leased,
-    links: links ?? drawn.links,
-    schedulerMs: new Random(seed, "thinking").pick(SCHEDULER_MS),
-    quorum: quorumOptions(options, names),
-    ...configureFencing(
-      names,
-      { noQuorumPolicy, ...(leased ? { leased, routed: overrides.routed ?? false } : {}) },
-      watchdog ? undefined : hasNoDevice ? "none" : fencing,
-      token,
-    ),
+    nodes: Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`),
+    tokenMs,
+    links: random.pick(LINKS),
+    quorum: quorum.split(" ").filter(Boolean),
+    fencing: drawn,
+    devices: DEVICES[drawn] ?? [],
+    watchdogMs: hasWatchdog ? WATCHDOG_TOKENS * tokenMs : undefined,
+    schedulerMs: random.pick(SCHEDULER_MS),
+    bootMs: random.pick([2000, 8000]),
   };
 }
 
-/** Configures fence devices, or watchdogs if `fencing` is undefined. */
-function configureFencing(
-  names: readonly NodeName[],
-  variant: Pick<ConfigurationVariant, "noQuorumPolicy" | "leased" | "routed">,
-  fencing: ConfigurationVariant["fencing"] | undefined,
-  tokenMs: Millis,
-): Pick<FuzzCluster, "configuration" | "watchdogMs"> {
-  if (fencing) return { configuration: fuzzConfiguration(names, { ...variant, fencing }) };
-  const watchdogMs = WATCHDOG_TOKENS * tokenMs;
-  const watchdogTimeoutMs = minWatchdogTimeout(watchdogMs, tokenMs);
-  const withWatchdog = { ...variant, fencing: "watchdog", watchdogTimeoutMs } as const;
-  return { watchdogMs, configuration: fuzzConfiguration(names, withWatchdog) };
+function drawQuorum(random: Random, nodeCount: number): string {
+  if (nodeCount === 2) return random.pick(PAIR_QUORUMS);
+  return nodeCount > 2 && random.chance(0.4) ? random.pick(QUORUMS) : "";
 }
 
-/** Throws a RangeError for options that are not in votequorum(5). */
-function quorumOptions(text: string, nodes: readonly NodeName[]): QuorumOptions {
-  const words = text.split(",").filter((word) => word !== "");
-  const values = words.map((word) => {
-    const [name = "", value = "true"] = word.split("=");
-    return [name, value] as const;
-  });
-  const ids = Object.fromEntries(nodes.map((name, index) => [name, { id: index + 1 }]));
-  const { options, problems } = readQuorumOptions(Object.fromEntries(values), ids);
-  if (problems.length > 0) throw new RangeError(`--quorum: ${problems.map(({ message }) => message).join("; ")}`);
-  return options;
+/** The `cluster` step of a scenario. */
+export function clusterStep(cluster: DrawnCluster, seed: number): string {
+  const { nodes, tokenMs, links, quorum, watchdogMs, schedulerMs, bootMs } = cluster;
+  return [
+    "cluster",
+    ...nodes,
+    `seed=${seed} token=${tokenMs}ms boot=${bootMs}ms`,
+    ...quorum,
+    ...(links > 1 ? [`links=${links}`] : []),
+    ...(watchdogMs === undefined ? [] : [`watchdog=${watchdogMs}ms`]),
+    ...(schedulerMs > 0 ? [`scheduler=${schedulerMs}ms`] : []),
+  ].join(" ");
 }

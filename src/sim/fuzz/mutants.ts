@@ -13,7 +13,6 @@ import type { Response } from "../../core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../core/protocol/host-io.js";
 import type { Tenure } from "../../core/tickets/state.js";
 import { type NodeCore, productionCore } from "../node-core.js";
-import type { FuzzOptions } from "./cluster.js";
 
 export interface Mutant {
   readonly name: string;
@@ -22,64 +21,92 @@ export interface Mutant {
   /** A description of the injected bug. */
   readonly defect: string;
   readonly core: NodeCore<NodeState>;
-  /** The fuzzer options that the bug needs in order to show. */
-  readonly options?: Partial<Pick<FuzzOptions, "sites" | "watchdog" | "leased" | "nodes" | "quorum">>;
+  /** Selects the scenarios that have what the bug needs in order to show. It only saves time. */
+  readonly match?: RegExp;
 }
 
 type Step = ReturnType<typeof productionCore.step>;
 
+const FENCED_NODE = /n3 .*stonith:.*fault (power-cut|partition)/s;
+const LOST_LEASE = /n3 .*requires=lease.*fault power-cut/s;
+const INTERRUPTED_WRITE = /n3 .*\nwrite .*fault (power-cut|daemon-killed|partition)/s;
+
 export const MUTANTS: readonly Mutant[] = [
-  mutant("recover-before-fencing", "S1", "treats a lost node as fenced", { after: lostCountsAsFenced }),
-  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", { after: skipsFenceAgent }),
-  {
-    ...mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", { after: feedsAlways }),
-    options: { watchdog: true },
-  },
-  {
-    ...mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", { before: skipsWatchdogWait }),
-    options: { watchdog: true },
-  },
-  {
-    ...mutant("gate-closes-late", "S1", "keeps the lease gate open beyond its claim", { after: gateClosesLate }),
-    options: { leased: true },
-  },
-  {
-    ...mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", { before: ignoresClaims }),
-    options: { leased: true },
-  },
-  {
-    ...mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", { input: trustsGate }),
-    options: { leased: true },
-  },
-  mutant("skip-probes", "S1", "reports every probe as not running", { after: probesFindNothing }),
+  mutant("recover-before-fencing", "S1", "treats a lost node as fenced", {
+    match: FENCED_NODE,
+    after: lostCountsAsFenced,
+  }),
+  mutant("skip-fence-agent", "S1", "reports fencing as done without running the agent", {
+    match: FENCED_NODE,
+    after: skipsFenceAgent,
+  }),
+  mutant("always-feed-watchdog", "S1", "feeds its watchdog without a membership lease", {
+    match: /n3 .*stonith-watchdog-timeout.*policy=freeze.*fault partition/s,
+    after: feedsAlways,
+  }),
+  mutant("wait-too-short", "S1", "does not wait for the watchdog timeout", {
+    match: /n3 .*stonith-watchdog-timeout.*fault power-cut/s,
+    before: skipsWatchdogWait,
+  }),
+  mutant("gate-closes-late", "S1", "keeps the lease gate open beyond its claim", {
+    match: LOST_LEASE,
+    after: gateClosesLate,
+  }),
+  mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", {
+    match: LOST_LEASE,
+    before: ignoresClaims,
+  }),
+  mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
+    match: /n3 .*requires=lease.*broken=true.*fault (power-cut|frozen)/s,
+    input: trustsGate,
+  }),
+  mutant("skip-probes", "S1", "reports every probe as not running", {
+    match: /stonith:.*(fault daemon-killed|resource refresh)/s,
+    after: probesFindNothing,
+  }),
   mutant("acknowledge-before-sync", "S2", "acknowledges a revision before it is on disk", {
+    match: /\nwrite /,
     after: acknowledgesBeforeSync,
   }),
   mutant("acknowledge-alone", "S2", "commits after one member's acknowledgement", {
+    match: /\nwrite /,
     after: oneAcknowledgementIsEnough,
   }),
   mutant("refuse-when-unknown", "S2", "reports an interrupted write as not applied", {
+    match: INTERRUPTED_WRITE,
     after: unknownBecomes({ kind: "refused", code: "failed", message: "" }),
   }),
-  mutant("ignore-request-ids", "S2", "treats a retry as a new write", { input: withoutRequestId }),
+  mutant("ignore-request-ids", "S2", "treats a retry as a new write", {
+    match: INTERRUPTED_WRITE,
+    input: withoutRequestId,
+  }),
   mutant("succeed-when-unknown", "S2", "reports an interrupted write as committed", {
+    match: INTERRUPTED_WRITE,
     after: unknownBecomes({ kind: "done", message: "" }),
   }),
-  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", { after: keepsActing }),
-  mutant("forget-epochs", "S3", "starts without the epoch on its disk", { disk: (disk) => ({ ...disk, epoch: 0 }) }),
-  mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", { settings: inflateOwnVotes }),
-  {
-    ...mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
-      input: hidesPresence,
-      before: skipsEtcdWaits,
-    }),
-    options: { nodes: 2, quorum: "witness=etcd" },
-  },
-  mutant("skip-stall-check", "S4", "ignores its own stalls", { before: ignoresStalls }),
+  mutant("act-on-old-epoch", "S3", "keeps acting in its old view after promising a newer one", {
+    match: INTERRUPTED_WRITE,
+    after: keepsActing,
+  }),
+  mutant("forget-epochs", "S3", "starts without the epoch on its disk", {
+    match: /fault (power-cut|daemon-killed)/,
+    disk: (disk) => ({ ...disk, epoch: 0 }),
+  }),
+  mutant("count-votes-wrongly", "S3", "counts its own vote a hundredfold", {
+    match: /n3 .*fault partition/s,
+    settings: inflateOwnVotes,
+  }),
+  mutant("steal-etcd-vote", "S3", "takes etcd's vote from a live holder without waiting", {
+    match: /n2 seed.*witness=etcd.*fault partition/s,
+    input: hidesPresence,
+    before: skipsEtcdWaits,
+  }),
+  mutant("skip-stall-check", "S4", "ignores its own stalls", { match: /fault frozen/, before: ignoresStalls }),
   mutant("believe-stale-heartbeats", "S5", "ignores the new incarnation of a restarted peer", {
+    match: /fault daemon-killed/,
     input: keepsOldIncarnation,
   }),
-  mutant("skip-monitors", "S5", "never runs recurring monitors", { after: skipsMonitors }),
+  mutant("skip-monitors", "S5", "never runs recurring monitors", { match: /detection=silent/, after: skipsMonitors }),
   mutant("never-settle", "S5", "keeps running the scheduler although nothing changes", {
     before: throttleRescheduling,
     after: alwaysReschedules,
@@ -108,7 +135,7 @@ export function findCore(name: string): NodeCore<NodeState> {
 }
 
 /** Hooks that alter the production core's settings, disk state, input, state before a step, and result of a step. */
-interface Hooks {
+interface Hooks extends Pick<Mutant, "match"> {
   readonly settings?: (settings: NodeSettings) => NodeSettings;
   readonly disk?: (disk: DiskState) => DiskState;
   readonly input?: (input: NodeInput, state: NodeState) => NodeInput | undefined;
@@ -129,11 +156,11 @@ function mutant(name: string, invariant: Mutant["invariant"], defect: string, ho
         : { state, effects: [] };
     },
   };
-  return { name, invariant, defect, core };
+  return { name, invariant, defect, core, match: hooks.match };
 }
 
 function siteMutant(name: string, defect: string, hooks: Hooks): Mutant {
-  return { ...mutant(name, "S10", defect, hooks), options: { sites: true } };
+  return mutant(name, "S10", defect, hooks);
 }
 
 type DcState = NonNullable<NodeState["dc"]>;

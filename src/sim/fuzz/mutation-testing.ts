@@ -1,6 +1,7 @@
 /** Mutation testing: runs seeds against each mutant core until an invariant catches it. */
-import type { FuzzOptions } from "./cluster.js";
+
 import { MUTANTS, type Mutant } from "./mutants.js";
+import type { FuzzOptions } from "./options.js";
 import { runSeeds } from "./seed-pool.js";
 
 export interface Detection {
@@ -32,7 +33,11 @@ export async function testMutant(
   workers: number,
 ): Promise<Detection | undefined> {
   const options = { workers, core: mutant.name, rule: mutant.invariant };
-  const outcomes = await runSeeds({ from: 1, count: maxSeeds }, { ...cluster, ...mutant.options }, options);
+  const outcomes = await runSeeds(
+    { from: 1, count: maxSeeds, match: mutant.match },
+    { ...cluster, sites: mutant.invariant === "S10" },
+    options,
+  );
   const rule = outcomes.at(-1)?.violatedRule;
   return rule?.startsWith(mutant.invariant) ? { rule, seeds: outcomes.length } : undefined;
 }

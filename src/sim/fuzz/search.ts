@@ -1,20 +1,21 @@
 /**
- * Searches seeds for an invariant violation. The first failing seed is shrunk to the faults that it needs, and printed
- * with the end of its trace and the command that replays it.
+ * Searches seeds for an invariant violation. The first failing seed is shrunk, and printed as a scenario with the end of
+ * its trace.
  */
 import { createHash } from "node:crypto";
-import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
-import { describeFault, type PlannedFault } from "../faults/plan.js";
-import { shrink } from "../faults/shrink.js";
-import { productionCore } from "../node-core.js";
-import { type FuzzOptions, fuzzCluster } from "./cluster.js";
-import { type FuzzResult, fuzz, fuzzPlan } from "./fuzz.js";
+import { describeFault } from "../faults/plan.js";
+import { type NodeCore, productionCore } from "../node-core.js";
+import { type FuzzResult, fuzz, fuzzSitePlan, runTestCase } from "./fuzz.js";
+import { type FuzzOptions, siteOptions } from "./options.js";
 import { Progress } from "./progress.js";
 import type { SeedOutcome } from "./seed-outcome.js";
 import { runSeeds, type SeedRange } from "./seed-pool.js";
+import { shrinkList, shrinkTestCase } from "./shrink.js";
 import { fuzzSites } from "./site-clusters.js";
+import { planSiteFaults } from "./site-plan.js";
+import { drawTestCase, formatTestCase, type TestCase } from "./test-case.js";
 
-const SHRINK_TRIES = 200;
+const SHRINK_RUNS = 200;
 const LAST_LINES = 40;
 
 type ClusterOptions = Omit<FuzzOptions, "seed">;
@@ -31,83 +32,78 @@ export async function search(range: SeedRange, cluster: ClusterOptions, workers:
   progress.end();
   const last = outcomes.at(-1);
   if (last?.violatedRule !== undefined) {
-    // Shrinking takes minutes, and a run that is interrupted meanwhile must not lose the seed.
-    console.log(`seed ${last.seed} violates "${last.violatedRule}"; shrinking it (up to ${SHRINK_TRIES} runs)`);
-    report({ ...cluster, seed: last.seed });
-    return 1;
+    return replay({ ...cluster, seed: last.seed }, false);
   }
-  summarise(outcomes, cluster, (performance.now() - startedAt) / 1000);
+  summarise(outcomes, (performance.now() - startedAt) / 1000);
   return 0;
 }
 
-function summarise(outcomes: readonly SeedOutcome[], { nodes, minutes }: ClusterOptions, seconds: number): void {
+function summarise(outcomes: readonly SeedOutcome[], seconds: number): void {
   const simulated = outcomes.reduce((sum, { simulatedMs }) => sum + simulatedMs, 0) / 1000;
   const digest = createHash("sha256");
   for (const outcome of outcomes) digest.update(outcome.digest);
-  console.log(`${outcomes.length} seeds, ${nodes} nodes, ${minutes} min of faults each: no invariant violated`);
+  console.log(`${outcomes.length} seeds: no invariant violated`);
   const speed = Math.round(simulated / seconds);
   console.log(`${Math.round(simulated)} simulated seconds in ${seconds.toFixed(1)} s: ${speed} per second`);
   console.log(`digest of all traces: ${digest.digest("hex").slice(0, 16)}`);
 }
 
-function report(options: FuzzOptions): void {
+/**
+ * Runs one seed, and shrinks it if it fails. With `trace`, prints the whole trace instead of its end. Returns the exit
+ * code: 1 for a violation, otherwise 0.
+ */
+export function replay(options: FuzzOptions, trace: boolean): number {
   const original = fuzz(options, productionCore);
-  const smallest = shrinkFailure(options, original);
-  console.log(`seed ${options.seed}: ${smallest.violation?.message}`);
-  if (smallest.violation?.details.stack) console.log(smallest.violation.details.stack);
-  describeWorld(options);
+  const { violation } = original;
+  // Shrinking can take minutes, and a run that is interrupted meanwhile must not lose the seed.
   console.log(
-    `${smallest.plan.length} of its ${original.plan.length} faults are enough (times exclude the healing phases):`,
+    `seed ${options.seed}: ${violation ? `violates "${violation.rule}"; shrinking it` : "no invariant violated"}`,
   );
-  for (const fault of smallest.plan) console.log(`  ${describeFault(fault)}`);
-  for (const line of smallest.trace().slice(-LAST_LINES)) console.log(line);
-  console.log(`replay: npm run sim -- ${replayArguments(options, smallest.plan)} --trace`);
+  const { description, result } = (options.sites ? reduceSites : reduceTestCase)(options, original);
+  if (trace || violation)
+    console.log(
+      result
+        .trace()
+        .slice(trace ? 0 : -LAST_LINES)
+        .join("\n"),
+    );
+  if (result.violation?.details.stack) console.log(result.violation.details.stack);
+  console.log(`\n${result.violation ? `# Seed ${options.seed}: ${result.violation.message}\n\n` : ""}${description}`);
+  return violation ? 1 : 0;
 }
 
-function shrinkFailure(options: FuzzOptions, original: FuzzResult): FuzzResult {
-  const rule = original.violation?.rule ?? "";
-  const findViolatedRule = (plan: readonly PlannedFault[]) => fuzz(options, productionCore, plan).violation?.rule;
-  const startedFaults = original.plan.filter(({ at }) => at <= original.simulatedMs);
-  return fuzz(options, productionCore, shrink(startedFaults, findViolatedRule, rule, SHRINK_TRIES));
+interface Reduced {
+  readonly description: string;
+  readonly result: FuzzResult;
 }
 
-function describeWorld(options: FuzzOptions): void {
-  if (options.sites) {
-    console.log(fuzzSites(options).description);
-    return;
-  }
-  const { tokenMs, links, configuration } = fuzzCluster(options);
-  const { "no-quorum-policy": policy } = effectiveValues(configuration.properties);
-  const levels = configuration.fencingTopology.length > 0 ? ", a fencing topology" : "";
-  console.log(`${options.nodes} nodes, token ${tokenMs} ms, links ${links}, no-quorum-policy ${policy}${levels}`);
+function reduceTestCase(options: FuzzOptions, original: FuzzResult): Reduced {
+  const drawn = drawTestCase(options);
+  if (!original.violation) return { description: formatTestCase(drawn), result: original };
+  const smallest = shrinkFailure(drawn, original.violation.rule, productionCore);
+  return { description: formatTestCase(smallest), result: runTestCase(smallest, productionCore) };
 }
 
-function replayArguments(options: FuzzOptions, plan: readonly PlannedFault[]): string {
-  const { seed, nodes, minutes, tokenMs, links, quorum, diskLoss, watchdog, leased } = options;
-  const only = plan.map((fault) => fault.number).join(",");
-  const clusterArguments = [
-    ...(tokenMs === undefined ? [] : [`--token ${tokenMs}ms`]),
-    ...(links === undefined ? [] : [`--links ${links}`]),
-    ...(quorum === undefined ? [] : [`--quorum "${quorum}"`]),
-    ...(diskLoss ? ["--disk-loss"] : []),
-    ...(watchdog ? ["--watchdog"] : []),
-    ...(leased ? ["--leased"] : []),
-    ...(options.routed ? ["--routed"] : []),
-    ...(options.availability ? ["--availability"] : []),
-    ...(options.sites ? ["--sites"] : []),
-  ];
-  return [`--seed ${seed} --nodes ${nodes} --minutes ${minutes}`, ...clusterArguments, `--only ${only || "none"}`].join(
-    " ",
-  );
+/** Returns a smaller case that violates the same rule. */
+export function shrinkFailure<State>(testCase: TestCase, rule: string, core: NodeCore<State>): TestCase {
+  const fails = (candidate: TestCase) => {
+    try {
+      return runTestCase(candidate, core).violation?.rule === rule;
+    } catch (error) {
+      // The candidate refers to a node or a resource that has been removed.
+      if (error instanceof RangeError) return false;
+      throw error;
+    }
+  };
+  return shrinkTestCase(testCase, fails, SHRINK_RUNS);
 }
 
-/** Runs one seed, optionally with only some of its faults. Returns the exit code: 1 for a violation, otherwise 0. */
-export function replay(options: FuzzOptions, only: readonly number[] | undefined, trace: boolean): number {
-  const plan = fuzzPlan(options).filter((fault) => only === undefined || only.includes(fault.number));
-  const result = fuzz(options, productionCore, plan);
-  describeWorld(options);
-  for (const fault of plan) console.log(describeFault(fault));
-  if (trace) for (const line of result.trace()) console.log(line);
-  console.log(`seed ${options.seed}: ${result.violation?.message ?? "no invariant violated"}`);
-  return result.violation ? 1 : 0;
+/** The faults of sites follow the ticket's holder, which a scenario cannot express. Only their list is shrunk. */
+function reduceSites(options: FuzzOptions, { violation }: FuzzResult): Reduced {
+  const drawn = planSiteFaults(siteOptions(options));
+  const plan = violation
+    ? shrinkList(drawn, (faults) => fuzzSitePlan(options, productionCore, faults).violation?.rule === violation.rule)
+    : drawn;
+  const description = [fuzzSites(siteOptions(options)).description, ...plan.map(describeFault)].join("\n");
+  return { description, result: fuzzSitePlan(options, productionCore, plan) };
 }

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeCore } from "../node-core.js";
-import type { FuzzOptions } from "./cluster.js";
 import { fuzz } from "./fuzz.js";
+import type { FuzzOptions } from "./options.js";
 
 export interface SeedOutcome {
   readonly seed: number;

@@ -5,13 +5,16 @@
  * that violates an invariant.
  */
 import { Worker } from "node:worker_threads";
-import type { FuzzOptions } from "./cluster.js";
 import { findCore } from "./mutants.js";
+import type { FuzzOptions } from "./options.js";
 import { runSeed, type SeedOutcome } from "./seed-outcome.js";
+import { drawTestCase, formatTestCase } from "./test-case.js";
 
 export interface SeedRange {
   readonly from: number;
   readonly count: number;
+  /** Skips the seeds whose scenario does not match, without counting them. */
+  readonly match?: RegExp;
 }
 
 export interface PoolOptions {
@@ -24,6 +27,8 @@ export interface PoolOptions {
   readonly onDone?: (outcome: SeedOutcome) => void;
 }
 
+const MAX_SKIPPED_SEEDS = 100_000;
+
 type ClusterOptions = Omit<FuzzOptions, "seed">;
 
 /** Returns the outcomes in seed order, up to and including the first matching violation. */
@@ -32,7 +37,7 @@ export async function runSeeds(
   cluster: ClusterOptions,
   options: PoolOptions,
 ): Promise<readonly SeedOutcome[]> {
-  const queue = new SeedQueue(range, options.rule ?? "");
+  const queue = new SeedQueue(matchingSeeds(range, cluster), options.rule ?? "");
   const onOutcome = (outcome: SeedOutcome) => {
     queue.done(outcome);
     options.onDone?.(outcome);
@@ -42,6 +47,17 @@ export async function runSeeds(
   if (threads <= 1) runInMainThread(queue, cluster, options.core, onOutcome);
   else await Promise.all(Array.from({ length: threads }, () => runInThread(queue, cluster, options.core, onOutcome)));
   return queue.outcomes();
+}
+
+/** Throws a RangeError if `match` rejects very many seeds in a row. */
+function* matchingSeeds({ from, count, match }: SeedRange, cluster: ClusterOptions): Generator<number, undefined> {
+  for (let seed = from, found = 0, lastFound = from; found < count; seed++) {
+    if (seed - lastFound > MAX_SKIPPED_SEEDS) throw new RangeError(`no seed draws a scenario that matches ${match}`);
+    if (match && !match.test(formatTestCase(drawTestCase({ ...cluster, seed })))) continue;
+    found++;
+    lastFound = seed;
+    yield seed;
+  }
 }
 
 function runInMainThread(
@@ -80,19 +96,15 @@ function runInThread(
 /** Hands out seeds, but none above a seed that has failed. */
 class SeedQueue {
   readonly #outcomes: SeedOutcome[] = [];
-  #next: number;
-  #last: number;
+  #last = Number.POSITIVE_INFINITY;
 
   constructor(
-    { from, count }: SeedRange,
+    private readonly seeds: Iterator<number, undefined>,
     private readonly rule: string,
-  ) {
-    this.#next = from;
-    this.#last = from + count - 1;
-  }
+  ) {}
 
   next(): number | undefined {
-    return this.#next <= this.#last ? this.#next++ : undefined;
+    return this.#last === Number.POSITIVE_INFINITY ? this.seeds.next().value : undefined;
   }
 
   done(outcome: SeedOutcome): void {

@@ -1,7 +1,7 @@
 /** A worker thread of seed-pool.ts: runs each seed that it receives against one core. */
 import { parentPort, workerData } from "node:worker_threads";
-import type { FuzzOptions } from "./cluster.js";
 import { findCore } from "./mutants.js";
+import type { FuzzOptions } from "./options.js";
 import { runSeed } from "./seed-outcome.js";
 
 const { core } = workerData as { readonly core: string };

@@ -6,7 +6,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { Random } from "../random.js";
 import { readConfiguration } from "../scenario/configuration-text.js";
 import type { WorldOptions } from "../world/options.js";
-import type { FuzzOptions } from "./cluster.js";
+import type { SiteFuzzOptions } from "./options.js";
 
 export const TICKET = "service";
 /** The primitives that run only with the ticket. */
@@ -32,12 +32,12 @@ export interface FuzzSites {
   readonly description: string;
 }
 
-export function fuzzSites({ seed, nodes, ...overrides }: FuzzOptions): FuzzSites {
+export function fuzzSites({ seed, nodes }: SiteFuzzOptions): FuzzSites {
   const random = new Random(seed, "kind of sites");
   const names = SITE_NAMES.slice(0, random.pick([2, 2, 2, 2, 2, 3]));
   // Heartbeats take most of the simulation time.
-  const drawn = { tokenMs: random.pick([1000, 2000, 2000, 3000]), watchdog: random.chance(0.5) };
-  const { tokenMs = drawn.tokenMs, watchdog = drawn.watchdog } = overrides;
+  const tokenMs = random.pick([1000, 2000, 2000, 3000]);
+  const watchdog = random.chance(0.5);
   const watchdogMs = watchdog ? WATCHDOG_TOKENS * tokenMs : undefined;
   const leaseMs = random.pick([3000, 5000, 10_000]);
   const preferredSite = random.chance(0.5) ? random.pick(names) : undefined;

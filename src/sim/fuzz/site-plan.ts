@@ -9,13 +9,13 @@
 import type { Millis } from "../../core/model/duration.js";
 import type { Request } from "../../core/protocol/client-api.js";
 import type { Fault } from "../faults/fault.js";
-import { type PlannedFault, planFaults } from "../faults/plan.js";
+import { faultGenerators, type PlannedFault, type TimedFault } from "../faults/plan.js";
 import { Random } from "../random.js";
+import { commandRequest } from "../scenario/commands.js";
 import { ETCD_LINK_CONDITIONS } from "../world/etcd.js";
-import type { FuzzOptions } from "./cluster.js";
+import type { SiteFuzzOptions } from "./options.js";
 import { type FuzzSites, fuzzSites, type SiteOptions, TICKET, TICKET_RESOURCES } from "./site-clusters.js";
 
-type TimedFault = Pick<PlannedFault, "durationMs" | "fault">;
 type SiteFault = Omit<PlannedFault, "number">;
 
 /** Faults may begin this long before the main fault of their episode. */
@@ -39,7 +39,7 @@ const NODE_FAULTS: readonly Fault["kind"][] = [
   "hang",
   "bad-agent",
 ];
-const EXCLUDED_FAULTS: readonly Fault["kind"][] = ["bad-device", "votes", "quorum-options", "replaced-node", "write"];
+const EXCLUDED_FAULTS: readonly Fault["kind"][] = ["bad-device", "replaced-node"];
 
 /** Long enough for a takeover. */
 export function episodeMs({ tokenMs, leaseMs }: FuzzSites): Millis {
@@ -50,7 +50,7 @@ export function episodeMs({ tokenMs, leaseMs }: FuzzSites): Millis {
  * The plan for the case that the site with the index `holder` has the ticket at the start of each episode. The plans for
  * different holders differ only in the sites and nodes that they name.
  */
-export function planSiteFaults(options: FuzzOptions, holder = 0): readonly PlannedFault[] {
+export function planSiteFaults(options: SiteFuzzOptions, holder = 0): readonly PlannedFault[] {
   const setup = fuzzSites(options);
   const random = new Random(options.seed, "plan of sites");
   const plan: SiteFault[] = [];
@@ -127,21 +127,32 @@ function drawEtcdFault({ nodes }: SiteOptions, leaseMs: Millis, random: Random):
   return { fault, durationMs: random.between(100, 3 * leaseMs) };
 }
 
-/** Up to `count` faults from the plan of a single cluster. */
+/** Up to `count` faults and commands that a single cluster can have too. */
 function drawOrdinaryFaults(setup: FuzzSites, site: number, count: number, random: Random): readonly TimedFault[] {
   const { nodes, tokenMs } = siteAt(setup, site);
-  const cluster = { nodes, tokenMs, links: 1, resources: TICKET_RESOURCES, devices: ["power"], etcd: true };
-  const faults = planFaults({
-    ...cluster,
-    seed: random.integer(2 ** 30),
-    duration: 60_000,
-    diskLoss: false,
-    witness: false,
-  })
-    .filter(({ fault }) => !EXCLUDED_FAULTS.includes(fault.kind))
-    .slice(0, count);
+  const cluster = { nodes, tokenMs, links: 1, devices: ["power"], etcd: true, witness: false, leased: false };
+  const faults = Array.from({ length: count }, () => {
+    const subjects = { node: random.pick(nodes), resource: random.pick(TICKET_RESOURCES) };
+    if (random.chance(0.2)) return drawOrdinaryCommand(subjects.node, subjects.resource, tokenMs, random);
+    const context = { ...cluster, ...subjects, random, isPromotable: false, diskLoss: false };
+    return random.pickWeighted(faultGenerators(cluster))(context);
+  }).filter(({ fault }) => !EXCLUDED_FAULTS.includes(fault.kind));
   const affectsNodes = ({ fault }: TimedFault) => NODE_FAULTS.includes(fault.kind);
   return faults.filter((each) => setup.watchdog || !affectsNodes(each) || each === faults.find(affectsNodes));
+}
+
+function drawOrdinaryCommand(node: string, resource: string, tokenMs: Millis, random: Random): TimedFault {
+  const [request, undo] = random
+    .pick([
+      [`node standby ${node}`, `node online ${node}`],
+      [`configure property timing=${random.pick([0.5, 1.5, 3]) * tokenMs}ms`, `configure property timing=${tokenMs}ms`],
+      [`resource move ${resource} ${node}`],
+      [`resource restart ${resource}`],
+      ["resource cleanup"],
+    ])
+    .map((line) => commandRequest(line.split(" ")));
+  const fault = { kind: "command", request: request as Request, ...(undo && { undo }) } as const;
+  return { fault, durationMs: random.between(1000, 20_000) };
 }
 
 export function switchTicket(site: string): Request {

@@ -15,7 +15,7 @@ import type { NodeCore } from "../node-core.js";
 import { Random } from "../random.js";
 import { Environment } from "../world/environment.js";
 import { World } from "../world/world.js";
-import type { FuzzOptions } from "./cluster.js";
+import type { SiteFuzzOptions } from "./options.js";
 import { type FuzzSites, fuzzSites, TICKET, TICKET_RESOURCES } from "./site-clusters.js";
 import { configureTicket, episodeMs, planSiteFaults, setMaintenance, switchTicket } from "./site-plan.js";
 
@@ -32,7 +32,7 @@ export interface SitesResult {
 }
 
 export function runSites<State>(
-  options: FuzzOptions,
+  options: SiteFuzzOptions,
   core: NodeCore<State>,
   plan: readonly PlannedFault[],
 ): SitesResult {
@@ -42,7 +42,11 @@ export function runSites<State>(
   return recovery.violation ? recovery : result;
 }
 
-function run<State>(options: FuzzOptions, core: NodeCore<State>, check: (sites: Sites<State>) => void): SitesResult {
+function run<State>(
+  options: SiteFuzzOptions,
+  core: NodeCore<State>,
+  check: (sites: Sites<State>) => void,
+): SitesResult {
   const sites = new Sites(core, fuzzSites(options), new Environment(options.seed));
   const violation = catchViolation(() => {
     sites.start();
@@ -52,7 +56,7 @@ function run<State>(options: FuzzOptions, core: NodeCore<State>, check: (sites: 
 }
 
 /** Injects the faults that have the numbers of those in `plan`, aimed at the holder at the start of each episode. */
-function checkPlan<State>(sites: Sites<State>, options: FuzzOptions, plan: readonly PlannedFault[]): void {
+function checkPlan<State>(sites: Sites<State>, options: SiteFuzzOptions, plan: readonly PlannedFault[]): void {
   const { queue } = sites.environment;
   const injectors = sites.worlds.map((world) => new FaultInjector(world));
   const lengthMs = episodeMs(sites.setup);

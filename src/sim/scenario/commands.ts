@@ -3,11 +3,15 @@
  * against the cluster.
  */
 
-import { DEFAULT_TICKET_LEASE_MS } from "../../core/cib/membership-config.js";
+import type { Configuration } from "../../core/cib/configuration.js";
+import type { Edit } from "../../core/cib/editing/edits.js";
+import { DEFAULT_TICKET_LEASE_MS, nodeIdsByName } from "../../core/cib/membership-config.js";
 import { SECRET_CHANGES } from "../../core/cib/secret-values.js";
 import type { TicketChange } from "../../core/cib/tickets.js";
-import type { Request } from "../../core/protocol/client-api.js";
+import { INFINITY } from "../../core/model/score.js";
+import type { ClusterState, Request } from "../../core/protocol/client-api.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
+import { parseCrmText } from "../../formats/crm/parser.js";
 import { rolloutRequest } from "../checks/managed-files.js";
 import { requireDuration } from "./scenario.js";
 
@@ -19,11 +23,46 @@ export function commandRequest(words: readonly string[]): Request {
   return request;
 }
 
+/** Whether the command is `configure delete ID`, or `configure` with a primitive or a constraint in crm syntax. */
+export function isConfigurationChange([level, command = ""]: readonly string[]): boolean {
+  return level === "configure" && ["delete", "primitive", "location", "colocation", "order"].includes(command);
+}
+
+/** Like the real tool, changes the configuration that the node has. Undefined if that fails or no daemon runs. */
+export function configurationRequest([, ...words]: readonly string[], state?: ClusterState): Request | undefined {
+  if (!state) return undefined;
+  const { configuration: base, version } = state.revision;
+  const comment = words.slice(0, 2).join(" ");
+  const replaceWith = (configuration: Configuration) =>
+    ({ kind: "replace-configuration", configuration, base: version, comment }) as const;
+  if (words[0] === "delete") {
+    const isKept = ({ id }: { readonly id: string }) => id !== words[1];
+    return replaceWith({
+      ...base,
+      resources: base.resources.filter(isKept),
+      constraints: base.constraints.filter(isKept),
+    });
+  }
+  const context = {
+    nodeIds: nodeIdsByName(state.membership),
+    base,
+    merge: (added: Configuration) => ({
+      ...base,
+      resources: [...base.resources, ...added.resources],
+      constraints: [...base.constraints, ...added.constraints],
+    }),
+  };
+  const result = parseCrmText(words.join(" "), "crm", context);
+  return result.kind === "problems" ? undefined : replaceWith(result.configuration);
+}
+
 type Translate = (first: string, second: string | undefined, rest: readonly string[]) => Request;
 
 const REQUESTS: Readonly<Record<string, Translate>> = {
   "node standby": (node) => nodeAttribute(node, { standby: "on" }),
   "node online": (node) => nodeAttribute(node, { standby: "off" }),
+  "node maintenance": (node) => nodeAttribute(node, { maintenance: "on" }),
+  "node ready": (node) => nodeAttribute(node, { maintenance: "off" }),
   "node fence": (node) => ({ kind: "fence", node }),
   "node clearstate": (node) => ({ kind: "confirm-fenced", node }),
   "fence tidy": (node) => ({ kind: "clear-fencing-history", ...(node && { node }) }),
@@ -31,6 +70,10 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
   "resource stop": (resource) => targetRole(resource, "Stopped"),
   "resource promote": (resource) => targetRole(resource, "Promoted"),
   "resource demote": (resource) => targetRole(resource, "Unpromoted"),
+  "resource meta": (resource, _verb, words) => changeValue("resource-meta", resource, words),
+  "resource param": (resource, _verb, words) => changeValue("resource-params", resource, words),
+  "resource ban": (resource, node = "") => edit({ kind: "add-location", resource, node, score: -INFINITY }, "ban"),
+  "resource clear": (resource) => edit({ kind: "clear-locations", resource }, "clear"),
   "resource restart": (resource) => ({ kind: "restart", resource }),
   "resource reload": (resource, node) => ({ kind: "reload", resource, ...(node && { node }) }),
   "file push": (id, resource = "", [, , ...files]) =>
@@ -88,6 +131,18 @@ const REQUESTS: Readonly<Record<string, Translate>> = {
     comment: `property ${rest.join(" ")}`,
   }),
 };
+
+function edit(change: Edit, comment: string): Request {
+  return { kind: "edit", edit: change, comment };
+}
+
+/** The words are `RSC set NAME VALUE` or `RSC delete NAME`. */
+function changeValue(kind: "resource-meta" | "resource-params", resource: string, words: readonly string[]): Request {
+  const [, verb, name = "", value = ""] = words;
+  if (verb !== "set" && verb !== "delete") throw new RangeError("expected RSC set NAME VALUE, or RSC delete NAME");
+  const change = verb === "set" ? { set: { [name]: value }, remove: [] } : { set: {}, remove: [name] };
+  return edit({ kind, resource, ...change }, words.join(" "));
+}
 
 function changeMembership(edits: readonly MembershipEdit[], comment: string, force = false): Request {
   return { kind: "change-membership", edits, force, comment };

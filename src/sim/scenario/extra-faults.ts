@@ -35,10 +35,10 @@ const NODE_WIDTH = 8;
  */
 export function withExtraFaults<State>(text: string, core: NodeCore<State>): (seed: number) => ExtraFaultsResult {
   const steps = parseScenario(text);
-  const { world } = runSteps(steps, new Scenario(core, true), []);
+  const { world } = runSteps(steps, new Scenario(core, "none"), []);
   return (seed) => {
     const faults = drawFaults(world, new Random(seed, "disturbed"));
-    const scenario = new Scenario(core, true);
+    const scenario = new Scenario(core, "none");
     const violation = catchViolation(() => runSteps(steps, scenario, faults));
     return { violation, faults, trace: () => scenario.world.trace.map((line) => formatLogLine(line, 0, NODE_WIDTH)) };
   };

@@ -25,7 +25,7 @@ export function runScenario<State>(
   debug = false,
 ): ScenarioResult {
   const steps = parseScenario(text);
-  const scenario = new Scenario(core, debug);
+  const scenario = new Scenario(core, debug ? "log" : "events");
   const outputs = steps.map((step) => runStep(scenario, step, parse));
   const differing = steps.filter((step, index) => step.expected.join("\n") !== outputs[index]?.join("\n"));
   return { text: withOutput(text, steps, outputs), differing };

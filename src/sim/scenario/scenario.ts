@@ -5,6 +5,7 @@ import { formatDuration, type Millis, parseDuration } from "../../core/model/dur
 import type { NodeName } from "../../core/model/names.js";
 import { convergenceProblems } from "../checks/convergence.js";
 import { Violation } from "../checks/violation.js";
+import { FaultInjector } from "../faults/injector.js";
 import type { NodeCore } from "../node-core.js";
 import { foldTrace, formatLine, formatLogLine, TraceFormatter } from "../trace-log.js";
 import type { EtcdSnapshot } from "../world/etcd-store.js";
@@ -16,6 +17,7 @@ export class Scenario<State> {
   readonly worlds: World<State>[] = [];
   etcdSnapshot: EtcdSnapshot | undefined;
   readonly #initiallyOff: NodeName[] = [];
+  readonly #injectors = new Map<World<State>, FaultInjector<State>>();
   #begun = false;
   #printedLines = 0;
   readonly formatter = new TraceFormatter();
@@ -23,13 +25,21 @@ export class Scenario<State> {
 
   constructor(
     private readonly core: NodeCore<State>,
-    private readonly debug: boolean,
+    /** The output of a `run` step: the events above the debug level, the log text of all events, or nothing. */
+    private readonly output: "events" | "log" | "none",
   ) {}
 
   /** The cluster that the steps apply to. */
   get world(): World<State> {
     if (!this.#world) throw new RangeError("there is no cluster yet: begin with `cluster NODE... [token=1s]`");
     return this.#world;
+  }
+
+  /** The injector of the `fault` steps of the current cluster. */
+  get faults(): FaultInjector<State> {
+    const faults = this.#injectors.get(this.world) ?? new FaultInjector(this.world);
+    this.#injectors.set(this.world, faults);
+    return faults;
   }
 
   /** Whether the nodes have started. From then on, `config` steps go through a request. */
@@ -113,6 +123,7 @@ export class Scenario<State> {
     const { world } = this;
     const since = world.now;
     run();
+    if (this.output === "none") return [];
     const names = this.worlds.flatMap(({ options }) => [
       ...options.nodes,
       ...(options.quorum.witness ? ["witness"] : []),
@@ -124,7 +135,7 @@ export class Scenario<State> {
       this.formatter.learn(line);
       return line.level === "debug" ? [] : { ...line, event: this.formatter.event(line.name, line.fields) };
     });
-    if (this.debug) return lines.map((line) => formatLogLine(line, since, width));
+    if (this.output === "log") return lines.map((line) => formatLogLine(line, since, width));
     return foldTrace(events).map((line) => formatLine(line, since, width));
   }
 }

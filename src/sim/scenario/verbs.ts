@@ -7,6 +7,7 @@
  *           [later=NODE,...]                  machines that are not members yet, and stay powered off
  *           [watchdog=5s] [no_watchdog=NODE,...]
  *           [reboot=off]                      the nodes have no `reboot` command
+ *           [scheduler=20ms]                  the duration of a scheduler run
  *           [name=sim] [etcd=on]              several clusters share the time and etcd
  *   site NAME                                 the next steps apply to this cluster; at first, to the last one
  *   config                                    body: crm lines; preloaded before the first run, later loaded
@@ -65,11 +66,19 @@
  *   file NODE read-only|writable
  *   files                                     the last outcome, each node's files, and what has not converged
  *
+ * The fuzzer's steps
+ *   fault KIND FIELD=VALUE... [for=5s]        any fault of faults/fault.ts; see faults/fault-step.ts
+ *   check convergence                         end all faults, then check S5 and S9; see checks/recovery.ts
+ *   check partial-failure|service-recovery|sound-majority|resumed-node|availability
+ *                                             in a new cluster: inject faults drawn from the seed; see checks/
+ *
  * Commands
  *   crm ... [via=NODE]                        see commands.ts
  *   join NODE ADDRESS                         admit a machine, as with a join token
  *   finish-join                               adapt the quorum options to the new cluster size
  *   write NAME [via=NODE]                     a configuration write that the S2 invariant tracks
+ *   write NUMBER resource=RSC [via=NODE]      the same in a resource; it also detects a write that is applied twice
+ *   confirm-if-off NODE                       `crm node clearstate`, but only if the machine really is off
  *   retries                                   from now on, commands retry like the real client
  *
  * Output
@@ -98,14 +107,21 @@ import { deepEqual } from "../../core/model/deep-equal.js";
 import { type NodeName, sortedKeys, sortedNames } from "../../core/model/names.js";
 import { storedText } from "../../core/model/trace.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
+import { checkAvailability } from "../checks/availability.js";
 import { dcStates } from "../checks/convergence.js";
+import { checkLiveness } from "../checks/liveness.js";
+import { checkRecovery } from "../checks/recovery.js";
+import { checkResumedNode } from "../checks/resumed-node.js";
+import { checkServiceRecovery } from "../checks/service-recovery.js";
+import { checkSoundMajority } from "../checks/sound-majority.js";
+import { parseFaultStep } from "../faults/fault-step.js";
 import { directedPairs } from "../faults/injector.js";
 import { MAX_SLEW } from "../world/clock.js";
 import { HANGING_COMPONENTS, type Hangable } from "../world/hanging-component.js";
 import { GATE_CONDITIONS } from "../world/lease-gate.js";
 import { type Link, TCP_CONDITIONS } from "../world/network.js";
 import { type AgentFault, PRECONDITIONS } from "../world/resources.js";
-import { commandRequest } from "./commands.js";
+import { commandRequest, configurationRequest, isConfigurationChange } from "./commands.js";
 import { controlEtcd } from "./etcd-verbs.js";
 import { changeFile, formatFiles } from "./file-verbs.js";
 import { formatEntry } from "./journal-text.js";
@@ -140,10 +156,11 @@ export function runVerb<State>(
     else positional.push(word);
   }
   if (verb === "config") return configure(scenario, body, parse);
+  if (verb === "fault") return injectFault(scenario, words);
   if (verb === "repeat") return repeat(scenario, Number(requireArgument(words, 0)), body, parse);
   const handler = HANDLERS[verb];
   if (!handler)
-    throw new RangeError(`unknown verb ${verb}; use one of: config, repeat, ${sortedKeys(HANDLERS).join(", ")}`);
+    throw new RangeError(`unknown verb ${verb}; use one of: config, fault, repeat, ${sortedKeys(HANDLERS).join(", ")}`);
   return handler(scenario, { positional, named, body }) ?? [];
 }
 
@@ -159,12 +176,42 @@ function repeat<State>(
   ).flat();
 }
 
+function injectFault<State>({ world, faults }: Scenario<State>, words: readonly string[]): readonly string[] {
+  const { fault, durationMs } = parseFaultStep(words);
+  const log = (text: string) => world.record("", { name: "world.fault", level: "debug", fields: {}, text });
+  log(`fault begins: ${words.join(" ")}`);
+  faults.begin(fault);
+  if (durationMs === 0) return [];
+  faults.endAfter(durationMs, fault, () => log(`fault ends: ${words.join(" ")}`));
+  return [];
+}
+
+const CHECKS = {
+  convergence: checkRecovery,
+  "partial-failure": checkLiveness,
+  "service-recovery": checkServiceRecovery,
+  "sound-majority": checkSoundMajority,
+  "resumed-node": checkResumedNode,
+  availability: checkAvailability,
+};
+
 const HANDLERS: Readonly<Record<string, Handler>> = {
   cluster: (scenario, args) => createCluster(scenario, args),
   run: (scenario, { named }) =>
     named.get("until") === "idle"
       ? scenario.runUntilIdle(requireDuration(named.get("within") ?? "120s"))
       : scenario.runFor(requireDuration(requireNamed(named, "for"))),
+  check: (scenario, { positional }) => {
+    const name = oneOf(Object.keys(CHECKS) as (keyof typeof CHECKS)[], requireArgument(positional, 0));
+    scenario.begin();
+    CHECKS[name](scenario.world, scenario.faults);
+    return [];
+  },
+  "confirm-if-off": ({ world }, { positional }) =>
+    forEachNode(positional, (node) => {
+      const via = world.machines.find(({ daemon }) => daemon && !daemon.frozen)?.name;
+      if (via && !world.machine(node).powered) world.request(via, `confirm ${node}`, { kind: "confirm-fenced", node });
+    }),
   crash: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.crash(node)),
   boot: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.boot(node)),
   kill: (scenario, { positional }) => forEachNode(positional, (node) => scenario.world.killDaemon(node)),
@@ -284,10 +331,13 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
     scenario.world.clientsRetry = true;
     return [];
   },
-  write: (scenario, { positional, named }) =>
-    withoutOutput(() =>
-      scenario.world.writeMark(commandNode(scenario, named.get("via")), requireArgument(positional, 0)),
-    ),
+  write: (scenario, { positional, named }) => {
+    const [node, mark] = [commandNode(scenario, named.get("via")), requireArgument(positional, 0)];
+    const resource = named.get("resource");
+    if (resource === undefined) scenario.world.writeMark(node, mark);
+    else scenario.world.writeResourceMark(node, resource, Number(mark));
+    return [];
+  },
   file: (scenario, { positional }) => withoutOutput(() => changeFile(scenario, positional)),
   files: (scenario) => formatFiles(scenario),
   status: (scenario) => formatStatus(scenario),
@@ -349,6 +399,7 @@ function createCluster<State>(scenario: Scenario<State>, { positional, named }: 
     links: Number(named.get("links") ?? 1),
     ...(named.has("watchdog") ? { watchdogMs: requireDuration(requireNamed(named, "watchdog")) } : {}),
     withoutWatchdog: named.get("no_watchdog")?.split(",") ?? [],
+    schedulerMs: requireDuration(named.get("scheduler") ?? "0s"),
     canReboot: named.get("reboot") !== "off",
     bootMs: boot === "never" ? Number.POSITIVE_INFINITY : requireDuration(boot),
   };
@@ -392,8 +443,11 @@ function configure<State>(
 function crm<State>(scenario: Scenario<State>, words: readonly string[]): readonly string[] {
   const via = words.find((text) => text.startsWith("via="))?.slice(4);
   const line = words.filter((text) => !text.startsWith("via="));
-  const request = commandRequest(line);
-  scenario.world.request(commandNode(scenario, via), `crm ${line.join(" ")}`, request);
+  const { world } = scenario;
+  const node = commandNode(scenario, via);
+  const request = isConfigurationChange(line) ? configurationRequest(line, world.stateOf(node)) : commandRequest(line);
+  if (!request) return [`not sent: it does not apply to the configuration of ${node}`];
+  world.request(node, `crm ${line.join(" ")}`, request);
   return [];
 }
 

@@ -121,7 +121,9 @@ export class DaemonLoop<State> {
   /** The effects belong to the new state, so the invariants see that state first. */
   #executeAll(machine: Machine<State>, daemon: Daemon<State>, effects: readonly NodeEffect[]): void {
     if (effects.some(({ kind }) => kind === "changed")) {
-      this.world.invariants.stateChanged(daemon.node, this.world.core.clusterState(daemon.state));
+      const state = this.world.core.clusterState(daemon.state);
+      this.world.invariants.stateChanged(daemon.node, state);
+      this.world.invariants.observeCommit(state);
     }
     for (const effect of effects) {
       if (daemon.lifecycle !== "running") return;

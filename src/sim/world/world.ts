@@ -72,7 +72,7 @@ export class World<State> extends WorldState<State> {
   preload(configuration: Configuration, comment: string): void {
     const revision = { version: { epoch: 0, number: 1 }, author: "root", time: 0, comment, configuration };
     for (const machine of this.machines) machine.disk.preload({ epoch: 0, revisions: [revision] });
-    this.invariants.preloaded(revision);
+    this.invariants.preloaded(revision, this.membership);
   }
 
   // --- time

@@ -57,7 +57,7 @@ export class SimulatedCluster {
     private readonly options: ClusterOptions,
   ) {
     this.schedulerInputs = SchedulerInputArchive.open(join(directory, "state"), directory, () => undefined);
-    this.scenario = new Scenario(this.replyingCore(), false);
+    this.scenario = new Scenario(this.replyingCore(), "events");
     this.scenario.createWorld(
       {
         seed: 1,

@@ -5,12 +5,12 @@ import { MUTANTS } from "../../../src/sim/fuzz/mutants.js";
 import { testMutant } from "../../../src/sim/fuzz/mutation-testing.js";
 
 /** `npm run sim -- --mutants` allows up to 200 seeds per mutant. */
-const SEEDS = 20;
+const SEEDS = 60;
 
 describe("the invariants catch a mutant", () => {
   for (const mutant of MUTANTS) {
     it(`that ${mutant.defect}`, async () => {
-      const caught = await testMutant(mutant, { nodes: 3, minutes: 2 }, SEEDS, 1);
+      const caught = await testMutant(mutant, {}, SEEDS, 1);
       assert.ok(caught, `${mutant.name} is not caught within ${SEEDS} seeds`);
     });
   }

@@ -1,16 +1,16 @@
 /** The simulator is deterministic: a seed gives the same trace on any thread. */
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { FuzzOptions } from "../../../src/sim/fuzz/cluster.js";
 import { fuzz } from "../../../src/sim/fuzz/fuzz.js";
+import type { FuzzOptions } from "../../../src/sim/fuzz/options.js";
 import { runSeeds } from "../../../src/sim/fuzz/seed-pool.js";
 import { productionCore } from "../../../src/sim/node-core.js";
 
-const SIMULATION = { nodes: 3, minutes: 1 };
+const SIMULATION = { nodes: 3 };
 
 describe("one seed", () => {
   it("gives the same trace twice, and another seed gives a different one", () => {
-    const options: FuzzOptions = { ...SIMULATION, seed: 42, diskLoss: true };
+    const options: FuzzOptions = { ...SIMULATION, seed: 42 };
     const trace = fuzz(options, productionCore).trace();
     assert.ok(trace.length > 100);
     assert.deepEqual(fuzz(options, productionCore).trace(), trace);
@@ -28,7 +28,7 @@ describe("many seeds", () => {
   });
 
   it("report the lowest failing seed, regardless of which worker finishes first", async () => {
-    const range = { from: 1, count: 12 };
+    const range = { from: 1, count: 12, match: /\nwrite / };
     const singleThreaded = await runSeeds(range, SIMULATION, { workers: 1, core: "acknowledge-alone" });
     const multiThreaded = await runSeeds(range, SIMULATION, { workers: 3, core: "acknowledge-alone" });
     assert.deepEqual(multiThreaded, singleThreaded);

@@ -16,7 +16,7 @@ const PROXIES = ["primitive proxy ocf:test:Dummy op monitor interval=1s", "clone
 
 function journalAfter(configuration: readonly string[], steps: readonly string[]): readonly JournalEntry[] {
   const setup = ["cluster alpha beta gamma token=1s boot=never", "config", ...configuration.map((line) => `  ${line}`)];
-  const scenario = new Scenario(productionCore, false);
+  const scenario = new Scenario(productionCore, "events");
   for (const { verb, words, body } of parseScenario([...setup, "run until=idle", ...steps].join("\n")))
     runVerb(scenario, verb, words, body, readConfiguration);
   return scenario.world.journalOf("beta");

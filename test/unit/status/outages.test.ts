@@ -27,7 +27,7 @@ const DATABASE = [
 
 /** Runs the steps, while a client that needs `parts` on one node counts the time in which it is not served. */
 function observe(configuration: readonly string[], parts: readonly string[], steps: readonly string[]) {
-  const scenario = new Scenario(productionCore, false);
+  const scenario = new Scenario(productionCore, "events");
   const run = (lines: readonly string[]) => {
     for (const { verb, words, body } of parseScenario(lines.join("\n")))
       runVerb(scenario, verb, words, body, readConfiguration);

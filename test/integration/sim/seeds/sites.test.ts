@@ -1,4 +1,4 @@
 /** Simulator seeds with several sites that share an automatic ticket. */
 import { testSeeds } from "./test-seeds.js";
 
-testSeeds(10, { nodes: 3, sites: true }, "--sites");
+testSeeds("with sites", { from: 1, count: 10 }, { sites: true });

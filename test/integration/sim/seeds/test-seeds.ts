@@ -1,16 +1,16 @@
-/** Fixed simulator seeds. Each cluster shape has a file of its own, because the runner's timeout is per file. */
+/** Fixed simulator seeds. They are spread over several files, because the runner's timeout is per file. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { FuzzOptions } from "../../../../src/sim/fuzz/cluster.js";
-import { fuzz } from "../../../../src/sim/fuzz/fuzz.js";
-import { productionCore } from "../../../../src/sim/node-core.js";
+import type { FuzzOptions } from "../../../../src/sim/fuzz/options.js";
+import { runSeeds, type SeedRange } from "../../../../src/sim/fuzz/seed-pool.js";
 
-/** `flags` are the same options as flags of `npm run sim`. */
-export function testSeeds(seeds: number, options: Omit<FuzzOptions, "seed" | "minutes">, flags: string): void {
-  test(`${seeds} seeds with ${flags} violate no invariant`, () => {
-    for (let seed = 1; seed <= seeds; seed++) {
-      const { violation } = fuzz({ ...options, seed, minutes: 2 }, productionCore);
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} ${flags} --minutes 2`);
-    }
+export function testSeeds(title: string, range: SeedRange, options: Omit<FuzzOptions, "seed"> = {}): void {
+  test(`${range.count} seeds ${title} violate no invariant`, async () => {
+    const last = (await runSeeds(range, options, { workers: 1, core: "production" })).at(-1);
+    assert.equal(
+      last?.violatedRule,
+      undefined,
+      `npm run sim -- --seed ${last?.seed}${options.sites ? " --sites" : ""}`,
+    );
   });
 }

@@ -1,20 +1,22 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withRetries } from "../../../../src/sim/checks/service-recovery.js";
-import { fuzzServiceRecovery } from "../../../../src/sim/fuzz/fuzz.js";
+import { runTestCase } from "../../../../src/sim/fuzz/fuzz.js";
 import { productionCore } from "../../../../src/sim/node-core.js";
 
-const options = (seed: number) => ({ seed, nodes: 3, minutes: 1, tokenMs: 1000, links: 1 });
+function checkWith(seed: number, ...lines: readonly string[]) {
+  const configuration = [
+    "primitive power stonith:fence_sim",
+    "primitive db ocf:test:Checked op monitor interval=5s",
+    ...lines,
+  ];
+  const steps = [{ at: 0, text: "check service-recovery" }];
+  return runTestCase({ cluster: `cluster a b c seed=${seed}`, configuration, steps }, productionCore).violation;
+}
 
 test("services run again after their agents have failed on every node", () => {
-  for (const seed of [1, 2, 3, 4])
-    assert.equal(fuzzServiceRecovery(options(seed), productionCore).violation, undefined);
+  for (const seed of [1, 2, 3]) assert.equal(checkWith(seed), undefined);
 });
 
 test("the check fails with Pacemaker's behavior", () => {
-  const { violation } = fuzzServiceRecovery(options(1), productionCore, (configuration) => ({
-    ...withRetries(configuration),
-    properties: configuration.properties,
-  }));
-  assert.match(violation?.message ?? "", /a service stayed down/);
+  assert.match(checkWith(2, "property failure-retry-max-delay=0")?.message ?? "", /a service stayed down/);
 });

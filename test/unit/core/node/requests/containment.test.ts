@@ -40,7 +40,7 @@ function startCluster(stored = BASE) {
     return scheduler.broken ? { ...input, result: { kind: "failed", error: "boom" } } : input;
   };
   const step: typeof productionCore.step = (state, input, now) => productionCore.step(state, intercept(input), now);
-  const scenario = new Scenario({ ...productionCore, step }, true);
+  const scenario = new Scenario({ ...productionCore, step }, "log");
   scenario.createWorld({ seed: 1, nodes: ["a", "b"], tokenMs: 1000, quorum: DEFAULT_QUORUM, bootMs: 5000 }, []);
   scenario.preload(stored);
   /** Returns the messages logged during the run. */

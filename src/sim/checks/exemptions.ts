@@ -1,0 +1,56 @@
+/**
+ * The exemptions from S1, which all come from `protectionOf`. If that function promises too much, the simulated world
+ * shows a second instance, and S1 fails.
+ *
+ * Only a committed revision weakens protection. A revision counts as committed once every member of a quorate view has
+ * it on disk. An instance that a revision left unprotected stays exempt until its node is in a quorate view again,
+ * because the others may already have written it off.
+ */
+import type { Configuration } from "../../core/cib/configuration.js";
+import { DEFAULT_QUORUM, type MembershipConfig, nodeIdsByName } from "../../core/cib/membership-config.js";
+import type { ClusterStatus } from "../../core/cib/status.js";
+import type { NodeName, ResourceId } from "../../core/model/names.js";
+import { memoize } from "../../core/model/records.js";
+import { EMPTY_STATUS } from "../../core/node/context/state.js";
+import { leaseInput } from "../../core/scheduler/input.js";
+import { excludesSecondInstance, type ProtectionScope, protectionOf } from "../../core/scheduler/protection.js";
+import { resolve } from "../../core/scheduler/resolve/resolve.js";
+
+/** The state of a cluster that decides about protection. */
+export interface Snapshot {
+  readonly configuration: Configuration;
+  readonly membership: MembershipConfig;
+  readonly status: ClusterStatus;
+}
+
+export class Exemptions {
+  /** Per node: the last commit in which it took part, followed by all later commits of other nodes. */
+  readonly #commits = new Map<NodeName, readonly Snapshot[]>();
+
+  constructor(private readonly nodes: readonly NodeName[]) {}
+
+  /** All nodes start with this configuration. */
+  preloaded(configuration: Configuration, membership: MembershipConfig = { nodes: {}, quorum: DEFAULT_QUORUM }): void {
+    this.committed(this.nodes, { configuration, membership, status: EMPTY_STATUS });
+  }
+
+  committed(members: readonly NodeName[], snapshot: Snapshot): void {
+    for (const node of this.nodes)
+      this.#commits.set(node, members.includes(node) ? [snapshot] : [...(this.#commits.get(node) ?? []), snapshot]);
+  }
+
+  /** Whether `node` may start or promote the resource although it may be active or promoted on `holder`. */
+  allowsSecondInstance(resource: ResourceId, node: NodeName, holder: NodeName): boolean {
+    const snapshots = [...(this.#commits.get(node)?.slice(0, 1) ?? []), ...(this.#commits.get(holder) ?? [])];
+    return snapshots.map(scopeOf).some((scope) => {
+      const settings = scope.settings.primitives.find(({ id }) => id === resource);
+      return settings !== undefined && !excludesSecondInstance(protectionOf(scope, settings, holder));
+    });
+  }
+}
+
+export const scopeOf = memoize(({ configuration, membership, status }: Snapshot): ProtectionScope => {
+  const nodeIds = nodeIdsByName(membership);
+  const input = { configuration, status, nodeIds, quorate: true, ...leaseInput(status, membership), now: 0 };
+  return { input, settings: resolve(input) };
+});

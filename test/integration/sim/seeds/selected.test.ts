@@ -1,0 +1,8 @@
+/** Simulator seeds that draw a rare feature or check. */
+import { testSeeds } from "./test-seeds.js";
+
+const FEATURES = ["witness=etcd", "witness=198", "stonith-watchdog-timeout", "routed-vip", "file push"];
+const CHECKS = ["partial-failure", "service-recovery", "availability"].map((name) => `check ${name}`);
+
+for (const text of [...FEATURES, ...CHECKS])
+  testSeeds(`with ${text}`, { from: 101, count: 8, match: new RegExp(text) });

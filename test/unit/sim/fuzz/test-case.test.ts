@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { drawTestCase, formatTestCase } from "../../../../src/sim/fuzz/test-case.js";
+import { readConfiguration } from "../../../../src/sim/scenario/configuration-text.js";
+
+const CASES = Array.from({ length: 300 }, (_, index) => drawTestCase({ seed: index + 1 }));
+
+describe("a test case", () => {
+  it("depends only on the seed", () => {
+    assert.deepEqual(drawTestCase({ seed: 1 }), CASES[0]);
+    assert.notDeepEqual(CASES[1], CASES[0]);
+  });
+
+  it("has a valid configuration", () => {
+    for (const { cluster, configuration } of CASES) {
+      const nodes = cluster.split(" ").filter((word) => /^n\d$/.test(word));
+      readConfiguration(configuration, Object.fromEntries(nodes.map((node, index) => [node, index + 1])));
+    }
+  });
+
+  it("can have every size, requirement, policy and kind of arbiter", () => {
+    const text = CASES.map(formatTestCase).join("");
+    const expected = [
+      ...[1, 2, 3, 4, 5, 6, 7].map((count) => `n${count} seed=`),
+      ...["nothing", "quorum", "fencing", "unfencing", "lease"].map((value) => `requires=${value}`),
+      ...["stop", "freeze", "demote", "suicide", "ignore"].map((value) => `no-quorum-policy=${value}`),
+      ...["two_node", "witness=198", "witness=etcd", "stonith-watchdog-timeout", "promotable=true", "  group "],
+    ];
+    assert.deepEqual(
+      expected.filter((word) => !text.includes(word)),
+      [],
+    );
+  });
+});
