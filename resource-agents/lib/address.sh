@@ -152,11 +152,28 @@ record_placement() {
 
 # --- adding and removing
 
+# Whether the addresses may be added now. quorated extends this deadline for as long as the node's lease runs.
+lease_is_running() {
+  lease_file=$ocf_state_dir/lease-$ocf_instance
+  if [ "${OCF_RESKEY_CRM_meta_requires-}" != lease ] || ! read -r lease_deadline 2>/dev/null <"$lease_file"; then
+    return 0
+  fi
+  now
+  [ "$now" -lt "$lease_deadline" ]
+}
+
+# Another node may have the addresses once the lease has ended. The action then succeeds without them, as if the lease
+# had ended just afterwards, because a failure would ban this node. The subshell keeps the variables of an outer wait.
+require_lease() {
+  lease_is_running || (wait_until 100 lease_is_running) || exit "$OCF_SUCCESS"
+}
+
 # Adds or replaces the address, and reads it back in a single run of ip.
 # IPv6 addresses skip duplicate address detection, which would delay them by a second, and are marked deprecated, so
 # that they are never the source of this node's outgoing connections.
 # With requires=lease, the address expires after one second unless quorated renews it.
 add_address() {
+  require_lease
   address_options="" lifetime=""
   [ "${OCF_RESKEY_CRM_meta_requires-}" != lease ] || lifetime=1
   case $family in

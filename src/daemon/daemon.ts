@@ -7,6 +7,7 @@
  */
 
 import { dirname, resolve } from "node:path";
+import { toLeaseDeadline } from "../agents/lease-deadline.js";
 import type { AddressRepair } from "../core/cib/address-repair.js";
 import type { NodeName } from "../core/model/names.js";
 import type { TraceEvent } from "../core/model/trace.js";
@@ -80,6 +81,8 @@ interface Components {
 export class Daemon {
   private loop: Loop | undefined;
   private joinServer: JoinServer | undefined;
+  /** The leased addresses for which the executor has a deadline. */
+  private readonly startingAddresses = new Set<string>();
   private readonly closers: (() => void | Promise<void>)[] = [];
 
   private constructor(
@@ -352,7 +355,15 @@ export class Daemon {
       setRoute: (peer, links) => messages.route(peer, links),
       probeMachine: (addresses, onResponse) => probeMachine(addresses, config.port, onResponse),
       announceAddresses: () => executor.notify("announceAddresses"),
-      setLease: (resource, seconds, gateUntil) => {
+      setLease: ({ resource, seconds, gateUntil, addUntil }) => {
+        if (addUntil !== undefined) {
+          this.startingAddresses.add(resource);
+          executor.notify(
+            "setLeaseDeadline",
+            resource,
+            toLeaseDeadline(addUntil, () => clock.now()),
+          );
+        } else if (this.startingAddresses.delete(resource)) executor.notify("setLeaseDeadline", resource, undefined);
         components.gate.setLease(resource, seconds, gateUntil);
         if (seconds !== undefined) components.lifetimes.set(resource, seconds);
       },

@@ -17,6 +17,7 @@ import { credentialsOf, type Revision, withoutCredentials } from "../core/cib/re
 import type { EtcdRequest, EtcdResult } from "../core/etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../core/fencing/agent-call.js";
 import type { JournalEntry } from "../core/journal/entry.js";
+import type { LeaseEffect } from "../core/lease/state.js";
 import type { Heartbeat } from "../core/membership/heartbeat.js";
 import { assertNever } from "../core/model/invariant.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
@@ -77,7 +78,7 @@ export interface EffectHost {
   readonly announceAddresses: () => void;
   /** Calls `onResponse` if the machine responds at one of the addresses. */
   readonly probeMachine: (addresses: readonly string[], onResponse: () => void) => void;
-  readonly setLease: (resource: ResourceId, seconds: number | undefined, gateUntil: number | undefined) => void;
+  readonly setLease: (lease: LeaseEffect) => void;
   readonly useLeaseGate: (enabled: boolean) => void;
   readonly storeHandoverData: (resource: ResourceId, text: string) => void;
   readonly runAlert: (run: AlertRun) => void;
@@ -286,7 +287,7 @@ export class Loop {
         host.announceAddresses();
         break;
       case "lease":
-        host.setLease(effect.resource, effect.seconds, effect.gateUntil);
+        host.setLease(effect);
         break;
       case "use-lease-gate":
         host.useLeaseGate(effect.enabled);

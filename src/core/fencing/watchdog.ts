@@ -13,12 +13,13 @@
  *   A shared member stops acting in the old view when it promises the new one, which is before T. Without a shared
  *   member, the old DC stops reporting quorum by T. So every acknowledged heartbeat was sent before T, and the node
  *   makes its last decision to feed the watchdog before T + lease.
- * - The process may be paused between that decision and the write to the device, but for less than D, or the reset
- *   comes first. The device resets the machine at most D after the write, that is, before T + lease + 2 D.
- * - Therefore `stonith-watchdog-timeout` must be at least 2 D + lease, plus 5 % for clock drift.
+ * - The process may be paused between that decision and the write to the device, but for less than 0.8 D, or the
+ *   reset comes first: the previous write was at least 0.2 D before the decision. The device resets the machine at most
+ *   D after the write, that is, before T + lease + 1.8 D.
+ * - Therefore `stonith-watchdog-timeout` must be at least 1.8 D + lease, plus 19 % for clock drift.
  *
  * Assumptions: all nodes use the same token; the clock rates of any two machines and their devices differ by less than
- * 5 %; the device resets the machine even if the kernel hangs; only this daemon feeds it. A software watchdog in a
+ * 19 %; the device resets the machine even if the kernel hangs; only this daemon feeds it. A software watchdog in a
  * virtual machine is paused along with the machine and is not covered: use the hypervisor's watchdog.
  *
  * Never: a node is considered fenced unless it reported, from a quorate view, that its watchdog is armed; a partition
@@ -31,6 +32,7 @@
 import type { Configuration } from "../cib/configuration.js";
 import { DERIVED } from "../cib/options/option.js";
 import { clusterProperty } from "../cib/options/registry.js";
+import { withDrift } from "../model/clock-drift.js";
 import { formatDuration, type Millis } from "../model/duration.js";
 import { type Cause, cause } from "../model/trace.js";
 
@@ -39,7 +41,8 @@ export const WATCHDOG = "watchdog";
 
 /** The membership lease in token timeouts: long enough for a heartbeat round trip and several lost heartbeats. */
 const LEASE_TOKENS = 1.5;
-const CLOCK_DRIFT_FACTOR = 1.05;
+/** A node decides to feed the device only when this fraction of its timeout has passed since the last write. */
+export const FEED_GAP_FRACTION = 0.2;
 /** The device must outlast a view change, which takes up to three token timeouts and renews no leases. */
 const MIN_DEVICE_TIMEOUT_TOKENS = 4;
 
@@ -62,7 +65,7 @@ export function watchdogLeaseMs(tokenMs: Millis): Millis {
 
 /** The smallest safe `stonith-watchdog-timeout` for a device with the timeout `deviceMs`. */
 export function minWatchdogTimeout(deviceMs: Millis, tokenMs: Millis): Millis {
-  return Math.ceil(CLOCK_DRIFT_FACTOR * (2 * deviceMs + watchdogLeaseMs(tokenMs)));
+  return Math.ceil(withDrift((2 - FEED_GAP_FRACTION) * deviceMs + watchdogLeaseMs(tokenMs)));
 }
 
 /**

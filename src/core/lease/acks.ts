@@ -4,7 +4,7 @@
  * Each heartbeat echoes the highest heartbeat number received from each peer. A lease counts from the time at which
  * this node *sent* the acknowledged heartbeat, on its own clock, so a delayed acknowledgement cannot extend it.
  */
-import type { Heartbeat } from "../membership/heartbeat.js";
+import type { Absence, Heartbeat } from "../membership/heartbeat.js";
 import type { MembershipState } from "../membership/state.js";
 import { memberNames, type View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
@@ -17,6 +17,10 @@ export interface AckState {
   /** This node's recent heartbeats with their send times, oldest first. */
   readonly sent: readonly { readonly number: number; readonly at: Millis }[];
   readonly peers: Readonly<Record<NodeName, PeerAck>>;
+  /** Each peer's latest absence from a quorate view of this node, and when that view was first seen to have quorum. */
+  readonly absences: Readonly<Record<NodeName, { readonly epoch: number; readonly since: Millis }>>;
+  /** The epoch of the newest quorate view that, by the report of a peer, lacked this node. 0 if there is none. */
+  readonly missedEpoch: number;
 }
 
 /** The content of a peer's latest heartbeat that matters for leases. */
@@ -45,7 +49,7 @@ interface AckEnvironment {
   readonly startedAt: Millis;
 }
 
-export const NO_ACKS: AckState = { sent: [], peers: {} };
+export const NO_ACKS: AckState = { sent: [], peers: {}, absences: {}, missedEpoch: 0 };
 
 /** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
 const SEND_TIME_RETENTION_TOKENS = 3;
@@ -90,7 +94,36 @@ export function recordReceived(
     ),
     acknowledgedSentAt,
   };
-  return { ...state, peers: { ...state.peers, [from]: peer } };
+  const missedEpoch = Math.max(state.missedEpoch, acks?.absences?.find(({ node }) => node === own.self)?.epoch ?? 0);
+  return { ...state, peers: { ...state.peers, [from]: peer }, missedEpoch };
+}
+
+/** Records which of `peers` are missing from the quorate `view`. Returns `state` itself if that is known already. */
+export function recordAbsences(state: AckState, view: View, peers: readonly NodeName[], now: Millis): AckState {
+  if (view.members.length > peers.length) return state;
+  const { epoch } = view.id;
+  const members = memberNames(view);
+  const added = peers.filter((node) => state.absences[node]?.epoch !== epoch && !members.includes(node));
+  if (added.length === 0) return state;
+  const entries = added.map((node) => [node, { epoch, since: now }] as const);
+  return { ...state, absences: { ...state.absences, ...Object.fromEntries(entries) } };
+}
+
+/**
+ * The absences that a heartbeat must report. The clock of a paused machine shows its lease as running, so no
+ * acknowledgement may reach that machine without this evidence.
+ */
+export function unconfirmedAbsences(state: AckState, peers: readonly NodeName[]): readonly Absence[] {
+  return peers.flatMap((node) => {
+    const absence = state.absences[node];
+    return absence && isAbsenceUnconfirmed(state, node) ? { node, epoch: absence.epoch } : [];
+  });
+}
+
+/** A peer knows of its absence once it has acknowledged a heartbeat that reported it. */
+export function isAbsenceUnconfirmed({ absences, peers }: AckState, node: NodeName): boolean {
+  const absence = absences[node];
+  return absence !== undefined && (peers[node]?.acknowledgedSentAt ?? Number.NEGATIVE_INFINITY) <= absence.since;
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import type { Millis } from "../model/duration.js";
 import type { HolderState } from "./state.js";
-import { EXTENDED_LEASE_MS, GATE_MARGIN_MS, leaseMs, lifetimeClaimMs } from "./timing.js";
+import { EXTENDED_LEASE_MS, extendedClaimMs, gatedClaimMs, leaseMs, lifetimeClaimMs } from "./timing.js";
 
 /** The length that this node asks for; 0 without leased resources. */
 export function askedClaimMs({ claims }: HolderState): Millis {
@@ -22,8 +22,8 @@ export function updateClaim(state: HolderState, tokenMs: Millis, isExtended: boo
 
 function chooseClaimMs({ gate }: HolderState, tokenMs: Millis, isExtended: boolean): Millis {
   if (gate.kind === "off") return 0;
-  if (isExtended) return lifetimeClaimMs(Math.max(EXTENDED_LEASE_MS, leaseMs(tokenMs)));
-  return gate.kind === "working" ? tokenMs + GATE_MARGIN_MS : lifetimeClaimMs(leaseMs(tokenMs));
+  if (isExtended) return extendedClaimMs(tokenMs);
+  return gate.kind === "working" ? gatedClaimMs(tokenMs) : lifetimeClaimMs(leaseMs(tokenMs));
 }
 
 /** The claim for a message sent now: the length that this node asks for, or more if an earlier lease lasts longer. */

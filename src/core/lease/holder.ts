@@ -9,7 +9,8 @@
  * An address that a probe finds is `held` at once, and a lease is dropped when its resource stops. A renewal moves the
  * gate's deadline and sets the address's lifetime. A shared address excludes no other node, so it only has a lifetime.
  *
- * Never: an exclusive address answers beyond an acknowledged claim; a lease that has lapsed resumes in another view.
+ * Never: an exclusive address answers beyond an acknowledged claim; a lease that has lapsed resumes in another view;
+ * a lease continues once the node knows that a later quorate view lacked it.
  */
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
@@ -27,9 +28,11 @@ import {
   heldLeases,
   isLease,
   type Lease,
+  type LeaseEffect,
   lifetimeEnd,
 } from "./state.js";
 import {
+  addingDeadline,
   EXTENDED_LEASE_MS,
   GATE_MARGIN_MS,
   leaseMs,
@@ -53,7 +56,7 @@ export type HolderInput =
 
 export type HolderEffect =
   /** For the host. See protocol/host-io.ts. */
-  | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds?: number; readonly gateUntil?: Millis }
+  | LeaseEffect
   | { readonly kind: "use-lease-gate"; readonly enabled: boolean }
   /** The agent must add the expired address again. */
   | { readonly kind: "restore"; readonly resource: ResourceId }
@@ -69,6 +72,8 @@ export interface HolderEnvironment {
   readonly startedAt: Millis;
   readonly timing: Timing;
   readonly isFenced: boolean;
+  /** The epoch of the newest quorate view that is known to have lacked this node. */
+  readonly missedEpoch: number;
   /** The node's active view, and whether it has quorum. */
   readonly view: ViewId | undefined;
   readonly isQuorate: boolean;
@@ -196,8 +201,9 @@ function viewClaimEnd(state: HolderState, env: HolderEnvironment): Millis {
 }
 
 /** Whether a claim that ends at `claimEnd` is long enough for a renewal. */
-function isUsable({ gate }: HolderState, claimEnd: Millis, { isFenced, now }: HolderEnvironment): boolean {
-  if (isFenced) return false;
+function isUsable({ gate }: HolderState, claimEnd: Millis, env: HolderEnvironment): boolean {
+  const { isFenced, view, missedEpoch, now } = env;
+  if (isFenced || (view && view.epoch < missedEpoch)) return false;
   return gate.kind === "working" ? claimEnd - GATE_MARGIN_MS > now : lifetimeWithinClaim(claimEnd, now) > 0;
 }
 
@@ -207,6 +213,8 @@ function updateAddress(state: HolderState, resource: ResourceId, env: HolderEnvi
   const address = addressState(state, resource);
   if (!env.isActive(resource) && !env.isBeingAdded(resource)) return release(state, resource, env);
   if (!isLease(address)) return acquire(state, resource, env);
+  // The lease may seem to be running because the clock has stopped, as in a paused virtual machine.
+  if (env.isFenced || address.firstEpoch < env.missedEpoch) return expire(state, resource, env);
   return address.endsAt > env.now
     ? maintain(state, resource, address, env)
     : handleLapse(state, resource, address, env);
@@ -224,15 +232,20 @@ function acquire(state: HolderState, resource: ResourceId, env: HolderEnvironmen
   }
   // The previous daemon's lease may run until the host has applied this one.
   const silentAt = Math.max(state.silentAt, settledAt(env));
-  return renew({ ...state, silentAt }, resource, { kind: "starting", view: env.view, endsAt: env.now }, claimEnd, env);
+  return renew({ ...state, silentAt }, resource, newLease(env.now, env), claimEnd, env);
 }
 
 /** Begins the lease of an address that an agent is about to add. Without a usable claim, the gate starts closed. */
 function begin(state: HolderState, resource: ResourceId, claimEnd: Millis, env: HolderEnvironment): HolderStep {
   const gateUntil = isUsable(state, claimEnd, env) ? claimEnd - GATE_MARGIN_MS : env.now;
-  const lease = { kind: "starting", view: env.view, endsAt: gateUntil } as const;
+  const lease = newLease(gateUntil, env);
   const next = withLease(withoutLease(state, resource, env), resource, lease, gateUntil, env);
-  return result(next, hostEffect(state, resource, gateUntil));
+  const addUntil = isUsable(state, claimEnd, env) ? addingDeadline(claimEnd, state.gate.kind === "working") : env.now;
+  return result(next, hostEffect(state, { resource, gateUntil, addUntil }));
+}
+
+function newLease(endsAt: Millis, { view }: HolderEnvironment): Lease {
+  return { kind: "starting", firstEpoch: view?.epoch ?? 0, view, endsAt };
 }
 
 function maintain(before: HolderState, resource: ResourceId, running: Lease, env: HolderEnvironment): HolderStep {
@@ -281,8 +294,10 @@ function renew(
   const keptLifetime = isAdding ? undefined : lifetimeEnd(lease);
   const lifetimeEndsAt = seconds === undefined ? keptLifetime : env.now + 1000 * seconds;
   const endsAt = state.gate.kind === "working" ? gateUntil : (lifetimeEndsAt ?? gateUntil);
-  const renewed = { kind: "held", view: lease.view, renewedAt: env.now, endsAt, lifetimeEndsAt } as const;
-  return result(withLease(state, resource, renewed, gateUntil, env), hostEffect(state, resource, gateUntil, seconds));
+  const renewed = { ...lease, kind: "held", renewedAt: env.now, endsAt, lifetimeEndsAt } as const;
+  const addUntil = isAdding ? addingDeadline(claimEnd, state.gate.kind === "working") : undefined;
+  const effect = hostEffect(state, { resource, gateUntil, seconds, addUntil });
+  return result(withLease(state, resource, renewed, gateUntil, env), effect);
 }
 
 /** The lifetime to set, in seconds. Undefined if the current one will do. */
@@ -308,7 +323,11 @@ function handleRemoval(state: HolderState, resource: ResourceId, env: HolderEnvi
 function expire(state: HolderState, resource: ResourceId, env: HolderEnvironment): HolderStep {
   const removedAt = lifetimeClaimMs(lifetimeEnd(addressState(state, resource)) ?? env.now + INITIAL_LIFETIME_MS);
   const next = withAddress(withoutLease(state, resource, env), resource, { kind: "expired", removedAt });
-  return result(next, hostEffect(state, resource, env.now, 0), { kind: "expired", resource });
+  const addUntil = env.isBeingAdded(resource) ? env.now : undefined;
+  return result(next, hostEffect(state, { resource, gateUntil: env.now, seconds: 0, addUntil }), {
+    kind: "expired",
+    resource,
+  });
 }
 
 /** Forgets the lease of an address that is not active here, and takes the address out of the gate once it is gone. */
@@ -334,9 +353,10 @@ function makePermanent(state: HolderState, resource: ResourceId, env: HolderEnvi
 }
 
 /** A closed gate would drop the traffic that routers send to a shared address for the rest of its lifetime. */
-function hostEffect({ shared }: HolderState, resource: ResourceId, gateUntil: Millis, seconds?: number): HolderEffect {
-  const gate = shared.includes(resource) ? {} : { gateUntil };
-  return { kind: "lease", resource, ...gate, ...(seconds === undefined ? {} : { seconds }) };
+function hostEffect({ shared }: HolderState, wanted: Omit<LeaseEffect, "kind">): LeaseEffect {
+  const { resource, seconds, gateUntil, addUntil } = wanted;
+  const deadlines = shared.includes(resource) ? {} : { gateUntil, ...(addUntil === undefined ? {} : { addUntil }) };
+  return { kind: "lease", resource, ...deadlines, ...(seconds === undefined ? {} : { seconds }) };
 }
 
 // --- Bookkeeping ---

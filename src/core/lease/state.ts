@@ -29,6 +29,8 @@ export type AddressState =
 
 /** A lease has *lapsed* once `endsAt` has passed. It then either resumes or expires. */
 export type Lease = {
+  /** The epoch of the view in which the lease began. */
+  readonly firstEpoch: number;
   /** The last quorate view in which the lease was running. */
   readonly view: ViewId | undefined;
   /** When the address stops answering: the gate closes or, without a working gate, the lifetime ends. */
@@ -45,6 +47,15 @@ export type Lease = {
       readonly lifetimeEndsAt: Millis | undefined;
     }
 );
+
+/** An instruction for the host. See protocol/host-io.ts. */
+export interface LeaseEffect {
+  readonly kind: "lease";
+  readonly resource: ResourceId;
+  readonly seconds?: number;
+  readonly gateUntil?: Millis;
+  readonly addUntil?: Millis;
+}
 
 type GateState =
   | { readonly kind: "off" }

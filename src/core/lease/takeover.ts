@@ -11,7 +11,6 @@ import { memberNames, type View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
 import type { Now } from "../model/step.js";
-import { claimExpiredAt } from "./timing.js";
 
 /** Monotonic time at which the last claim that any member received from each node ends. */
 export type ClaimEnds = Readonly<Record<NodeName, Millis>>;
@@ -19,7 +18,7 @@ export type ClaimEnds = Readonly<Record<NodeName, Millis>>;
 /** A member's report on a peer, when it joins a view. */
 export interface LastSeen {
   readonly node: NodeName;
-  /** Whole milliseconds until the node's last claim ends. Negative if it has ended. */
+  /** Whole milliseconds until the node's last claim ends, including the allowance for drift. Negative if it has ended. */
   readonly claimLeftMs: Millis;
 }
 
@@ -29,7 +28,7 @@ const DRIFT_TOLERANCE_MS = 100;
 export function mergeClaimEnds(before: ClaimEnds, reports: readonly LastSeen[], now: Millis): ClaimEnds {
   const ends = { ...before };
   for (const { node, claimLeftMs } of reports)
-    ends[node] = Math.max(ends[node] ?? Number.NEGATIVE_INFINITY, now + claimLeftMs, claimExpiredAt(now, claimLeftMs));
+    ends[node] = Math.max(ends[node] ?? Number.NEGATIVE_INFINITY, now + claimLeftMs);
   return ends;
 }
 

@@ -6,12 +6,12 @@
  * unless a quorum acknowledges a later message. The sender counts it from sending, and the receiver from receipt. The
  * kernel enforces it, through the gate (milliseconds) or else the address lifetime (whole seconds).
  */
+import { CLOCK_DRIFT_FACTOR, withDrift } from "../model/clock-drift.js";
 import type { Millis } from "../model/duration.js";
 
 /** The kernel accepts address lifetimes in whole seconds only. */
 const SECOND: Millis = 1000;
-const CLOCK_DRIFT_FACTOR = 1.01;
-/** Covers the delay in setting a lifetime, and in removing the address once it expires (measured: 10 to 50 ms). */
+/** Covers the delay in setting a lifetime, and in removing the address once the kernel has noticed its expiry. */
 const MARGIN_MS: Millis = 100;
 
 /**
@@ -20,6 +20,17 @@ const MARGIN_MS: Millis = 100;
  * Normally the gate closes up to 20 ms before `gateUntil`.
  */
 export const GATE_MARGIN_MS: Millis = 10;
+
+/** A shorter gate would leave too little for a heartbeat interval, a round trip and a stall of the daemon. */
+const MIN_SHORTENED_GATE_MS: Millis = 600;
+
+/**
+ * The claim of a node with a working gate. With the allowance for drift it lasts one token, so the others need not wait
+ * for it once they have noticed the loss of the node. A short token leaves no room for that.
+ */
+export function gatedClaimMs(tokenMs: Millis): Millis {
+  return Math.max(Math.floor(tokenMs / CLOCK_DRIFT_FACTOR), Math.min(tokenMs, MIN_SHORTENED_GATE_MS)) + GATE_MARGIN_MS;
+}
 
 /** An acknowledgement of this age must allow a renewal even with a short token: two heartbeats and a round trip. */
 const ACK_AGE_MS: Millis = 200;
@@ -32,17 +43,40 @@ export function leaseMs(tokenMs: Millis): Millis {
   return Math.max(SECOND + MARGIN_MS + ACK_AGE_MS, SECOND + tokenMs, 2 * tokenMs);
 }
 
-/** A constant, because a restarted daemon must know it. At most the default dc-deadtime, so it delays no cold start. */
+/** A constant, because a restarted daemon must know it. */
 export const EXTENDED_LEASE_MS: Millis = 20_000;
 
 /** The claim that allows a lease of `lengthMs` to be enforced by the address lifetime alone. */
 export function lifetimeClaimMs(lengthMs: Millis): Millis {
-  return lengthMs + MARGIN_MS;
+  return lengthMs + SECOND + MARGIN_MS;
+}
+
+/** The claim during an announced restart. */
+export function extendedClaimMs(tokenMs: Millis): Millis {
+  return lifetimeClaimMs(Math.max(EXTENDED_LEASE_MS, leaseMs(tokenMs)));
+}
+
+/**
+ * The time from setting a lifetime of `lifetimeMs` until the address is certainly gone. Linux checks lifetimes at most
+ * once a second, and a change of any address restarts that second. A long timer also fires up to an eighth late.
+ */
+export function removedAfterMs(lifetimeMs: Millis): Millis {
+  return Math.max(lifetimeMs + SECOND, 1.125 * lifetimeMs + SECOND / 4) + MARGIN_MS;
 }
 
 /** The lifetime, in whole seconds, for an address that must be silent when a claim ends. 0 means do not renew. */
 export function lifetimeWithinClaim(claimEndsAt: Millis, now: Millis): number {
-  return lifetimeUntil(claimEndsAt - MARGIN_MS, now);
+  let seconds = Math.max(0, Math.floor((claimEndsAt - MARGIN_MS - now) / SECOND));
+  while (seconds > 0 && now + MARGIN_MS + removedAfterMs(seconds * SECOND) > claimEndsAt) seconds--;
+  return seconds;
+}
+
+/**
+ * The time until which an agent may add an address, with a lifetime of one second. A gate keeps the address silent
+ * after the claim, and guards it for long enough to allow a second more.
+ */
+export function addingDeadline(claimEndsAt: Millis, isGated: boolean): Millis {
+  return isGated ? claimEndsAt - GATE_MARGIN_MS + SECOND : claimEndsAt - MARGIN_MS - removedAfterMs(SECOND);
 }
 
 /** The lifetime of a gated address, in whole seconds. It outlasts the gate, so that a brief lapse needs no repair. */
@@ -52,20 +86,15 @@ export function lifetimeBehindGate(gateUntil: Millis, now: Millis): number {
 
 /** The local time by which a claim that arrived at `arrivedAt` has certainly ended. */
 export function claimExpiredAt(arrivedAt: Millis, claimMs: Millis): Millis {
-  return arrivedAt + CLOCK_DRIFT_FACTOR * claimMs;
+  return arrivedAt + withDrift(claimMs);
 }
 
 /** The local time by which every claim has ended that a process may have acknowledged before it restarted. */
 export function forgottenClaimsExpiredAt(startedAt: Millis, tokenMs: Millis): Millis {
-  return leaseExpiredAt(startedAt, tokenMs) + CLOCK_DRIFT_FACTOR * Math.max(0, EXTENDED_LEASE_MS - leaseMs(tokenMs));
-}
-
-/** The kernel lifetime, in whole seconds, for an address that must be gone by `until`. 0 means do not renew. */
-export function lifetimeUntil(until: Millis, now: Millis): number {
-  return Math.max(0, Math.floor((until - MARGIN_MS - now) / SECOND));
+  return claimExpiredAt(startedAt, extendedClaimMs(tokenMs));
 }
 
 /** The local time by which a lease without a gate has certainly expired, given when its last heartbeat arrived. */
 export function leaseExpiredAt(lastHeartbeatAt: Millis, tokenMs: Millis): Millis {
-  return lastHeartbeatAt + CLOCK_DRIFT_FACTOR * leaseMs(tokenMs) + MARGIN_MS;
+  return claimExpiredAt(lastHeartbeatAt, lifetimeClaimMs(leaseMs(tokenMs)));
 }

@@ -37,6 +37,8 @@ export interface Heartbeat {
   readonly peerInfo?: PeerInfo;
   /** Absent while the sender has none. */
   readonly faults?: readonly NodeFault[];
+  /** The daemons that the sender knows to be fenced, possibly including itself (fencer/fence-reaction.ts). */
+  readonly fenced?: readonly Member[];
 }
 
 /** The version and clock of a peer (peers/peer-info.ts, peers/compatibility.ts). */
@@ -73,6 +75,14 @@ export interface HeartbeatAcks {
   readonly quorateMs?: Millis;
   /** The sender's leased addresses are silent after this time, unless a later claim is acknowledged (lease/timing.ts). */
   readonly claimMs?: Millis;
+  /** The nodes that were missing from a quorate view of the sender, and may not know that yet. */
+  readonly absences?: readonly Absence[];
+}
+
+export interface Absence {
+  readonly node: NodeName;
+  /** The epoch of the newest quorate view without the node. */
+  readonly epoch: number;
 }
 
 /** A period in which a node's daemon was not scheduled to run. */

@@ -179,7 +179,7 @@ export function membershipDeadline(state: MembershipState): number {
  */
 export function buildHeartbeat(
   state: MembershipState,
-  extra: Pick<Heartbeat, "number" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults">,
+  extra: Pick<Heartbeat, "number" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults" | "fenced">,
 ): Heartbeat {
   return {
     incarnation: state.settings.incarnation,
@@ -197,6 +197,7 @@ export function buildHeartbeat(
     acks: extra.acks,
     peerInfo: extra.peerInfo,
     faults: extra.faults,
+    fenced: extra.fenced,
   };
 }
 

@@ -3,6 +3,7 @@
 import { buildHeartbeat } from "../membership/membership.js";
 import type { NodeName } from "../model/names.js";
 import { newestRevision } from "./context/queries.js";
+import { fencedDaemons } from "./fencer/fence-reaction.js";
 import { isWatchdogArmed, watchdogNeedsAcks } from "./fencer/watchdog.js";
 import { usesLeases } from "./leases/addresses.js";
 import { buildHeartbeatAcks } from "./leases/membership-lease.js";
@@ -24,6 +25,7 @@ export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): vo
     stall: worstStall(state, context.now.mono),
     acks: needsHeartbeatAcks(state) ? buildHeartbeatAcks(context, number, isWatchdogArmed(state)) : undefined,
     faults: faults?.length ? faults : undefined,
+    fenced: fencedDaemons(state),
     peerInfo: {
       ...localPeerInfo(context),
       ...(gate.kind === "failed" && { gateProblem: gate.problem }),

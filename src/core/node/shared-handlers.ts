@@ -14,8 +14,8 @@ import type { Handlers } from "./context/subsystem.js";
 import { handleSchedulerFailure, handleTransitionPlan } from "./controller/transition.js";
 import { runForcedOperation } from "./executor/forced-operations.js";
 import { executeOperation, stopClearedMonitors } from "./executor/operations.js";
+import { handleFencingEvidence } from "./fenced-daemons.js";
 import { queryDevice } from "./fencer/device-queries.js";
-import { notifyIfFenced } from "./fencer/fence-reaction.js";
 import { checkHeartbeatAfterExit } from "./fencer/restart-grace.js";
 import { getFile } from "./files/requests.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
@@ -88,6 +88,7 @@ export const SHARED_HANDLERS = {
 /** Ignores heartbeats from nodes that are not in the membership configuration. */
 function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind: "heartbeat" }>): void {
   if (!Object.hasOwn(context.state.nodeIds, input.from) || !receiveOnLink(context, input)) return;
+  if (handleFencingEvidence(context, input.from, input.heartbeat)) return;
   if (exitIfOutdated(context, checkRequiredLevel(context, input.heartbeat))) return;
   recordPeerStall(context, input.from, input.heartbeat);
   recordPeerInfo(context, input.from, input.heartbeat);
@@ -101,7 +102,6 @@ function handleHeartbeat(context: StepContext, input: Extract<NodeInput, { kind:
   driveMembership(context, input);
   extendReservation(context, input.heartbeat.epoch);
   sendRevisionToNonMember(context, input.from, input.heartbeat);
-  notifyIfFenced(context, input.from, input.heartbeat);
 }
 
 function handleSchedulerResult(context: StepContext, correlationId: number, result: SchedulerResult): void {

@@ -19,6 +19,7 @@ import type { Revision } from "../cib/revision.js";
 import type { EtcdRequest, EtcdResult } from "../etcd/messages.js";
 import type { FenceAgentResult, FenceAgentSpec } from "../fencing/agent-call.js";
 import type { JournalEntry } from "../journal/entry.js";
+import type { LeaseEffect } from "../lease/state.js";
 import type { Heartbeat } from "../membership/heartbeat.js";
 import type { Millis } from "../model/duration.js";
 import type { Name, NodeName, ResourceId } from "../model/names.js";
@@ -168,8 +169,10 @@ export type NodeEffect =
    * Without `gateUntil` the addresses are not gated: emit that when the resource has stopped or migrated away, too.
    * To gate a start, emit this before its `run-operation`, and renew it while the operation runs. Keep passing
    * `gateUntil` while the gate is unconfirmed (the end of the longer lease), so that the host can recover.
+   *
+   * An agent must not add the addresses after the monotonic time `addUntil`, which also replaces the previous one.
    */
-  | { readonly kind: "lease"; readonly resource: ResourceId; readonly seconds?: number; readonly gateUntil?: Millis }
+  | LeaseEffect
   /** Sets up the lease gate, or removes it. Initially there is none. The host responds with `lease-gate` inputs. */
   | { readonly kind: "use-lease-gate"; readonly enabled: boolean }
   /** Replaces the local agent's handover data with data from another node. */
@@ -326,7 +329,8 @@ export interface NodeSettings {
   readonly canReboot?: true;
 }
 
-export type WatchdogAction = "open" | "feed" | "disarm";
+/** `reset` resets the machine now, without syncing its disks. If that fails, the device does so after its timeout. */
+export type WatchdogAction = "open" | "feed" | "disarm" | "reset";
 
 export interface WatchdogSettings {
   /** The time from the last feed to the reset of the machine. */

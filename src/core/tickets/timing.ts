@@ -1,8 +1,7 @@
 /** The durations of ticket arbitration. docs/internals/tickets.md derives them. */
+import { withDrift } from "../model/clock-drift.js";
 import type { Millis } from "../model/duration.js";
 
-/** The rates of two clocks differ by less than this factor. */
-const CLOCK_DRIFT_FACTOR = 1.05;
 const POLLS_PER_LEASE = 5;
 /** Allows for an election in etcd, for a request that times out meanwhile, and for etcd's coarse expiry of leases. */
 const ETCD_ALLOWANCE_MS: Millis = 5000;
@@ -14,7 +13,7 @@ export function pollIntervalMs(leaseMs: Millis): Millis {
 
 /** How long a successor must wait for a site that needs up to `stopMs` to stop its resources after its lease ends. */
 export function waitingTimeMs(leaseMs: Millis, stopMs: Millis): Millis {
-  return Math.ceil(CLOCK_DRIFT_FACTOR * (leaseMs + stopMs));
+  return Math.ceil(withDrift(leaseMs + stopMs));
 }
 
 /**

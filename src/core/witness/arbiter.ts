@@ -32,6 +32,7 @@
 
 import { compareVersions, formatVersion, type RevisionVersion } from "../cib/revision.js";
 import { memberNames, type View } from "../membership/view.js";
+import { withDrift } from "../model/clock-drift.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
 import { type NodeName, sortedKeys } from "../model/names.js";
@@ -39,7 +40,7 @@ import type { Step } from "../model/step.js";
 import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId } from "../model/view-id.js";
 import { type Claims, claimsOutsideView, pruneClaims, recordClaim } from "./claims.js";
-import { leaseWithDrift, type WitnessRequest, type WitnessResponse } from "./messages.js";
+import type { WitnessRequest, WitnessResponse } from "./messages.js";
 import { isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
 
 export interface ArbiterState {
@@ -188,7 +189,7 @@ function mayAcknowledge(state: ArbiterState, record: ClusterRecord, node: NodeNa
 
 /** Until then, a lease from the previous process may be valid. */
 function startupWaitEnd({ startedAt, longestLeaseMs }: ArbiterState): Millis {
-  return startedAt + leaseWithDrift(longestLeaseMs);
+  return startedAt + withDrift(longestLeaseMs);
 }
 
 /** Raises the cluster's minimum revision if the request asks the witness to persist a newer one. */
@@ -311,7 +312,7 @@ function decideVote(
 
 function grant(record: ClusterRecord, { leaseMs }: WitnessRequest, view: View, now: Millis): VoteDecision {
   const others = record.leases.filter((lease) => !sameViewId(lease.view.id, view.id));
-  const leases = [...others, { view, until: now + leaseWithDrift(leaseMs) }];
+  const leases = [...others, { view, until: now + withDrift(leaseMs) }];
   return { record: { ...record, leases }, verdict: { verdict: "granted", leaseMs } };
 }
 

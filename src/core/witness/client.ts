@@ -12,7 +12,6 @@
 
 import { isEtcdWitness, type WitnessOptions } from "../cib/membership-config.js";
 import { compareVersions, type RevisionVersion } from "../cib/revision.js";
-import { claimExpiredAt } from "../lease/timing.js";
 import type { View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import { assertNever } from "../model/invariant.js";
@@ -286,7 +285,7 @@ function leaseFrom(
 ): Pick<WitnessClientState, "lease"> {
   const { at, leaseMs, change } = inFlight;
   const claimsLeftMs = Math.max(0, ...(response.otherClaims ?? []).map(({ leftMs }) => leftMs));
-  const claims = claimsLeftMs > 0 ? { otherClaimsEndAt: claimExpiredAt(now, claimsLeftMs) } : {};
+  const claims = claimsLeftMs > 0 ? { otherClaimsEndAt: now + claimsLeftMs } : {};
   return { lease: { view, until: at + Math.min(leaseMs, response.leaseMs), ...(change ? { change } : {}), ...claims } };
 }
 

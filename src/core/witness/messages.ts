@@ -63,11 +63,3 @@ export interface WitnessResponse {
 }
 
 export const DEFAULT_LONGEST_LEASE_MS: Millis = 10_000;
-
-/** The assumed maximum error in the rate of any clock. */
-const MAX_CLOCK_DRIFT = 0.01;
-
-/** How long the witness keeps a lease: long enough to outlast a node whose clock is slow while its own is fast. */
-export function leaseWithDrift(leaseMs: Millis): Millis {
-  return leaseMs * ((1 + MAX_CLOCK_DRIFT) / (1 - MAX_CLOCK_DRIFT));
-}

@@ -18,6 +18,7 @@ export interface ExecutorService
     | "runFenceAgent"
     | "announceAddresses"
     | "storeHandoverData"
+    | "setLeaseDeadline"
     | "close"
   > {
   open(paths: Omit<ExecutorPaths, "tools">, activeDevices: Set<ResourceId>): void;
@@ -44,6 +45,7 @@ export function runExecutorWorker(): void {
     runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
     announceAddresses: () => requireExecutor().announceAddresses(),
     storeHandoverData: (resource, text) => requireExecutor().storeHandoverData(resource, text),
+    setLeaseDeadline: (resource, deadline) => requireExecutor().setLeaseDeadline(resource, deadline),
     probeNetwork: (probe) => prober.probe(probe),
     alert: (run) => alerts.run(run),
     close: () => {

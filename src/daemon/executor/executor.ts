@@ -22,7 +22,9 @@ import { mkdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { agentPath, isInstalled, ocfAgentPath, PACKAGE_ROOT } from "../../agents/agent-files.js";
 import type { AgentHost } from "../../agents/builtin/agent.js";
+import { replaceRunFile } from "../../agents/builtin/agent.js";
 import { BuiltInAgents, hasFollowUp, isBuiltIn } from "../../agents/builtin/built-in-agents.js";
+import { leaseDeadlineFile } from "../../agents/lease-deadline.js";
 import { RestartParameters } from "../../agents/restart-parameters.js";
 import { releasesResource } from "../../core/cib/address-agents.js";
 import type { AgentName } from "../../core/cib/configuration.js";
@@ -198,6 +200,19 @@ export class Executor {
   /** Stores handover data received from the node that last ran the resource. */
   storeHandoverData(resource: ResourceId, text: string): void {
     if (isFileName(resource)) this.handoverFiles.write(resource, text);
+  }
+
+  /** Sets or removes the deadline until which an agent may add the resource's addresses (agents/lease-deadline.ts). */
+  setLeaseDeadline(resource: ResourceId, deadline: number | undefined): void {
+    if (!isFileName(resource)) return;
+    const file = leaseDeadlineFile(this.directories.temporary, resource);
+    this.bestEffort(`pass the lease of ${resource} to its agent`, () => {
+      if (deadline === undefined) rmSync(file, { force: true });
+      else {
+        this.prepareDirectories();
+        replaceRunFile(file, `${deadline}\n`);
+      }
+    });
   }
 
   /** Sends SIGTERM to running agents and does not wait for them. */

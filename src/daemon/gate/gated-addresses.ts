@@ -1,9 +1,10 @@
 /** Tracks what the lease gate should contain, what it does contain, and when it must next be updated. No I/O. */
 import { isIP, SocketAddress } from "node:net";
+import { removedAfterMs } from "../../core/lease/timing.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { ResourceId } from "../../core/model/names.js";
 
-/** How long an address stays guarded after its lifetime. Covers renewals of the lifetime while an update hangs. */
+/** How long an address stays guarded after the kernel must have removed it. Covers a late start or renewal. */
 const GUARD_SLACK_MS: Millis = 1000;
 
 /** Monotonic times. */
@@ -30,13 +31,15 @@ export class GatedAddresses {
     const previous = this.leases.get(resource);
     if (gateUntil !== undefined && Number.isFinite(gateUntil + (seconds ?? 0))) {
       const lifetimeGuard = seconds ? 0 : (previous?.guardedUntil ?? 0);
+      // An agent may add the address, with a lifetime of one second, for as long as the gate is open.
+      const removedAt = Math.max(gateUntil + removedAfterMs(1000), now + removedAfterMs(1000 * (seconds || 1)));
       this.leases.set(resource, {
         openUntil: gateUntil,
-        guardedUntil: Math.max(lifetimeGuard, Math.max(gateUntil, now + 1000 * (seconds || 1)) + GUARD_SLACK_MS),
+        guardedUntil: Math.max(lifetimeGuard, removedAt + GUARD_SLACK_MS),
       });
     } else if (previous && (seconds === 0 || (seconds === undefined && previous.openUntil <= now))) {
       // The address is removed asynchronously, and a delayed renewal of its lifetime can bring it back for a second.
-      const releaseAt = now + 1000 + GUARD_SLACK_MS;
+      const releaseAt = now + removedAfterMs(1000);
       this.leases.set(resource, { openUntil: 0, guardedUntil: releaseAt, releaseAt });
     } else {
       this.leases.delete(resource);

@@ -27,6 +27,9 @@ import type { WatchdogConfig } from "../../formats/node-config/quorate-config.js
 import type { Logger } from "../log.js";
 
 const SYSFS = "/sys/class/watchdog";
+/** See Documentation/admin-guide/sysrq.rst. The trigger works whatever `kernel.sysrq` says. */
+const SYSRQ_TRIGGER = "/proc/sysrq-trigger";
+const SYSRQ_REBOOT = "b";
 const MARKER_FILE = "daemon-since-boot";
 const FEED = "\n";
 const MAGIC_CLOSE = "V";
@@ -86,6 +89,20 @@ export class WatchdogDevice {
       case "disarm":
         if (noResourcesRunning) rmSync(this.marker, { force: true });
         this.disarm();
+        return;
+      case "reset":
+        // The last heartbeat leaves in this turn of the event loop.
+        setImmediate(() => this.resetMachine());
+    }
+  }
+
+  /** Only a device that the kernel lists as a watchdog shows that this daemon is meant to reset this kernel. */
+  private resetMachine(): void {
+    if (this.fd === undefined || driverTimeout(this.device) === undefined) return;
+    try {
+      writeFileSync(SYSRQ_TRIGGER, SYSRQ_REBOOT);
+    } catch (error) {
+      this.logger.error(`cannot reset this machine before its watchdog does: ${(error as Error).message}`);
     }
   }
 

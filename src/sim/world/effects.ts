@@ -168,6 +168,7 @@ export class Effects<State> {
         return;
       case "lease":
         if (effect.seconds !== undefined) machine.resources.lease(effect.resource, effect.seconds);
+        machine.resources.allowAdding(effect.resource, effect.addUntil && machine.clockTime(effect.addUntil));
         machine.resources.gate.set(effect.resource, effect.gateUntil && machine.clockTime(effect.gateUntil));
         return;
       case "probe-machine":
@@ -294,7 +295,8 @@ export class Effects<State> {
       machine.isKnownEmpty = empty;
       return;
     }
-    machine.watchdog?.feed();
+    if (action === "reset") this.lifecycle.fence(machine, "reboot", "self");
+    else machine.watchdog?.feed();
     if (action === "open") this.loop.deliverAfter(0, daemon, { kind: "watchdog-opened" });
   }
 }

@@ -58,8 +58,8 @@ interface Job {
 const DURATION_MS: Readonly<Record<string, Millis>> = { start: 100, stop: 50, monitor: 10 };
 const DEFAULT_DURATION_MS = 30;
 
-/** Measured: the kernel removes an address with a lifetime of 1 s after 1.01 to 1.04 s. */
-const KERNEL_EXPIRY_DELAY_MS = 50;
+/** The worst case: a change of another address has just postponed the kernel's next check by a second. */
+const KERNEL_EXPIRY_DELAY_MS = 1050;
 
 const READ_ONLY_OPERATIONS: readonly string[] = ["monitor", "notify"];
 
@@ -99,6 +99,8 @@ export class Resources {
   readonly #notifications: string[] = [];
   /** When the kernel removes each leased address. */
   readonly #leases = new Map<ResourceId, Millis>();
+  /** Until when an agent may add each leased address. */
+  readonly #addDeadlines = new Map<ResourceId, Millis>();
   /** The routed addresses that are migrating away, each with its target. */
   readonly #migrationTargets = new Map<ResourceId, NodeName>();
 
@@ -178,7 +180,28 @@ export class Resources {
   /** Sets the kernel's lifetime of a leased address: 0 removes it, and Infinity makes it permanent. */
   lease(resource: ResourceId, seconds: number): void {
     if (!this.#active.has(resource)) return;
-    const expiresAt = this.clock.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0);
+    this.#expireAt(resource, this.clock.now + seconds * 1000 + (seconds > 0 ? KERNEL_EXPIRY_DELAY_MS : 0));
+  }
+
+  /** Sets or removes the time until which an agent may add a leased address. */
+  allowAdding(resource: ResourceId, until: Millis | undefined): void {
+    if (until === undefined) this.#addDeadlines.delete(resource);
+    else this.#addDeadlines.set(resource, until);
+    if (this.#mayAdd(resource)) this.#limitStartingAddress(resource);
+  }
+
+  #mayAdd(resource: ResourceId): boolean {
+    return this.clock.now < (this.#addDeadlines.get(resource) ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** A slow agent may add the address at the last moment. */
+  #limitStartingAddress(resource: ResourceId): void {
+    const until = this.#addDeadlines.get(resource);
+    if (until !== undefined && this.#active.get(resource) === "starting")
+      this.#expireAt(resource, until + 1000 + KERNEL_EXPIRY_DELAY_MS);
+  }
+
+  #expireAt(resource: ResourceId, expiresAt: Millis): void {
     this.#leases.set(resource, expiresAt);
     if (Number.isFinite(expiresAt)) this.clock.at(expiresAt, () => this.#endLease(resource, expiresAt));
   }
@@ -207,8 +230,7 @@ export class Resources {
   }
 
   powerCut(): void {
-    for (const [job] of this.#jobs.values())
-      if (job && isLeased(job.spec) && activatesResource(job.spec)) this.lease(job.spec.resource, 1);
+    this.#addDeadlines.clear();
     this.#jobs.clear();
     this.#active.clear();
     this.#promoted.clear();
@@ -221,7 +243,10 @@ export class Resources {
     const { spec } = job;
     const failure = this.#missingPrecondition(spec) ?? this.#takeFault(spec);
     if (activatesResource(spec)) this.#migrationTargets.delete(spec.resource);
-    if (activatesResource(spec) && !this.#active.has(spec.resource)) this.#setActivity(spec.resource, "starting");
+    if (activatesResource(spec) && !this.#active.has(spec.resource) && this.#mayAdd(spec.resource)) {
+      this.#setActivity(spec.resource, "starting");
+      this.#limitStartingAddress(spec.resource);
+    }
     if (spec.operation === "stop" && this.#active.has(spec.resource)) this.#setActivity(spec.resource, "stopping");
     if (spec.operation === "promote" && this.#active.has(spec.resource)) this.#beginPromotion(spec.resource);
     const usualMs = (DURATION_MS[spec.operation] ?? DEFAULT_DURATION_MS) + Number(spec.params.CRM_meta_stop_delay ?? 0);
@@ -308,6 +333,7 @@ export class Resources {
   }
 
   #completeStart(spec: OperationSpec): ExitCode {
+    if (!this.#mayAdd(spec.resource)) return OcfRc.ok;
     if (this.#active.get(spec.resource) !== "started" && !this.files.load(spec.resource)) {
       this.#failStart(spec, false);
       return OcfRc.error;

@@ -2,6 +2,7 @@
 import * as enums from "#enums";
 import type { NodeFault } from "../../core/membership/faults.js";
 import type {
+  Absence,
   DownLinks,
   Heartbeat,
   HeartbeatAcks,
@@ -32,6 +33,7 @@ export const heartbeat = record<Heartbeat>({
   revision: revisionVersion,
   stall: optional(stall),
   faults: optionalItems(list(nodeFault)),
+  fenced: optionalItems(list(member)),
   acks: optional(
     record<HeartbeatAcks>({
       watchdogArmed: flag,
@@ -39,6 +41,7 @@ export const heartbeat = record<Heartbeat>({
       numbers: list(count),
       quorateMs: optional(number),
       claimMs: optional(number),
+      absences: optionalItems(list(record<Absence>({ node: name, epoch: count }))),
     }),
   ),
   downLinks: list(record<DownLinks>({ node: name, links: list(count) })),

@@ -16,6 +16,7 @@ import { errorSummary } from "../../../core/model/invariant.js";
 import { OcfRc } from "../../../core/model/ocf.js";
 import { AF_INET, familyOf, isInNetwork } from "../../../linux/inet.js";
 import { readSetting } from "../../../linux/sysctl.js";
+import { awaitLease } from "../../lease-deadline.js";
 import { type AgentCall, AgentFailure, type BuiltInAgent, readIfPresent } from "../agent.js";
 import { addAddresses, assign, keepSecondaries, linkProblem, removeAddresses, requireNoConflict } from "./addresses.js";
 import { Announcer } from "./announcer.js";
@@ -99,6 +100,11 @@ export class VipAgent implements BuiltInAgent {
 
   private async activate(call: AgentCall, settings: VipSettings, plan: StartPlan, ports?: readonly number[]) {
     call.signal.throwIfAborted();
+    if (settings.isLeased && !(await awaitLease(call))) {
+      // The result is that of a lease that ends just after the start. A failure would ban this node.
+      call.setExitReason("the lease ended during the start, so the addresses were not added");
+      return;
+    }
     for (const { address, prefix, link } of plan.missing) call.trace(`adding ${address}/${prefix} to ${link.name}`);
     await addAddresses(plan.missing, settings);
     const present = [...plan.kept, ...plan.missing];

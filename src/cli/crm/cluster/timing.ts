@@ -2,7 +2,7 @@
 
 import { clusterProperty } from "../../../core/cib/options/registry.js";
 import { watchdogTimeout } from "../../../core/fencing/watchdog.js";
-import { claimExpiredAt, GATE_MARGIN_MS, leaseExpiredAt } from "../../../core/lease/timing.js";
+import { claimExpiredAt, gatedClaimMs, leaseExpiredAt } from "../../../core/lease/timing.js";
 import { HEARTBEATS_PER_TOKEN } from "../../../core/membership/state.js";
 import { formatDuration } from "../../../core/model/duration.js";
 import { TIMING_PROFILES } from "../../../core/model/timing.js";
@@ -38,7 +38,7 @@ function timingLines(state: ClusterState): readonly string[] {
     `Timing:     ${name}${origin}${change ? `; ${change}` : ""}`,
     `Token:      a node is lost after ${ms(tokenMs)} without a heartbeat`,
     `Heartbeats: every ${ms(minMs / HEARTBEATS_PER_TOKEN)}`,
-    `Leases:     a lost node's address is free after ${ms(claimExpiredAt(0, tokenMs + GATE_MARGIN_MS))}, or ${ms(leaseExpiredAt(0, tokenMs))} without nftables`,
+    `Leases:     a lost node's address is free after ${ms(claimExpiredAt(0, gatedClaimMs(tokenMs)))}, or ${ms(leaseExpiredAt(0, tokenMs))} without nftables`,
     ...(watchdogMs > 0 ? [`Watchdog:   a lost node counts as fenced after another ${ms(watchdogMs)}`] : []),
   ];
 }

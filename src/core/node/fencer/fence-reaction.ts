@@ -2,12 +2,13 @@
  * Handles a node that was fenced but is still alive: a device reported a false success or cut off something other than
  * the machine, or an administrator wrongly confirmed that it is off. Its resources are being recovered elsewhere.
  *
- * A member of a quorate view notifies a fenced daemon whose heartbeats it still receives. It first waits for one token
- * timeout, because heartbeats sent before the fencing may still be in transit. The target of watchdog fencing receives
- * the same notification beforehand, and stops feeding its watchdog (watchdog.ts).
+ * The members of a quorate view name the fenced daemons in their heartbeats, and do not let them rejoin. A fenced daemon
+ * thus learns of its fencing from the first heartbeat that it receives. The target of watchdog fencing also receives a
+ * message beforehand, and stops feeding its watchdog (watchdog.ts).
  *
  * The notified daemon leaves the view, stops all its resources in parallel, and exits without being restarted
- * (`fence-reaction: stop`). With `panic` it also reboots the machine; the stops cover a reboot that fails.
+ * (`fence-reaction: stop`). With `panic` it also reboots the machine; the stops cover a reboot that fails. If its
+ * watchdog is armed and its resources may already run elsewhere, it does not wait for the watchdog, but resets at once.
  *
  * Never: the notification affects a daemon that started after the fencing; a notified daemon starts any operation other
  * than these stops.
@@ -17,48 +18,72 @@
 import { type Configuration, type Primitive, primitivesOf } from "../../cib/configuration.js";
 import { mayHaveArrived, pendingMigrationsTo } from "../../cib/migrations.js";
 import { clusterProperty } from "../../cib/options/registry.js";
-import type { FencingRecord } from "../../cib/status.js";
+import type { ClusterStatus, FencingRecord } from "../../cib/status.js";
 import { WATCHDOG } from "../../fencing/watchdog.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
-import { actingView } from "../../membership/membership.js";
-import { memberNames } from "../../membership/view.js";
+import type { Member } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import { cause, traceCause } from "../../model/trace.js";
-import { isQuorate, newestRevision } from "../context/queries.js";
+import { newestRevision } from "../context/queries.js";
 import { hasNoRunningOperations, stopAllResources } from "../executor/operations.js";
 import { journalFencing } from "../journal/dc-events.js";
 import { changeStatus } from "../replication/broadcast.js";
-import type { StepContext } from "./context.js";
+import type { NodeState, StepContext } from "./context.js";
+import { isWatchdogArmed } from "./watchdog.js";
 import { setFencerState, setSharedState } from "./writer.js";
 
-/** Interval between notifications, in token timeouts. */
-const NOTIFY_INTERVAL_TOKENS = 2;
+/** The daemons that a heartbeat names as fenced. Undefined if there are none. */
+export function fencedDaemons({ status, settings, fenced }: NodeState): readonly Member[] | undefined {
+  if (fenced) return [{ node: settings.self, incarnation: settings.incarnation }];
+  let daemons: Member[] | undefined;
+  for (const node in status.nodes) {
+    const incarnation = fencedIncarnation(status, node);
+    if (incarnation) daemons = [...(daemons ?? []), { node, incarnation }];
+  }
+  return daemons;
+}
 
-/** Called for a heartbeat from `node`. Notifies the sender if its incarnation is recorded as fenced. */
-export function notifyIfFenced(context: StepContext, node: NodeName, { incarnation }: Heartbeat): void {
-  const { status, settings, membership } = context.state;
-  const { fencedButAlive } = context.state.fencer;
-  const nodeStatus = status.nodes[node];
-  if (nodeStatus?.state !== "fenced" || nodeStatus.incarnation !== incarnation || !isQuorate(context.state)) return;
-  if (memberNames(actingView(membership)).includes(node)) return;
-  const previousEntry = fencedButAlive[node];
-  const entry =
-    previousEntry?.incarnation === incarnation
-      ? previousEntry
-      : { incarnation, notifyAt: context.now.mono + settings.tokenMs };
-  const isDue = entry.notifyAt <= context.now.mono;
-  if (previousEntry === entry && !isDue) return;
-  const notifyAt = isDue ? context.now.mono + NOTIFY_INTERVAL_TOKENS * settings.tokenMs : entry.notifyAt;
-  setFencerState(context, { fencedButAlive: { ...fencedButAlive, [node]: { incarnation, notifyAt } } });
-  if (!isDue) return;
-  context.trace(
-    "error",
-    "fencing.target-alive",
-    { node },
-    `${node} was fenced but still sends heartbeats: telling it to stop all resources`,
-  );
-  context.send([node], { kind: "notify-fenced", incarnation });
-  if (context.state.dc) recordFalseSuccess(context, node);
+/** The replica counts until the next one arrives, so that a change of view does not let a fenced daemon in. */
+function fencedIncarnation({ nodes, quorum }: ClusterStatus, node: NodeName): number | undefined {
+  return quorum?.quorate && nodes[node]?.state === "fenced" ? nodes[node].incarnation : undefined;
+}
+
+export function namesAsFenced({ fenced }: Heartbeat, node: NodeName, incarnation: number): boolean {
+  return fenced?.some((daemon) => daemon.node === node && daemon.incarnation === incarnation) ?? false;
+}
+
+/** Whether the heartbeat comes from a daemon that was fenced. */
+export function isFromFencedDaemon({ status }: NodeState, from: NodeName, heartbeat: Heartbeat): boolean {
+  const { incarnation } = heartbeat;
+  return fencedIncarnation(status, from) === incarnation || namesAsFenced(heartbeat, from, incarnation);
+}
+
+/**
+ * Reports a fenced daemon that is still running. A heartbeat may have been in transit during the fencing, so it proves
+ * that only if it shows knowledge of the fencing, or follows another by a token timeout.
+ */
+export function observeFencedDaemon(context: StepContext, node: NodeName, heartbeat: Heartbeat): void {
+  const { state, now } = context;
+  const { incarnation } = heartbeat;
+  if (fencedIncarnation(state.status, node) !== incarnation) return;
+  const { fencedButAlive } = state.fencer;
+  const known = fencedButAlive[node]?.incarnation === incarnation ? fencedButAlive[node] : undefined;
+  if (known?.isReported) return;
+  const since = known?.since ?? now.mono;
+  const isReported = namesAsFenced(heartbeat, node, incarnation) || now.mono >= since + state.settings.tokenMs;
+  setFencerState(context, { fencedButAlive: { ...fencedButAlive, [node]: { incarnation, since, isReported } } });
+  if (!isReported) return;
+  const text = `${node} was counted as fenced, but is running and has not rebooted: its resources may have run twice`;
+  context.trace("error", "fencing.target-alive", { node }, text);
+  // The node may have answered for an address that has moved here.
+  context.emit({ kind: "network-healed" });
+}
+
+/** Corrects the fencing records of the daemons that have survived. Called after every step of a DC whose view is ready. */
+export function recordFalseSuccesses(context: StepContext): void {
+  const { status, fencer } = context.state;
+  for (const [node, { incarnation, isReported }] of Object.entries(fencer.fencedButAlive))
+    if (isReported && fencedIncarnation(status, node) === incarnation) recordFalseSuccess(context, node);
 }
 
 /** Changes the fencing record from succeeded to failed, to show that the device is unreliable. */
@@ -81,9 +106,13 @@ export function isNewFenceNotification(context: StepContext, incarnation: number
   return incarnation === context.state.settings.incarnation && !context.state.fenced;
 }
 
+export function markSelfFenced(context: StepContext): void {
+  setSharedState(context, { fenced: true });
+}
+
 /** Applies fence-reaction after `from` has reported that this node was fenced. */
 export function reactToOwnFencing(context: StepContext, from: NodeName): void {
-  setSharedState(context, { fenced: true });
+  markSelfFenced(context);
   context.trace(
     "error",
     "fencing.self-fenced",
@@ -93,6 +122,14 @@ export function reactToOwnFencing(context: StepContext, from: NodeName): void {
   if (isPanicConfigured(newestRevision(context.state).configuration)) panic(context);
   stopAllResources(context);
   exitIfStopped(context);
+}
+
+/** Does at once what the armed watchdog would do later. Call it when the others count this node as fenced. */
+export function resetIfWatchdogArmed(context: StepContext): void {
+  if (!isWatchdogArmed(context.state)) return;
+  context.trace("error", "fencing.self-reset", {}, "resetting this node: the cluster has counted it as fenced");
+  context.emit({ kind: "watchdog", action: "reset" });
+  if (context.state.settings.canReboot) context.emit({ kind: "reboot" });
 }
 
 function panic(context: StepContext): void {

@@ -17,8 +17,10 @@ export interface FencerSlice {
   /** Fence agents that are running for a local client, by correlation ID. */
   readonly deviceQueries: Readonly<Record<number, PendingDeviceQuery>>;
   readonly watchdog: WatchdogState;
-  /** Fenced nodes that still send heartbeats, and the monotonic time of each one's next notice (fence-reaction.ts). */
-  readonly fencedButAlive: Readonly<Record<NodeName, { readonly incarnation: number; readonly notifyAt: number }>>;
+  /** Fenced nodes that still send heartbeats, with the monotonic time of the first one (fence-reaction.ts). */
+  readonly fencedButAlive: Readonly<
+    Record<NodeName, { readonly incarnation: number; readonly since: number; readonly isReported: boolean }>
+  >;
   /** Peer daemons that are known to have exited. */
   readonly peerExits: PeerExits;
 }
@@ -66,6 +68,8 @@ export interface WatchdogState {
   readonly revision: Revision | undefined;
   readonly device: "closed" | "opening" | "armed" | "failed";
   readonly fedAt: number;
+  /** `fedAt` is the time of the decision to feed. The next step replaces it with a time after the write. */
+  readonly isFeeding: boolean;
   /** Monotonic time at which this node last held its membership lease. */
   readonly leaseHeldAt: number;
   /** Monotonic time at which this node last told the DC that its watchdog is armed. */
@@ -81,6 +85,7 @@ const NO_WATCHDOG: WatchdogState = {
   revision: undefined,
   device: "closed",
   fedAt: Number.NEGATIVE_INFINITY,
+  isFeeding: false,
   leaseHeldAt: Number.NEGATIVE_INFINITY,
   reportedAt: Number.NEGATIVE_INFINITY,
   lastError: "",

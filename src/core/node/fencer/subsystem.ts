@@ -5,6 +5,7 @@ import { handleFenceAgentResult, runFenceAgent } from "./agent-runs.js";
 import type { NodeState } from "./context.js";
 import { handleDeviceQueryResult } from "./device-queries.js";
 import { driveFencer, sendFenceAgentRun } from "./dispatch.js";
+import { recordFalseSuccesses } from "./fence-reaction.js";
 import { restoreFencingHistory } from "./history.js";
 import { handleMachineResponse } from "./machine-probe.js";
 import { graceDeadline, handleConnectionClosed, updateGracePeriods } from "./restart-grace.js";
@@ -40,7 +41,9 @@ export const FENCER = {
     "watchdog-released": (context, { node }) => completeWatchdogRelease(context, node),
   },
   reconcile(context) {
-    if (context.state.dc?.phase === "ready") updateGracePeriods(context);
+    if (context.state.dc?.phase !== "ready") return;
+    updateGracePeriods(context);
+    recordFalseSuccesses(context);
   },
   finish: updateWatchdog,
   deadline: ({ dc }) => (dc ? graceDeadline(dc) : Infinity),

@@ -13,7 +13,7 @@
 import type { Configuration } from "../../cib/configuration.js";
 import { usesWatchdogFencing } from "../../cib/options/registry.js";
 import type { OperationRecord } from "../../cib/status.js";
-import { checkWatchdogTiming, watchdogLeaseMs, watchdogTimeout } from "../../fencing/watchdog.js";
+import { checkWatchdogTiming, FEED_GAP_FRACTION, watchdogLeaseMs, watchdogTimeout } from "../../fencing/watchdog.js";
 import { actingView } from "../../membership/membership.js";
 import { memberNames, type View } from "../../membership/view.js";
 import type { Millis } from "../../model/duration.js";
@@ -28,7 +28,6 @@ import type { NodeState, StepContext } from "./context.js";
 import type { WatchdogState } from "./state.js";
 import { setFencerState } from "./writer.js";
 
-const FEEDS_PER_TIMEOUT = 5;
 /** Fraction of the device timeout after which a node without a lease and without resources restarts its daemon. */
 const RESTART_FRACTION = 0.5;
 
@@ -138,8 +137,11 @@ function feedIfAllowed(context: StepContext, timeoutMs: Millis): void {
     return;
   }
   setWatchdogState(context, { leaseHeldAt: mono, lastError: "" });
-  if (mono - watchdog.fedAt >= timeoutMs / FEEDS_PER_TIMEOUT) {
-    setWatchdogState(context, { fedAt: mono });
+  if (watchdog.isFeeding) {
+    // The write may have been delayed, but it has happened before the next step.
+    if (mono > watchdog.fedAt) setWatchdogState(context, { fedAt: mono, isFeeding: false });
+  } else if (mono - watchdog.fedAt >= FEED_GAP_FRACTION * timeoutMs) {
+    setWatchdogState(context, { fedAt: mono, isFeeding: true });
     context.emit({ kind: "watchdog", action: "feed" });
   }
   reportArmed(context, timeoutMs);

@@ -11,7 +11,7 @@ import type { Revision } from "../../cib/revision.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { type HolderEffect, type HolderInput, stepHolder } from "../../lease/holder.js";
 import { addressState, expiredAddresses, gateProblem, type HolderState, heldLeases } from "../../lease/state.js";
-import { leaseMs } from "../../lease/timing.js";
+import { EXTENDED_LEASE_MS, leaseMs } from "../../lease/timing.js";
 import type { FaultReport } from "../../membership/faults.js";
 import { memberNames } from "../../membership/view.js";
 import { assertNever } from "../../model/invariant.js";
@@ -74,7 +74,8 @@ export function dropExpiredAddresses(
 
 /** The leased addresses that this node holds without an extension. */
 export function unextendedAddresses({ state, now }: StepContext): readonly ResourceId[] {
-  const normalEnd = now.mono + leaseMs(state.timing.maxMs);
+  // The votes of a witness alone can carry a lease for a few tokens.
+  const normalEnd = now.mono + Math.max(leaseMs(state.timing.maxMs), EXTENDED_LEASE_MS / 2);
   return heldLeases(state.leases.holder).flatMap(([resource, { endsAt }]) => (endsAt > normalEnd ? [] : resource));
 }
 

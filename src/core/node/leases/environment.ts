@@ -24,6 +24,7 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     startedAt: state.startedAt,
     timing: state.timing,
     isFenced: state.fenced,
+    missedEpoch: state.leases.acks.missedEpoch,
     view: view?.id,
     isQuorate: isQuorate(state),
     awaitsOtherLeases: status.leases?.expired === false,

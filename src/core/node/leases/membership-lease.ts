@@ -6,7 +6,16 @@
  * quorum of acknowledgements. Clusters that use neither send no acknowledgements.
  */
 
-import { acknowledgedByView, type PeerAck, recordReceived, recordSent, restartClaims } from "../../lease/acks.js";
+import {
+  acknowledgedByView,
+  isAbsenceUnconfirmed,
+  type PeerAck,
+  recordAbsences,
+  recordReceived,
+  recordSent,
+  restartClaims,
+  unconfirmedAbsences,
+} from "../../lease/acks.js";
 import { currentClaimMs } from "../../lease/claims.js";
 import type { Heartbeat, HeartbeatAcks } from "../../membership/heartbeat.js";
 import { actingView } from "../../membership/membership.js";
@@ -28,8 +37,10 @@ export function buildHeartbeatAcks(context: StepContext, number: number, watchdo
     return peer?.incarnation === incarnation ? peer.number : 0;
   });
   const quorateMs = witnessLeaseRemainingMs(context);
+  const absences = unconfirmedAbsences(acks, state.membership.roster.others);
   return {
     watchdogArmed,
+    ...(absences.length > 0 && { absences }),
     ...(holder.leased.length > 0 && { claimMs: currentClaimMs(holder, now.mono) }),
     quorate: isQuorate(state),
     numbers,
@@ -40,8 +51,22 @@ export function buildHeartbeatAcks(context: StepContext, number: number, watchdo
 export function recordHeartbeatAcks(context: StepContext, from: NodeName, heartbeat: Heartbeat): void {
   const before = context.state.leases.acks;
   const acks = recordReceived(before, from, heartbeat, context.state, context.now.mono);
-  const write = onlyTimesDiffer(before.peers[from], acks.peers[from]) ? setLeasesStateUntracked : setLeasesState;
-  write(context, { acks });
+  // After the loss of the gate, the longer claim must be used before the short lease ends.
+  const isUrgent = context.state.leases.holder.gate.kind === "failed";
+  const isRoutine =
+    !isUrgent && before.missedEpoch === acks.missedEpoch && onlyTimesDiffer(before.peers[from], acks.peers[from]);
+  (isRoutine ? setLeasesStateUntracked : setLeasesState)(context, { acks });
+  // Until now the peer may have answered for an address that has moved here.
+  if (isAbsenceUnconfirmed(before, from) && !isAbsenceUnconfirmed(acks, from)) context.emit({ kind: "network-healed" });
+}
+
+/** Notes the nodes that are missing from this node's quorate view, because its DC may take over their addresses. */
+export function trackAbsences(context: StepContext): void {
+  const { state, now } = context;
+  const view = actingView(state.membership);
+  if (!view || state.leases.holder.leased.length === 0 || !isQuorate(state)) return;
+  const acks = recordAbsences(state.leases.acks, view, state.membership.roster.others, now.mono);
+  if (acks !== state.leases.acks) setLeasesState(context, { acks });
 }
 
 /** A change of the times needs no reconciliation before this node's next heartbeat. */

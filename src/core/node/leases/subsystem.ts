@@ -4,6 +4,7 @@ import { holderDeadline } from "../../lease/holder.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleAddressLost, handleGateReport, updateLeases } from "./addresses.js";
 import type { NodeState } from "./context.js";
+import { trackAbsences } from "./membership-lease.js";
 import { INITIAL_LEASES_DC_STATE, INITIAL_LEASES_STATE } from "./state.js";
 import { leaseExpiryDeadline, updateLeaseStatus } from "./takeover.js";
 
@@ -17,6 +18,7 @@ export const LEASES = {
     "address-removed": (context, { resource, description }) => handleAddressLost(context, resource, description),
   },
   reconcile(context) {
+    trackAbsences(context);
     if (context.state.dc?.phase === "ready") updateLeaseStatus(context);
   },
   finish: updateLeases,

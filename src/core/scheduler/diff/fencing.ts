@@ -8,7 +8,6 @@ import { publicText } from "../../model/public-text.js";
 import { memoize } from "../../model/records.js";
 import type { Model } from "../compile/model.js";
 import { nodeReports } from "../node-reports.js";
-import { isStarting } from "../observe/lost-nodes.js";
 import { describeUnclean } from "../observe/nodes.js";
 import type { Activity, Observation, ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { activityOn, instanceAt, isActivation } from "./lookup.js";
@@ -71,14 +70,7 @@ export function isAbandoned(model: Model, step: LifeCycleStep): boolean {
   const instance = instanceAt(model, step.instance);
   const { presence } = at(model.observation.nodes, step.node);
   if (instance.resource.isFenceDevice) return true;
-  return presence === "offline" && !requiresFencing(model, instance) && !mayOutliveLease(model, instance, step.node);
-}
-
-/** Quorate rule: an agent that is still starting an address can add it after the lease has expired. */
-function mayOutliveLease({ input, observation }: Model, instance: ObservedInstance, node: number): boolean {
-  if (instance.resource.requires !== "lease") return false;
-  const state = nodeReports(input).get(at(observation.nodes, node).name);
-  return state?.histories.some((history) => history.resource === instance.historyId && isStarting(history)) ?? false;
+  return presence === "offline" && !requiresFencing(model, instance);
 }
 
 function requiresFencing({ input }: Model, { resource: { requires } }: ObservedInstance): boolean {

@@ -6,14 +6,11 @@
  * fence device, or a resource that needs fencing and could be active there.
  */
 
-import { ExecutionStatus } from "../../cib/status.js";
 import { type NodeName, primitiveId } from "../../model/names.js";
 import { hasGlobalCallIds, hasLeftCleanly, type ScheduleInput } from "../input.js";
 import { type NodeReport, nodeReports, type ResourceHistory } from "../node-reports.js";
 import { protectionOf } from "../protection.js";
 import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
-
-const ACTIVATIONS = ["start", "migrate_from"];
 
 /** Whether the history of a resource on an offline node is disregarded. A start still waits for running leases. */
 export function isHistoryObsolete(
@@ -30,19 +27,11 @@ export function isHistoryObsolete(
   if (!settings.options["stonith-enabled"]) return true;
   if (!settings.hasLeases) return false;
   if (resource.requires === "lease") {
-    if (isStarting(history)) return false;
     return settings.leasesReplaceFencing || input.leases === "over" || wasTakenOver(input, history);
   }
   if (settings.leasesReplaceFencing) return resource.orphan || !needsFencing(resource);
   // The remaining instances of a clone with notifications must be told about the stop.
   return !needsFencing(resource) && !resource.isFenceDevice && !resource.clone?.notify;
-}
-
-/** An agent that is still starting an address can add it after the lease has expired. */
-export function isStarting({ operations }: ResourceHistory): boolean {
-  return operations.some(
-    ({ operation, status }) => status === ExecutionStatus.pending && ACTIVATIONS.includes(operation),
-  );
 }
 
 /** The loss of a second node makes the leases run again, but does not bring back an address that has moved on. */

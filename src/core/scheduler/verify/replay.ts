@@ -105,14 +105,13 @@ function applyChange(placements: NodeAndRole[], { node, effect }: RoleChange): N
  */
 export function isPresumedStopped(
   model: Model,
-  { resource, active }: ObservedInstance,
+  { resource }: ObservedInstance,
   node: ObservedNode | undefined,
 ): boolean {
   if (node?.unclean && resource.isFenceDevice) return true;
   if (node?.presence !== "offline") return false;
-  const isStarting = active.some((activity) => activity.node === node.index && activity.pending === "start");
   const protection = protectionOf(model, resource, node.name);
-  if (protection.kind === "lease") return model.input.leases !== "running" && !isStarting;
+  if (protection.kind === "lease") return model.input.leases !== "running";
   return node.unclean !== undefined && !excludesSecondInstance(protection);
 }
 

@@ -9,12 +9,12 @@ import { compareVersions, type RevisionVersion } from "../../cib/revision.js";
 import type { EtcdHeader } from "../../etcd/messages.js";
 import { claimExpiredAt, forgottenClaimsExpiredAt } from "../../lease/timing.js";
 import { memberNames } from "../../membership/view.js";
+import { withDrift } from "../../model/clock-drift.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
 import type { Lease } from "../arbiter.js";
 import { witnessLeaseMs } from "../client.js";
-import { leaseWithDrift } from "../messages.js";
 import type { Records, Stored } from "./records.js";
 
 export interface EtcdDeviceEnvironment {
@@ -57,7 +57,7 @@ const MAX_READ_DISTANCE_TOKENS = 0.5;
 
 /** From when a record that was first received at `seenAt` has been read by every node that has no gap. */
 export function publishedAt(seenAt: Millis, { maxTokenMs }: EtcdDeviceEnvironment): Millis {
-  return seenAt + leaseWithDrift(MAX_READ_DISTANCE_TOKENS * maxTokenMs);
+  return seenAt + withDrift(MAX_READ_DISTANCE_TOKENS * maxTokenMs);
 }
 
 /** Adds a reading, which must have been requested after the previous one was received. */
@@ -79,7 +79,7 @@ export function observe(
     oldHolder?.value.leaseMs ?? 0,
   );
   const unknownUntil =
-    continuous?.unknownUntil ?? Math.max(before?.unknownUntil ?? now, now + leaseWithDrift(longestLeaseMs));
+    continuous?.unknownUntil ?? Math.max(before?.unknownUntil ?? now, now + withDrift(longestLeaseMs));
   const replaced = oldHolder && !sameHolder ? [oldHolder.value] : [];
   const gapAt = continuous?.gapAt ?? now;
   const claimSeenAt = (node: NodeName) =>
@@ -90,7 +90,7 @@ export function observe(
     claimSeenAt: Object.fromEntries(sortedKeys(claims).map((node) => [node, claimSeenAt(node)])),
     formerHolders: [
       ...(before?.formerHolders ?? []).filter(({ until }) => until > reading.sentAt),
-      ...replaced.map(({ view, leaseMs }) => ({ view, until: now + leaseWithDrift(leaseMs) })),
+      ...replaced.map(({ view, leaseMs }) => ({ view, until: now + withDrift(leaseMs) })),
     ],
     gapAt,
     unknownUntil,

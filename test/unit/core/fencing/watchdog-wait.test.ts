@@ -125,13 +125,13 @@ test("a watchdog is not relied on if it was not armed, with two_node, or with un
   const withShortTimeout = { ...EMPTY_CONFIGURATION, properties: optionsOf({ "stonith-watchdog-timeout": "12s" }) };
   assert.match(
     new WatchdogHarness({ configuration: withShortTimeout }).step(FENCE, 3000).lines.join(),
-    /requires at least 12075ms/,
+    /requires at least 12495ms/,
   );
 });
 
-test("the minimum timeout covers two device timeouts, the lease and clock drift", () => {
-  assert.equal(minWatchdogTimeout(10_000, 1000), 22_575);
+test("the minimum timeout covers the device's timeout, a delayed write, the lease and clock drift", () => {
+  assert.equal(minWatchdogTimeout(10_000, 1000), 23_205);
   const timing = { deviceMs: 10_000, tokenMs: 1000, twoNode: false };
-  assert.equal(checkWatchdogTiming({ ...timing, timeoutMs: 22_575 }), undefined);
-  assert.match(checkWatchdogTiming({ ...timing, timeoutMs: 22_574 })?.text ?? "", /requires at least 22575ms/);
+  assert.equal(checkWatchdogTiming({ ...timing, timeoutMs: 23_205 }), undefined);
+  assert.match(checkWatchdogTiming({ ...timing, timeoutMs: 23_204 })?.text ?? "", /requires at least 23205ms/);
 });

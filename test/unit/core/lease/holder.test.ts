@@ -10,15 +10,16 @@ const NEXT_VIEW = { ...VIEW, epoch: 2 };
 const NONE = () => Number.NEGATIVE_INFINITY;
 const TICK = { kind: "tick" } as const;
 
-/** A member of a quorate view with a token of 1 s and a working gate. Its peers acknowledge every claim at once. */
+/** A member of a quorate view whose working gate stays open for 1 s. Its peers acknowledge every claim at once. */
 function createHolder(resource = "vip") {
   let state = INITIAL_HOLDER;
   const step = (now: number, input: HolderInput, changes: Partial<HolderEnvironment> = {}) => {
     const next = stepHolder(state, input, {
       now,
       startedAt: -60_000,
-      timing: steadyTiming(1000),
+      timing: steadyTiming(1190),
       isFenced: false,
+      missedEpoch: 0,
       view: VIEW,
       isQuorate: true,
       awaitsOtherLeases: false,
@@ -55,13 +56,30 @@ function holdAddress() {
 
 test("a start is gated before its agent runs, and the gate stays closed without an acknowledgement", () => {
   const adding = { kind: "adding", resource: "vip" } as const;
-  assert.deepEqual(createHolder().step(0, adding), [{ kind: "lease", resource: "vip", gateUntil: 1000 }]);
+  assert.deepEqual(createHolder().step(0, adding), [
+    { kind: "lease", resource: "vip", gateUntil: 1000, addUntil: 2000 },
+  ]);
   const effects = createHolder().step(0, adding, { acknowledgedByQuorum: NONE, acknowledgedByView: NONE });
-  assert.deepEqual(effects, [{ kind: "lease", resource: "vip", gateUntil: 0 }]);
+  assert.deepEqual(effects, [{ kind: "lease", resource: "vip", gateUntil: 0, addUntil: 0 }]);
 });
 
 test("an address that a probe finds gets no lease while it may be active elsewhere", () => {
   assert.deepEqual(createHolder().step(0, TICK, { mayBeActiveElsewhere: () => true }), []);
+});
+
+test("a running lease is dropped when the node learns of a quorate view without it, even after it has rejoined", () => {
+  const holder = holdAddress();
+  const rejoined = { missedEpoch: 2, view: { ...VIEW, epoch: 3 }, mayBeActiveElsewhere: () => true };
+  assert.deepEqual(holder.step(100, TICK, rejoined), [
+    { kind: "lease", resource: "vip", gateUntil: 100, seconds: 0 },
+    { kind: "expired", resource: "vip" },
+  ]);
+  assert.deepEqual(holder.step(200, TICK, rejoined), []);
+});
+
+test("a start that was dispatched before a missed view gets no lease", () => {
+  const effects = createHolder().step(0, { kind: "adding", resource: "vip" }, { missedEpoch: 2 });
+  assert.deepEqual(effects, [{ kind: "lease", resource: "vip", gateUntil: 0, addUntil: 0 }]);
 });
 
 test("a quorum renews a running lease, but only the whole view resumes a lapsed one", () => {
@@ -83,13 +101,13 @@ test("a lapsed lease expires in another view, and is restored only after the DC'
   assert.equal(holder.kind(), "starting");
 });
 
-test("an expired address stays behind the gate until its lifetime has ended", () => {
+test("an expired address stays behind the gate until the kernel has removed it", () => {
   const holder = holdAddress();
   holder.step(1100, TICK, { isQuorate: false });
   holder.step(1200, { kind: "joining" });
   assert.equal(holder.kind(), "released");
-  assert.deepEqual(holder.step(2000, TICK, { isActive: () => false }), []);
-  assert.deepEqual(holder.step(2100, TICK, { isActive: () => false }), [{ kind: "lease", resource: "vip" }]);
+  assert.deepEqual(holder.step(3000, TICK, { isActive: () => false }), []);
+  assert.deepEqual(holder.step(3100, TICK, { isActive: () => false }), [{ kind: "lease", resource: "vip" }]);
   assert.equal(holder.kind(), undefined);
 });
 
@@ -98,7 +116,7 @@ test("when the gate fails, the claim covers the lifetime of the address at once"
   holder.step(600, TICK);
   holder.step(1200, TICK);
   holder.step(1300, { kind: "gate", problem: "no rules" });
-  assert.equal(1300 + holder.claimMs(1300), 3200 + 100);
+  assert.equal(1300 + holder.claimMs(1300), 3200 + 1100);
 });
 
 test("an address that is no longer leased becomes permanent", () => {

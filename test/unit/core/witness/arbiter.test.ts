@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TieBreaker, WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import type { View } from "../../../../src/core/membership/view.js";
+import { withDrift } from "../../../../src/core/model/clock-drift.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, leaseHolder, stepArbiter } from "../../../../src/core/witness/arbiter.js";
-import { leaseWithDrift, type WitnessRequest, type WitnessResponse } from "../../../../src/core/witness/messages.js";
+import type { WitnessRequest, WitnessResponse } from "../../../../src/core/witness/messages.js";
 
 const LONGEST_LEASE_MS = 10_000;
 const LEASE_MS = 3000;
@@ -95,7 +96,7 @@ test("the view of all nodes gets the votes at once and keeps them while it renew
     arbiter.now += 200;
     assert.equal(arbiter.requestVotes(view(1, "a", "b")).verdict, "granted");
   }
-  arbiter.now += leaseWithDrift(LEASE_MS);
+  arbiter.now += withDrift(LEASE_MS);
   assert.equal(arbiter.holder(), "nobody");
 });
 
@@ -153,7 +154,7 @@ test("the holder keeps the votes against an equal partition that the tie-breaker
 test("a disjoint partition gets the votes only after the lease and the drift margin have expired", () => {
   const arbiter = new ArbiterHarness(["a", "b"]);
   arbiter.requestVotes(view(1, "a"));
-  arbiter.now += LEASE_MS;
+  arbiter.now += 1.18 * LEASE_MS;
   const early = arbiter.requestVotes(view(9, "b"));
   assert.deepEqual([early.verdict, early.reason], ["wait", "view 1@a (a) has the votes"]);
   arbiter.now += early.retryMs;
@@ -217,7 +218,7 @@ test("lms: a larger partition takes over when the lease of a smaller one expires
   arbiter.requestVotes(view(1, "a"));
   assert.equal(arbiter.requestVotes(view(4, "c", "d")).verdict, "refused");
   assert.equal(arbiter.requestVotes(view(1, "a")).reason, "view 4@c (c d) is preferred");
-  arbiter.now += leaseWithDrift(LEASE_MS);
+  arbiter.now += withDrift(LEASE_MS);
   assert.equal(arbiter.requestVotes(view(4, "c", "d")).verdict, "granted");
 });
 
@@ -244,7 +245,7 @@ test("after a restart, only a view that reports a valid lease gets the votes unt
   assert.equal(withoutLease.verdict, "refused");
   assert.equal(arbiter.requestVotes(view(3, "a"), { holdsLease: true }).verdict, "granted");
   assert.equal(arbiter.requestVotes(view(3, "a"), { holdsLease: true }).verdict, "granted");
-  arbiter.now += leaseWithDrift(LONGEST_LEASE_MS);
+  arbiter.now += withDrift(LONGEST_LEASE_MS);
   assert.equal(arbiter.requestVotes(view(9, "b")).verdict, "granted");
 });
 
@@ -333,9 +334,9 @@ test("the witness acknowledges a claim until it votes for a view without the nod
   assert.equal(witness.send("b", { claimMs: 1000 }).claimAcknowledged, true);
   witness.now += 700;
   const response = witness.requestVotes(view(2, "a"), { claimMs: 1000 });
-  assert.deepEqual(response.otherClaims, [{ node: "b", leftMs: 310 }]);
+  assert.deepEqual(response.otherClaims, [{ node: "b", leftMs: 490 }]);
   assert.equal(witness.send("b", { claimMs: 1000 }).claimAcknowledged, undefined);
-  assert.deepEqual(witness.requestVotes(view(2, "a"), { claimMs: 1000 }).otherClaims, [{ node: "b", leftMs: 310 }]);
+  assert.deepEqual(witness.requestVotes(view(2, "a"), { claimMs: 1000 }).otherClaims, [{ node: "b", leftMs: 490 }]);
 });
 
 test("a restarted witness acknowledges nothing until it knows the view, and assumes an extended claim", () => {
