@@ -55,7 +55,11 @@ export const RESOURCE: Commands = {
     summary: "Demote all instances of promotable clones, leaving them running.",
     run: (call) => setRole(call, "Unpromoted"),
   },
-  restart: { arguments: "<rsc...>", summary: "Stop and start resources, and wait for the result.", run: restart },
+  restart: {
+    arguments: "<rsc...>",
+    summary: "Stop and start resources, and wait for the result. A clone restarts on one node at a time.",
+    run: restart,
+  },
   reload: {
     arguments: "<rsc> [node]",
     summary:

@@ -16,7 +16,8 @@ export async function restartResource(
   session: Session,
   timeoutMs?: number,
 ): Promise<void> {
-  if (findActiveNodes(id, before, Date.now()).length === 0) {
+  const previousNodes = findActiveNodes(id, before, Date.now());
+  if (previousNodes.length === 0) {
     throw new CommandError(ExitCode.error, `${id} is not running; to start it, run: crm resource start ${id}`);
   }
   session.info(await session.request({ kind: "restart", resource: id }));
@@ -32,6 +33,12 @@ export async function restartResource(
   const nodes = findActiveNodes(id, after, Date.now());
   if (nodes.length === 0)
     throw new CommandError(ExitCode.error, `${id} did not start again; for the reason, run: crm why ${id}`);
+  const missing = previousNodes.filter((node) => !nodes.includes(node));
+  if (nodes.length < previousNodes.length)
+    throw new CommandError(
+      ExitCode.error,
+      `${id} did not start again on ${missing.join(" ")}, so the restart went no further; for the reason, run: crm why ${id}`,
+    );
   session.info(`${id} is running on ${nodes.join(" ")}`);
 }
 

@@ -102,3 +102,8 @@ export function isPromoted(instance: ObservedInstance): boolean {
 export function isActiveOn(instance: ObservedInstance, node: number): boolean {
   return instance.active.some((activity) => activity.node === node);
 }
+
+/** Whether the instance is active without a failure, and is neither starting nor stopping. */
+export function isRunning({ active }: ObservedInstance): boolean {
+  return active.some(({ failure, pending }) => !failure && pending !== "start" && pending !== "stop");
+}

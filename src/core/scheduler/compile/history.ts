@@ -13,8 +13,18 @@ export function findNodeState({ input, settings }: CompileContext, node: number)
 
 /** The call id of the latest start or incoming migration: Infinity while it is pending, -Infinity if there is none. */
 export function lastStartCallId(context: CompileContext, instance: ObservedInstance, node: number): number {
+  return lastCallId(context, instance, node, ["start", "migrate_from"]);
+}
+
+/** Like `lastStartCallId`, for any of these operations. */
+export function lastCallId(
+  context: CompileContext,
+  instance: ObservedInstance,
+  node: number,
+  operations: readonly string[],
+): number {
   const state = findNodeState(context, node);
   const records = (state && historiesById(state).get(instance.historyId)?.operations) ?? [];
-  const starts = records.filter(({ operation }) => operation === "start" || operation === "migrate_from");
-  return Math.max(...starts.map(({ callId }) => (callId < 0 ? Infinity : callId)));
+  const selected = records.filter(({ operation }) => operations.includes(operation));
+  return Math.max(...selected.map(({ callId }) => (callId < 0 ? Infinity : callId)));
 }

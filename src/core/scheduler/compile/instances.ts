@@ -6,9 +6,10 @@ import { type CompileContext, leadsGroup } from "./context.js";
 import { lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
-import { belongsTo, findFixedReason, findRestartReason, multipleActivePolicy } from "./policy.js";
+import { belongsTo, findFixedReason, multipleActivePolicy } from "./policy.js";
 import { ban, type Preference, preferNode, promotionBan } from "./preference.js";
 import { quorumRestriction } from "./quorum.js";
+import { requestedRestarts } from "./restart-requests.js";
 import type { Source, Term } from "./source.js";
 import type { TicketRestriction, TicketRestrictions } from "./tickets.js";
 
@@ -53,6 +54,12 @@ export function compileInstances(context: CompileContext, tickets: TicketRestric
       preferences,
     };
   });
+}
+
+/** Why the instance must restart even if it stays where it is. */
+function findRestartReason(context: CompileContext, instance: ObservedInstance): InstancePolicy["restart"] {
+  if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
+  return requestedRestarts(context).has(instance) ? "requested" : undefined;
 }
 
 /** Picks one of several nodes: the target of a partial migration, or a healthy node where the cluster started it. */

@@ -1,4 +1,4 @@
-/** Decides which instances the cluster must leave alone, and which it must restart. */
+/** Decides which instances the cluster must leave alone. */
 
 import { isStateless } from "../../cib/stateless-agents.js";
 import type { ResourceId } from "../../model/names.js";
@@ -7,8 +7,6 @@ import { hasLeftCleanly } from "../input.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
 import { needsFencing, type PrimitiveSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
-import { lastStartCallId } from "./history.js";
-import type { InstancePolicy } from "./model.js";
 import type { Source } from "./source.js";
 
 /** Cluster-wide conditions that the policy of each instance depends on. */
@@ -85,20 +83,6 @@ export function multipleActivePolicy(
   return resource.availability && resource.multipleActive === "stop_start"
     ? "stop_unexpected"
     : resource.multipleActive;
-}
-
-/** Why the instance must restart even if it stays where it is: `multiple-active=stop_start`, or a restart request. */
-export function findRestartReason(context: CompileContext, instance: ObservedInstance): InstancePolicy["restart"] {
-  if (multipleActivePolicy(context, instance) === "stop_start") return "multiple-active";
-  for (const request of context.input.status.oneShotRequests) {
-    if (request.kind !== "restart" || !belongsTo(instance, request.resource)) continue;
-    for (const { node } of instance.active) {
-      const callIdAtRequest = request.after[context.settings.nodes[node]?.name ?? ""];
-      if (callIdAtRequest !== undefined && lastStartCallId(context, instance, node) <= callIdAtRequest)
-        return "requested";
-    }
-  }
-  return undefined;
 }
 
 /** Whether `id` names the instance's primitive, group or clone. */

@@ -5,8 +5,9 @@
  * An address moves much faster than a service restarts. So when that replica fails, the address leaves for a node whose
  * replica is running. A node is avoided for a hold-down time after each failure, so that a failure that follows the
  * clients, such as a request that crashes every proxy, does not drive the address around the cluster.
+ * The address also leaves a replica whose turn has come in a requested restart.
  *
- * Never: these rules stop an address, or move one whose replica is running. They yield only penalties.
+ * Never: these rules stop an address, or move one whose replica keeps running. They yield only penalties.
  */
 import { implementsLease } from "../../cib/address-agents.js";
 import { at } from "../../model/collections.js";
@@ -14,7 +15,7 @@ import type { Millis } from "../../model/duration.js";
 import { INFINITY } from "../../model/score.js";
 import type { ObservedInstance } from "../observe/observation.js";
 import type { Colocation, Relation } from "../solve/problem.js";
-import { type CompileContext, instancesIn, isActiveOn } from "./context.js";
+import { type CompileContext, instancesIn, isActiveOn, isRunning } from "./context.js";
 import type { CompiledInstance } from "./instances.js";
 import type { InstanceOrder, ServedAddress } from "./model.js";
 import { termsOn } from "./preference.js";
@@ -71,7 +72,7 @@ export function withReplicaPenalties(
   return { instances, recheckAt: expiries.length > 0 ? Math.min(...expiries) : undefined };
 }
 
-/** Empty unless a replica has failed and another node has a sound one. */
+/** Empty unless a replica has failed or restarts, and another node has a sound one. */
 function nodesToAvoid(
   context: CompileContext,
   instances: readonly CompiledInstance[],
@@ -84,7 +85,9 @@ function nodesToAvoid(
     const server = servers.find((each) => each.node === node);
     if (!available || !server) return [];
     const managed = members.filter((each) => each.node === node && !at(instances, each.index).fixed);
-    return { node, server, problem: findProblem(server, managed, context.settings.now) };
+    const restarting = managed.find(({ index }) => at(instances, index).restart === "requested");
+    const problem = findProblem(server, managed, restarting, context.settings.now);
+    return { node, server, problem };
   });
   // A replica that died while no daemon watched it has no failure. An optional colocation allows its absence.
   const hasFailed = replicas.some(({ node, server, problem }) =>
@@ -97,6 +100,8 @@ function nodesToAvoid(
   const isPinnedTo = (node: number) => companions.some((each) => hasMandatoryPreference(each, node));
   const honorsPins = !sound.some(({ node }) => isPinnedTo(node));
   return replicas.flatMap(({ node, server, problem }) => {
+    // Like a standby, a planned restart overrides a preference.
+    if (problem?.state === "restarting") return [[node, problem] as const];
     if (!problem || (honorsPins && isPinnedTo(node))) return [];
     const mayRun = problem.state !== "failed" && (isRunning(server) || !isProbed(server));
     return mayRun && companions.some(({ observed }) => isActiveOn(observed, node)) ? [] : [[node, problem] as const];
@@ -107,10 +112,12 @@ function nodesToAvoid(
 function findProblem(
   server: ObservedInstance,
   members: readonly ObservedInstance[],
+  restarting: ObservedInstance | undefined,
   now: number,
 ): ReplicaProblem | undefined {
   const failed = members.find(({ active }) => active.some(({ failure }) => failure && failure.recovery !== "demote"));
   if (failed) return { state: "failed", instance: failed.index };
+  if (restarting) return { state: "restarting", instance: restarting.index };
   for (const { index, failCounts } of members) {
     for (const { count, lastFailure } of failCounts) {
       const until = lastFailure * 1000 + Math.min(MAX_HOLD_DOWN_MS, FIRST_HOLD_DOWN_MS * 2 ** (count - 1));
@@ -123,10 +130,6 @@ function findProblem(
 
 function isProbed({ unprobed, probing }: ObservedInstance): boolean {
   return unprobed.length + probing.length === 0;
-}
-
-function isRunning({ active }: ObservedInstance): boolean {
-  return active.some(({ failure, pending }) => !failure && pending !== "start" && pending !== "stop");
 }
 
 function hasMandatoryPreference({ preferences }: CompiledInstance, node: number): boolean {

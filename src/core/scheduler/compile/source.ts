@@ -10,7 +10,7 @@ export type CloneOption = "clone-max" | "clone-node-max" | "promoted-max" | "pro
 
 /** Why a clone's replica is no place for an address. `until` is wall-clock time in ms. */
 export type ReplicaProblem = { readonly instance: number } & (
-  | { readonly state: "failed" | "stopped" }
+  | { readonly state: "failed" | "stopped" | "restarting" }
   | { readonly state: "held-down"; readonly until: number }
 );
 

@@ -140,7 +140,10 @@ function newDemand(
 ): RestartDemands | undefined {
   const { then } = at(model.orders, order);
   if (isMigrating(steps, dependent)) {
-    const isAffected = at(steps, dependent).some((step) => isOnSide(then, step));
+    // A served address has left before the replica on its source stops, so only the target matters.
+    const isServed = model.served.some(({ address }) => address.index === dependent);
+    const relevant = isServed ? findSteps(steps, [dependent], "migrate_from") : at(steps, dependent);
+    const isAffected = relevant.some((step) => isOnSide(then, step));
     return isAffected && disruption.preventsMigration ? { noMigration: true } : undefined;
   }
   const instance = instanceAt(model, dependent);

@@ -153,7 +153,7 @@ function describeReplica(context: ExplainContext, subject: Assignment, problem: 
   const node = context.nodeName(subject.node);
   const code = causeCode(`replica-${problem.state}`, publicText`${server}@${node}`);
   if (problem.state !== "held-down") {
-    const state = problem.state === "failed" ? "has failed" : "is not running";
+    const state = ({ failed: "has failed", stopped: "is not running", restarting: "restarts" } as const)[problem.state];
     return { code, text: publicText`${server} ${state} on ${node}, and ${address} prefers a node where it is running` };
   }
   const remaining = formatRoundedDuration(problem.until - context.model.input.now);

@@ -1,0 +1,57 @@
+/**
+ * Selects the instances that a restart request (`crm resource restart`) restarts in this transition.
+ *
+ * Quorate rule: a clone restarts on one node at a time, and last where it is promoted or an address is active. The
+ * progress is read from the operation history, so a new DC continues where the previous one stopped.
+ *
+ * Never: the restart goes on to another node while an instance that it has stopped is not running again. If that
+ * instance cannot start, nothing is left to do, and the request ends.
+ */
+import { implementsLease } from "../../cib/address-agents.js";
+import type { OneShotRequest } from "../../cib/status.js";
+import { memoize } from "../../model/records.js";
+import type { ObservedInstance } from "../observe/observation.js";
+import { type CompileContext, instancesIn, isActiveOn, isPromoted, isRunning } from "./context.js";
+import { lastCallId, lastStartCallId } from "./history.js";
+import { belongsTo, findFixedReason } from "./policy.js";
+
+type RestartRequest = Extract<OneShotRequest, { kind: "restart" }>;
+
+export const requestedRestarts = memoize(
+  (context: CompileContext): ReadonlySet<ObservedInstance> =>
+    new Set(
+      context.input.status.oneShotRequests.flatMap((each) => (each.kind === "restart" ? dueNow(context, each) : [])),
+    ),
+);
+
+function dueNow(context: CompileContext, request: RestartRequest): ObservedInstance[] {
+  const { instances, nodes } = context.observation;
+  const callIdAtRequest = (node: number) => request.after[nodes[node]?.name ?? ""] ?? Number.NaN;
+  const awaitsRestartOn = (instance: ObservedInstance, node: number) =>
+    isActiveOn(instance, node) && lastStartCallId(context, instance, node) <= callIdAtRequest(node);
+  const waiting = instances.filter(
+    (each) => belongsTo(each, request.resource) && nodes.some(({ index }) => awaitsRestartOn(each, index)),
+  );
+  const clone = waiting[0]?.resource.clone;
+  if (!clone) return waiting;
+
+  const movable = waiting.filter((each) => !findFixedReason(context, each));
+  const isUnfinishedOn = (instance: ObservedInstance, node: number) =>
+    (instance.node ?? node) === node &&
+    !isRunning(instance) &&
+    lastCallId(context, instance, node, ["start", "stop"]) > callIdAtRequest(node);
+  const usable = nodes.filter(({ available }) => available).map(({ index }) => index);
+  const unfinished = usable.filter((node) => instancesIn(context, clone).some((each) => isUnfinishedOn(each, node)));
+  const next = usable
+    .filter((node) => movable.some((each) => awaitsRestartOn(each, node)))
+    .sort((a, b) => disruption(context, movable, a) - disruption(context, movable, b))
+    .slice(0, 1);
+  const current = unfinished.length > 0 ? unfinished : next;
+  return movable.filter((each) => current.some((node) => awaitsRestartOn(each, node)));
+}
+
+/** Ranks a node by how much the clients would notice a restart there. */
+function disruption({ observation }: CompileContext, replicas: readonly ObservedInstance[], node: number): number {
+  if (replicas.some((each) => isActiveOn(each, node) && isPromoted(each))) return 2;
+  return Number(observation.instances.some((each) => implementsLease(each.resource.agent) && isActiveOn(each, node)));
+}
