@@ -61,9 +61,11 @@ await inLab(import.meta.url, () => {
     await eventually("the load reaches the server", async () => (await requestsToOne()) > 200);
     const workersBefore = await workers();
     const drain = active.command("crm", "backend", "drain", "app/one", "--wait");
-    await cluster.waitFor("one session remains", (model) => backendServers(model)[0]?.sessions === 1);
+    // The count alone can be 1 between two requests, before the drain is in force.
+    await eventually("the server drains its last session", async () =>
+      /Server app\/one of proxy: drain, 1 session\n/.test(await cluster.status()),
+    );
     assert.equal(await workers(), workersBefore);
-    assert.match(await cluster.status(), /Server app\/one of proxy: drain, 1 session\n/);
     await get("127.0.0.1:8003/release");
     assert.equal(await held, "one");
     assert.match((await drain).stderr, /1 session remains.*no sessions remain/s);
