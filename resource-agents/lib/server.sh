@@ -9,7 +9,7 @@
 #   suspended  the main process is stopped by a signal
 #
 # The agent sets $server_name (the executable's name) and $server_pid_file, and defines server_error, a filter that
-# extracts the error from the server's output. It must have the parameters pidfile and drain_timeout.
+# extracts the error from the server's output. It must have the parameter pidfile.
 #
 # Variables are shared with the agent and the other libraries:
 # shellcheck disable=SC2034,SC2154
@@ -98,19 +98,22 @@ kill_leftover() {
     fail "$OCF_ERR_GENERIC" "cannot kill the orphaned workers of $server_name (process group $pid)"
 }
 
-# server_stop SIGNAL: requests a graceful stop with SIGNAL, sends SIGTERM after drain_timeout and SIGKILL 2 s later.
+# server_stop SIGNAL: requests a graceful stop with SIGNAL, and waits 5 s for open requests, or as long as the node drains
+# an address. Then sends SIGTERM, and SIGKILL 2 s later.
 server_stop() {
   save_before_stop
   read_server_state
   # A suspended worker cannot finish its connections, so there is nothing to wait for.
   if [ "$server_state" = running ] && no_suspended_worker; then
     wait_until 100 main_handles_signal "$1"
-    find_stop_timeout
-    if soft_stop "$1" "$cs"; then
-      now
-      [ -z "$drained_filter" ] || wait_until "$((stop_deadline - now))" responses_sent
+    limit_to_operation_timeout "${OCF_RESKEY_CRM_meta_timeout:-20000}ms"
+    now
+    drain_deadline=$((now + cs))
+    limit_to_operation_timeout 5
+    if soft_stop "$1" "$cs" || wait_while_draining server_gone; then
+      wait_while_draining responses_sent || :
     else
-      log_message "$server_name still has connections at the end of the drain timeout: closing them"
+      log_message "$server_name still has connections: closing them"
       kill -s TERM "$pid" 2>/dev/null
       wait_until 200 server_gone
     fi
@@ -124,17 +127,23 @@ server_stop() {
   remove_file "$server_pid_file" || :
 }
 
-# Sets $cs to the time for a graceful stop. If the node shuts down while it drains an address that has moved away, that
-# is the whole operation timeout, and $drained_filter selects those connections in ss (docs/internals/handover.md).
-find_stop_timeout() {
+# wait_while_draining COMMAND...: waits for COMMAND to succeed, and returns 1 once the node drains no address. The
+# address's drain_timeout ends a drain, and the scheduler adds it to this operation's timeout (docs/internals/handover.md).
+wait_while_draining() {
+  while find_drained_addresses; do
+    ! "$@" || return 0
+    now
+    [ "$now" -lt "$drain_deadline" ] || break
+    sleep 0.2
+  done
+  return 1
+}
+
+# Sets $drained_filter, which selects the drained connections in ss. Returns 1 if the node drains no address.
+find_drained_addresses() {
   drained_filter=$({ ip -4 route show table 5405; ip -6 route show table 5405; } 2>/dev/null |
     awk '{ printf "%ssrc %s", (NR > 1 ? " or " : ""), ($2 ~ /:/ ? "[" $2 "]" : $2) }')
-  if [ -n "$drained_filter" ] && in_cluster && attrd_updater --name shutdown --query >/dev/null 2>&1; then
-    limit_to_operation_timeout "${OCF_RESKEY_CRM_meta_timeout:-20000}ms"
-  else
-    drained_filter=
-    limit_to_operation_timeout "$OCF_RESKEY_drain_timeout"
-  fi
+  [ -n "$drained_filter" ]
 }
 
 # The kernel keeps sending after the server has closed a socket, but not after a reboot.

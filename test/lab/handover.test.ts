@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { activeNode, Cluster, isMember } from "../../lab/cluster/cluster.js";
 import { monotonicMs } from "../../lab/common/monotonic.js";
 import { HeldConnections } from "../../lab/measure/held-connections.js";
@@ -9,6 +10,7 @@ import { startLoad } from "../../lab/measure/load.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
 import { proxiedSite } from "../../lab/services/proxied-site.js";
 import { SITE_ADDRESS } from "../../lab/services/site.js";
+import { awaitedDrains } from "../../src/cli/operations/drain-progress.js";
 import { missing } from "../unit/resource-agents/agent-under-test.js";
 import { eventually } from "./support/eventually.js";
 import { inLab, openLabForFile } from "./support/in-lab.js";
@@ -42,10 +44,31 @@ await inLab(import.meta.url, () => {
     await Promise.all(machines.map(addIpv6Address));
     const names = cluster.nodes.map((node) => node.name);
     await cluster.load(proxiedSite(lab(), names, HOSTS.join(" ")));
-    firstConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
+  });
+
+  test("a standby keeps a session until drain_timeout, which can be lowered meanwhile", { skip }, async () => {
+    const origin = await holder();
+    // HAProxy keeps a connection on which it has not seen a request, like a session in TCP mode.
+    const session = client.spawn(["bash", "-c", `cat </dev/tcp/${SITE_ADDRESS}/80`], "ignore");
+    const sockets = () => cluster.node(origin).machine.runOrFail(["ss", "-Htn", "state", "established", "sport = :80"]);
+    await eventually("the session is open", async () => (await sockets()) !== "");
+    await cluster.crm("node", "standby", origin);
+    await cluster.waitFor("the drain has begun", ({ state }) => awaitedDrains(state).length > 0);
+    // Longer than a proxy waits on a node that drains nothing.
+    await delay(8000);
+    assert.equal(session.exitCode, null);
+    const { stdout } = await cluster.node(origin).command("crm_mon", "-1");
+    assert.match(stdout, new RegExp(`${origin} still serves 1 connection to vip, until `));
+
+    await cluster.crm("resource", "param", "vip", "set", "drain_timeout", "1");
+    await eventually("the session is reset", () => session.exitCode !== null);
+    await cluster.crm("resource", "param", "vip", "delete", "drain_timeout");
+    await cluster.crm("--wait", "node", "online", origin);
+    assert.deepEqual(lab().powerSwitch.history, []);
   });
 
   test("moving the address and moving it back fails no request and breaks no connection", { skip }, async (context) => {
+    firstConnections = await HeldConnections.open(client, CONNECTION_COUNT, 80, HOSTS);
     const loads = HOSTS.map((host) => startLoad({ machine: client, host, port: 80, rate: 100, keepAlive: 0 }));
     const origin = await holder();
     await move();

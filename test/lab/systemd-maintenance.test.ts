@@ -119,6 +119,27 @@ await inSystemdLab(import.meta.url, () => {
     await assertUndisturbed(context, upgradeActiveNode);
   });
 
+  test("an update of the HAProxy package, and the restart that follows it", async (context) => {
+    const masters = () => Promise.all(cluster.nodes.map((node) => node.sh("pgrep --oldest --exact haproxy")));
+    await assertUndisturbed(context, async () => {
+      const before = await masters();
+      // dpkg replaces the program by renaming a new file over it, and then runs the scripts that dpkg-reconfigure runs.
+      for (const node of cluster.nodes)
+        await node.sh(
+          "cp /usr/sbin/haproxy /usr/sbin/haproxy.new && mv /usr/sbin/haproxy.new /usr/sbin/haproxy && dpkg-reconfigure haproxy",
+        );
+      for (const node of cluster.nodes) assert.equal((await node.sh("pgrep --count --exact haproxy")).trim(), "2");
+      assert.deepEqual(await masters(), before);
+      const active = await findActiveNode();
+      await active.sh("crm resource restart proxies");
+      for (const node of cluster.nodes)
+        assert.equal(
+          (await node.sh('readlink "/proc/$(pgrep --oldest --exact haproxy)/exe"')).trim(),
+          "/usr/sbin/haproxy",
+        );
+    });
+  });
+
   test("journalctl -p warning shows a fencing", async () => {
     const dc = cluster.node((await cluster.waitUntilSettled()).state.self);
     const victim = cluster.nodes.find((node) => node !== dc)?.name ?? "";

@@ -12,6 +12,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { describeRequest } from "../../status/text/request-lines.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import { awaitedDrains, drainReporter } from "./drain-progress.js";
 import type { Session } from "./session.js";
 
 const QUIET_MS = 1000;
@@ -45,14 +46,17 @@ export async function waitUntilIdle(session: Session, timeoutMs?: number): Promi
 /**
  * Watches the cluster until `describeWork` has returned undefined for QUIET_MS, and returns the last state.
  * `describeWork` is called once per state, in order. Throws CommandError (exit code 124) after `timeoutMs`.
+ * A drain has its own deadline, so the default timeout starts only when that has passed.
  */
 export async function waitUntilQuiet(
   session: Session,
   describeWork: (state: ClusterState) => string | undefined,
-  timeoutMs = TIMEOUT_MS,
+  timeoutMs?: number,
 ): Promise<ClusterState> {
   const states = session.states()[Symbol.asyncIterator]();
-  const deadline = performance.now() + timeoutMs;
+  const startedAt = performance.now();
+  let deadline = startedAt + (timeoutMs ?? TIMEOUT_MS);
+  const reportDrains = drainReporter(session);
   let nextState = states.next();
   let lastState: ClusterState | undefined;
   let idleSinceMs: number | undefined;
@@ -62,7 +66,10 @@ export async function waitUntilQuiet(
     const result = await withTimeout(nextState, wakeAtMs - performance.now());
     if (result === "timed-out" && lastState && idleSinceMs !== undefined) return lastState;
     if (result === "timed-out")
-      throw new CommandError(ExitCode.timeout, `timed out after ${timeoutMs / 1000}s: ${activity}`);
+      throw new CommandError(
+        ExitCode.timeout,
+        `timed out after ${Math.round(deadline - startedAt) / 1000}s: ${activity}`,
+      );
     if (result.done)
       throw new CommandError(
         ExitCode.disconnected,
@@ -70,6 +77,9 @@ export async function waitUntilQuiet(
       );
     lastState = result.value;
     activity = describeWork(lastState);
+    if (activity !== undefined) reportDrains(lastState);
+    for (const drain of timeoutMs === undefined ? awaitedDrains(lastState) : [])
+      deadline = Math.max(deadline, performance.now() + drain.deadline - Date.now() + TIMEOUT_MS);
     idleSinceMs = activity === undefined ? (idleSinceMs ?? performance.now()) : undefined;
     nextState = states.next();
   }

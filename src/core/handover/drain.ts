@@ -48,6 +48,8 @@ export interface Observation {
   readonly misrouted: readonly DrainId[];
   /** The forwards whose next hop does not answer ARP or NDP. */
   readonly unresolved: readonly DrainId[];
+  /** The current `drain_timeout`, if it is known. It can shorten a drain, but not prolong it. */
+  readonly drainTimeoutMs?: Millis | undefined;
 }
 
 /** The state that is kept between polls. Losing it only restarts the timeouts. */
@@ -75,6 +77,8 @@ export interface Poll extends Step {
   /** This node's flags. */
   readonly report: readonly string[];
   readonly heldConnections: number;
+  /** The time until the last hold ends. 0 if there is none. */
+  readonly remainingMs: Millis;
 }
 
 /** The result for one hold or forward. Without `next`, it has ended. */
@@ -122,7 +126,12 @@ export function poll(previous: HandoverState, memory: PollMemory, seen: Observat
     memory: { progress: Object.fromEntries(progress), done },
     report: [...outcomes.flatMap(({ flags }) => flags ?? []), ...done.map(({ id }) => doneFlag(id))],
     heldConnections: seen.connections.filter((connection) => held.has(addressOf(connection))).length,
+    remainingMs: Math.max(0, ...state.holds.map((hold) => deadlineOf(hold, seen) - now)),
   };
+}
+
+function deadlineOf({ since, deadline }: Hold, { drainTimeoutMs = Infinity }: Observation): Millis {
+  return Math.min(deadline, since + drainTimeoutMs);
 }
 
 function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): Outcome<Hold> {
@@ -130,7 +139,7 @@ function pollHold(hold: Hold, last: Progress, seen: Observation, now: Millis): O
   const connections = seen.connections.filter((connection) => addressOf(connection) === address);
   // The address has moved back or the move was interrupted, so the connections are ordinary ones again.
   if (seen.active.includes(address)) return { effects: [{ kind: "remove-hold", hold }] };
-  if (now >= hold.deadline) return { effects: abortHold(hold) };
+  if (now >= deadlineOf(hold, seen)) return { effects: abortHold(hold) };
   if (connections.length === 0 && now >= hold.since + SETTLE_MS) return { effects: abortHold(hold) };
 
   const reportedAt = lastReport(last, seen.reports?.includes(forwardingFlag(id)), now);

@@ -6,6 +6,7 @@ import type { StatusModel } from "../model.js";
 import { attributeLines } from "./attribute-lines.js";
 import { backendLines } from "./backend-lines.js";
 import { banLines, cliConstraintLines } from "./constraint-lines.js";
+import { drainLines } from "./drain-lines.js";
 import { failedFencingLines, fencingLines } from "./fencing-lines.js";
 import { fileLines } from "./file-lines.js";
 import { failureBanLines, failureLines, historyLines } from "./history-lines.js";
@@ -28,6 +29,7 @@ export function statusText(model: StatusModel, options: DisplayOptions): readonl
     backendLines(model, options),
     failedLinkLines(model, options),
     requestLines(model, options),
+    drainLines(model, options),
     cliConstraintLines(model, options),
     attributeLines(model, options),
     historyLines(model, options),

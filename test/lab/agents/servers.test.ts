@@ -157,14 +157,14 @@ await inLab(import.meta.url, () => {
       assert.equal((await subject.run("monitor")).rc, 0);
     });
 
-    testServer("stop refuses new connections, and closes open ones after drain_timeout", async (subject) => {
+    testServer("stop refuses new connections, and closes open ones after a few seconds", async (subject) => {
       const pid = await start(subject);
       const held = await holdConnection(subject.port);
       let open = true;
       held.once("close", () => {
         open = false;
       });
-      const stopped = subject.run("stop", { drain_timeout: "4" });
+      const stopped = subject.run("stop");
       await eventually("new connections are refused", () => refusesConnections(subject.url));
       assert.ok(open, "the held connection is left alone until the deadline");
       assert.equal((await stopped).rc, 0);

@@ -58,7 +58,7 @@ export class AgentUnderTest {
 
   /** Stops the resource, whatever state it is in, and removes its directory. */
   async dispose(): Promise<void> {
-    await this.run("stop", { drain_timeout: "0", stop_timeout: "0" });
+    await this.run("stop", { CRM_meta_timeout: "3000", stop_timeout: "0" });
     rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -26,7 +26,7 @@ test("stop repeats the signal if the server misses the first one", async () => {
   const [binary, conf] = [join(subject.directory, "fake-haproxy"), join(subject.directory, "haproxy.cfg")];
   writeFileSync(binary, FAKE_SERVER, { mode: 0o755 });
   writeFileSync(conf, "");
-  const run = (action: string) => subject.run(action, { binary, conf, drain_timeout: "60" });
+  const run = (action: string) => subject.run(action, { binary, conf });
   try {
     const started = await run("start");
     assert.equal(started.rc, 0, started.stderr);

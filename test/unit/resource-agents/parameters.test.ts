@@ -58,7 +58,7 @@ const cases: readonly Case[] = [
   { agent: "Dummy", params: { op_sleep: "5 minutes" }, rc: 6, reason: /parameter op_sleep: '5 minutes'/ },
   { agent: "haproxy", params: { binary: "/no/haproxy" }, rc: 5, reason: /\/no\/haproxy .*parameter binary/ },
   { agent: "haproxy", params: { conf: "/no/cfg" }, rc: 5, reason: /parameter conf: .*\/no\/cfg/, needs: "haproxy" },
-  { agent: "haproxy", params: { drain_timeout: "-1" }, rc: 6, reason: /parameter drain_timeout: '-1'/ },
+  { agent: "haproxy", params: { backend_wait: "-1" }, rc: 6, reason: /parameter backend_wait: '-1'/ },
   {
     agent: "haproxy",
     params: { conf: "/dev/null", stats_socket: "x" },

@@ -1,3 +1,4 @@
+import { DEFAULT_DRAIN_TIMEOUT_MS } from "../../../core/handover/settings.js";
 import type { AgentDescription } from "../description.js";
 
 export const VIP_DESCRIPTION: AgentDescription = {
@@ -11,8 +12,8 @@ address is removed while the resource is managed and monitored, it is restored i
 A planned move preserves connections. The new node accepts new connections, while existing ones continue on the old
 node until they close or drain_timeout expires. Both nodes need nftables and their own address in the same network;
 otherwise the address moves without this handover, and crm history shows why. The server must run on both nodes during
-the handover, so clone it or put it in the same group as the address. The node attribute held-connections.RESOURCE,
-shown by crm_mon, counts the remaining connections.
+the handover, so clone it or put it in the same group as the address. The status shows the remaining connections
+and their deadline, from the node attributes held-connections.RESOURCE and drain-deadline.RESOURCE.
 
 When a node fails, the new holder resets that node's connections, so that clients reconnect without waiting for a
 timeout.`,
@@ -55,11 +56,11 @@ timeout.`,
     {
       name: "drain_timeout",
       type: "time",
-      default: "300",
+      default: String(DEFAULT_DRAIN_TIMEOUT_MS / 1000),
       flags: ["reloadable"],
       summary: "Drain timeout",
       description:
-        "Seconds that connections may continue on the old node after a planned move. 0 disables the handover.",
+        "Seconds that connections may continue on the old node after a planned move. The stop of haproxy, nginx or httpd on that node waits for them. Lowering it also shortens a drain that is in progress. 0 disables the handover.",
     },
   ],
   actions: [

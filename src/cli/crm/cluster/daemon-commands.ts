@@ -7,6 +7,7 @@ import type { Millis } from "../../../core/model/duration.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { followDrains } from "../../operations/drain-progress.js";
 import { requireReadyTargets, stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
@@ -131,6 +132,7 @@ async function stop({ session }: Invocation, service = localService()): Promise<
     if (warning) session.warn(warning);
     session.info("moving resources off this node");
   }
+  void followDrains(session);
   await service.stop();
   session.info("stopped quorated");
 }

@@ -71,15 +71,17 @@ function lifeCycleDependencies(steps: readonly LifeCycleStep[]): Dependency[] {
 }
 
 /**
- * Quorate rule: a failed replica is recovered only after the address that leaves it has started elsewhere. Clients wait
- * for that start, which should not compete with the recovery for the DC or for a shared host.
+ * Quorate rule: a replica stops only after the address that leaves it is active elsewhere. After a failure, clients
+ * wait for that start, which should not compete with the recovery for the DC or for a shared host. In a planned move,
+ * the replica must serve until its connections have been handed over.
  */
 function servedAddressDependencies(model: Model, steps: StepsByInstance): Dependency[] {
   return model.served.flatMap(({ address, clone }) => {
-    const earlier = findSteps(steps, [address.index], "start");
+    const earlier = findSteps(steps, [address.index], "start", "migrate_from");
     const hasLeft = (node: number) => activityOn(address, node) && earlier.some((start) => start.node !== node);
     const later = findSteps(steps, model.instancesOf(clone.id), "stop").filter(
-      ({ cause, node, implied }) => cause.kind === "failure" && !implied && hasLeft(node),
+      ({ cause, node, implied }) =>
+        (cause.kind === "failure" || isMigrating(steps, address.index)) && !implied && hasLeft(node),
     );
     return { earlier, later, ordering: "preferred", tolerance: Infinity, origin: { kind: "colocation" } };
   });

@@ -10,6 +10,7 @@ import type { Fencing, LifeCycleStep, MonitorChange, Plan, Probe } from "../diff
 import type { FenceAction, ResourceAction } from "../graph.js";
 import { operationDigest } from "../resolve/digest.js";
 import { type AgentCall, agentEnvironment } from "./agent-environment.js";
+import { drainTimeMs } from "./drain-time.js";
 import type { ActionDraft } from "./graph-builder.js";
 
 interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "notification"> {
@@ -17,13 +18,16 @@ interface InstanceCall extends Pick<AgentCall, "expectedRc" | "migration" | "not
   readonly node: number;
   readonly operation: string;
   readonly interval?: Millis;
+  /** Added to the timeout of the operation. */
+  readonly extraMs?: Millis;
 }
 
 export function resourceAction(model: Model, plan: Plan, call: InstanceCall): ActionDraft<ResourceAction> {
   const { interval = 0, expectedRc = OcfRc.ok, migration, notification } = call;
   const { resource: primitive, historyId } = instanceAt(model, call.instance);
   const node = at(model.settings.nodes, call.node);
-  const operation = primitive.operation(call.operation, interval);
+  const configured = primitive.operation(call.operation, interval);
+  const operation = call.extraMs ? { ...configured, timeout: configured.timeout + call.extraMs } : configured;
   const instanceNumber = plan.numbers[call.instance] ?? (primitive.clone && 0);
   return {
     kind: "resource",
@@ -54,7 +58,14 @@ export function stepAction(
   const operation = step.operation === "reload" ? "reload-agent" : step.operation;
   const migration = operation.startsWith("migrate_") ? findMigration(model, plan, instance) : undefined;
   const action = {
-    ...resourceAction(model, plan, { instance, node, operation, migration, notification }),
+    ...resourceAction(model, plan, {
+      instance,
+      node,
+      operation,
+      migration,
+      notification,
+      extraMs: drainTimeMs(model, step),
+    }),
     ...lockTakenBy(model, step),
   };
   // After a change of the agent, the one that started the instance must stop it.

@@ -24,7 +24,7 @@ test("the connection count returns after a restart of the daemon, even if the fl
   for (const now of [0, 5000]) {
     rmSync(countFile, { force: true });
     attributes.query();
-    assert.ok(attributes.publish(["hold:a:0"], 4, now));
+    assert.ok(attributes.publish(["hold:a:0"], 4, 60_000, now));
     assert.equal(readFileSync(countFile, "utf8"), "4");
   }
 });

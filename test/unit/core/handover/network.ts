@@ -175,6 +175,7 @@ export class Network {
       connecting: [],
       misrouted: node.saved.holds.map(({ id }) => id).filter((id) => !node.routes.has(id)),
       unresolved: [],
+      drainTimeoutMs: this.drainTimeoutMs,
     };
   }
 

@@ -142,6 +142,17 @@ test("idle connections do not make the path look broken", () => {
   assert.deepEqual([network.open.size, network.journal], [1, []]);
 });
 
+test("lowering drain_timeout ends a drain that is in progress", () => {
+  const network = new Network();
+  network.connect(1);
+  network.move(1);
+  network.tick();
+  assert.equal(network.resets, 0);
+  network.drainTimeoutMs = 1000;
+  network.tick();
+  assert.equal(network.open.size, 0);
+});
+
 test("drain_timeout=0 makes a plain move", () => {
   const network = new Network();
   network.drainTimeoutMs = 0;

@@ -1,6 +1,7 @@
 /** Reads and writes the node attributes of a drain, with `attrd_updater`. See core/handover/reports.ts. */
 import { spawnSync } from "node:child_process";
 import { FALLBACK_ATTRIBUTE, fallbackMessage } from "../../../../core/handover/reports.js";
+import { DRAIN_DEADLINE_ATTRIBUTE, HELD_CONNECTIONS_ATTRIBUTE } from "../../../../core/handover/settings.js";
 import type { Millis } from "../../../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../../../core/model/names.js";
 
@@ -13,6 +14,8 @@ export class DrainAttributes {
   /** This node's report as the cluster has it, or undefined if the last query failed. */
   private ownReport: string | undefined;
   private published: { readonly count: number; readonly at: Millis } | undefined;
+  /** In seconds since the epoch. */
+  private deadline = 0;
 
   constructor(
     private readonly resource: ResourceId,
@@ -30,7 +33,7 @@ export class DrainAttributes {
   }
 
   /** Call after `query`. Returns true if the cluster has the values. */
-  publish(flags: readonly string[], count: number, now: Millis): boolean {
+  publish(flags: readonly string[], count: number, remainingMs: Millis, now: Millis): boolean {
     if (this.ownReport === undefined) return false;
     const report = flags.join(",");
     const { published } = this;
@@ -38,7 +41,13 @@ export class DrainAttributes {
     const due = !published || now >= published.at + COUNT_INTERVAL_MS || (count === 0 && published.count > 0);
     if (report !== this.ownReport && !this.set("handover.", report)) return false;
     if (!due) return true;
-    this.published = this.set("held-connections.", count > 0 ? String(count) : "") ? { count, at: now } : undefined;
+    const deadline = Math.round((Date.now() + remainingMs) / 1000);
+    // Rounding must not change the attribute.
+    if (Math.abs(deadline - this.deadline) > 1) this.deadline = deadline;
+    const isSet =
+      this.set(DRAIN_DEADLINE_ATTRIBUTE, count > 0 ? String(this.deadline) : "") &&
+      this.set(HELD_CONNECTIONS_ATTRIBUTE, count > 0 ? String(count) : "");
+    this.published = isSet ? { count, at: now } : undefined;
     return this.published !== undefined;
   }
 

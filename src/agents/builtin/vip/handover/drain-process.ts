@@ -11,6 +11,7 @@ import { processStartTime } from "../../../../linux/process-start-time.js";
 import { PACKAGE_ROOT } from "../../../agent-files.js";
 import { trySpawn } from "../../../try-spawn.js";
 import { type AgentCall, readIfPresent, replaceRunFile } from "../../agent.js";
+import { readSettings } from "../settings.js";
 import { handoverStateFile } from "./moves.js";
 
 /** Leaves the processor to the rest of the move, for which clients are waiting. */
@@ -36,7 +37,9 @@ export class DrainProcess {
 
   /** Starts the process soon, if a handover is in progress. Never throws. */
   resume(call: AgentCall): void {
-    if (this.isPaused || this.pending || !existsSync(handoverStateFile(call))) return;
+    if (this.isPaused || !existsSync(handoverStateFile(call))) return;
+    writeDrainTimeout(call);
+    if (this.pending) return;
     this.pending = { call, timer: setTimeout(() => this.close(), START_DELAY_MS) };
   }
 
@@ -51,6 +54,23 @@ export class DrainProcess {
     clearTimeout(this.pending?.timer);
     this.pending = undefined;
   }
+}
+
+const timeoutFile = (stateFile: string) => `${stateFile}-timeout`;
+
+/** On the old holder, the readiness check that follows a change of the parameter passes it on in this way. */
+function writeDrainTimeout(call: AgentCall): void {
+  try {
+    replaceRunFile(timeoutFile(handoverStateFile(call)), `${readSettings(call).drainTimeoutMs}\n`);
+  } catch {
+    // The drain keeps its deadline.
+  }
+}
+
+/** The `drain_timeout` of the agent's latest action. */
+export function readDrainTimeout(stateFile: string): Millis | undefined {
+  const text = readIfPresent(timeoutFile(stateFile));
+  return text.endsWith("\n") ? Number(text) : undefined;
 }
 
 function findProcess(call: AgentCall): number | undefined {

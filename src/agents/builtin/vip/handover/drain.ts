@@ -9,6 +9,7 @@ import { type Address, type Connection, type HandoverState, isIdle } from "../..
 import { LOOPBACK_INDEX } from "../../../../linux/netlink/links.js";
 import { Network } from "../network.js";
 import { DrainAttributes } from "./attributes.js";
+import { readDrainTimeout } from "./drain-process.js";
 import { HandoverHost, now } from "./host.js";
 import { findMisrouted, findUnresolved } from "./routes.js";
 import { readCounters } from "./rules.js";
@@ -28,10 +29,15 @@ async function drain(host: HandoverHost, stateFile: string): Promise<void> {
   let memory = NO_MEMORY;
   for (let failures = 0; failures < MAX_FAILED_POLLS && existsSync(stateFile); await delay(POLL_INTERVAL_MS)) {
     try {
-      const result = poll(host.state, memory, observe(host.state), now());
+      const result = poll(
+        host.state,
+        memory,
+        { ...observe(host.state), drainTimeoutMs: readDrainTimeout(stateFile) },
+        now(),
+      );
       memory = result.memory;
       for (const reason of await host.execute(result)) attributes.reportFallback(reason);
-      const published = attributes.publish(result.report, result.heldConnections, now());
+      const published = attributes.publish(result.report, result.heldConnections, result.remainingMs, now());
       if (!isIdle(result.state) || result.report.length > 0) failures = 0;
       else if (published || !process.env.QUORATE_SOCKET) return rmSync(stateFile);
       else failures++;
