@@ -37,8 +37,9 @@ import type { Logger } from "./log.js";
 import { clock, type EffectHost, Loop } from "./loop.js";
 import { readAddressRepair } from "./store/address-repair-file.js";
 import { StoreProxy } from "./store/store-proxy.js";
+import { SbdFinder, watchMachine } from "./system/machine-watch.js";
 import { ensurePrivateDirectory } from "./system/private-directory.js";
-import { rebootMachine } from "./system/reboot.js";
+import { rebootMachine, resetMachine } from "./system/reboot.js";
 import { ServiceNotifier } from "./system/service-notifier.js";
 import { WatchdogDevice } from "./system/watchdog-device.js";
 import { WitnessClient } from "./witness/client.js";
@@ -83,6 +84,7 @@ export class Daemon {
   private joinServer: JoinServer | undefined;
   /** The leased addresses for which the executor has a deadline. */
   private readonly startingAddresses = new Set<string>();
+  private readonly sbd = new SbdFinder();
   private readonly closers: (() => void | Promise<void>)[] = [];
 
   private constructor(
@@ -132,6 +134,11 @@ export class Daemon {
       signal: this.callbacks.interrupted,
       onWaiting: () => notifier.reportWaitingForAddress(),
     });
+    const closing = new AbortController();
+    this.closers.unshift(() => closing.abort());
+    watchMachine(this.sbd, (facts) => loop.input({ kind: "machine-facts", facts }), closing.signal).catch(
+      this.callbacks.onFatal,
+    );
     const links = await this.openLinks(loop, store.incarnation);
     const leases = this.openLeases(loop);
     const executor = this.startExecutor(loop, leases, async (set, remove) => {
@@ -347,7 +354,10 @@ export class Daemon {
           preflight,
         );
       },
-      controlWatchdog: (action, empty) => watchdog?.control(action, empty),
+      controlWatchdog: (action, empty) => {
+        if (action === "reset" && this.sbd.mayResetMachine) resetMachine(this.logger);
+        return watchdog?.control(action, empty);
+      },
       reboot: () => {
         const { reboot } = this.settings.config;
         if (reboot) rebootMachine(reboot, this.logger);

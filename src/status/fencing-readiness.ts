@@ -18,7 +18,9 @@ import {
   describeGap,
   nodeFencing,
   type Protection,
+  type ProtectionScope,
   protectionOf,
+  survivesFencingIfPaused,
 } from "../core/scheduler/protection.js";
 import { hasArmedWatchdog } from "./membership.js";
 import type { StatusModel } from "./model.js";
@@ -39,7 +41,7 @@ export const NO_DEVICE_MESSAGE =
 
 /** Assesses the whole cluster. Returns undefined if there are no resources or if every node has a watchdog. */
 export function assessClusterFencing(model: StatusModel): FencingReadiness | undefined {
-  const { state, view, now } = model;
+  const { state, view } = model;
   if (!view.settings.options["stonith-enabled"]) {
     return isSafeWithoutFencing(view)
       ? { style: "good", text: "off (not needed: addresses are leased)" }
@@ -56,7 +58,24 @@ export function assessClusterFencing(model: StatusModel): FencingReadiness | und
   if (!view.settings.hasFenceDevice) return { style: "bad", text: NO_DEVICE_MESSAGE };
   const nodes = sortedKeys(state.membership.nodes);
   const gaps = describeGaps(nodes, view);
-  if (gaps) return { style: "bad", text: gaps };
+  const pauseRisk = describePauseRisk(nodes, view);
+  const readiness: FencingReadiness | undefined = gaps ? { style: "bad", text: gaps } : assessTests(nodes, model);
+  if (!pauseRisk) return readiness;
+  if (!readiness || readiness.style === "good") return { style: "warning", text: pauseRisk };
+  return { style: readiness.style, text: `${readiness.text}; ${pauseRisk}` };
+}
+
+/** Names the virtual machines that only a watchdog or SBD fences, with the remedy. Undefined if there are none. */
+export function describePauseRisk(nodes: readonly NodeName[], scope: ProtectionScope): string | undefined {
+  const names = nodes.filter((node) => survivesFencingIfPaused(scope, node));
+  if (names.length === 0) return undefined;
+  return (
+    `${names.join(" ")} ${names.length === 1 ? "is a virtual machine" : "are virtual machines"}, ` +
+    "which a watchdog or SBD cannot reset while paused (add a fence device for the hypervisor)"
+  );
+}
+
+function assessTests(nodes: readonly NodeName[], { state, now }: StatusModel): FencingReadiness | undefined {
   const nodesWithoutWatchdog = nodes.filter((node) => !hasArmedWatchdog(node, state));
   const tests = nodesWithoutWatchdog.map((node) => ({
     node,
@@ -105,6 +124,7 @@ export function assessNodeFencing(node: NodeName, { state, view, now }: StatusMo
   const fencing = nodeFencing(view, node);
   if (fencing.kind === "nothing" && !allowsFailover(fencing))
     return { style: "bad", text: fencing.cause === "no-device" ? "no fence device" : describeGap(fencing.cause) };
+  if (survivesFencingIfPaused(view, node)) return { style: "warning", text: "cannot be fenced while paused" };
   if (hasArmedWatchdog(node, state)) return { style: "good", text: "watchdog armed" };
   const lastTest = lastConfirmedFencing(state.status.fencing, node);
   if (!lastTest) return { style: "warning", text: "fencing never tested" };

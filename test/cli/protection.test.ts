@@ -39,3 +39,14 @@ test("a node without a device is named beforehand", async () => {
   await crm("--force configure primitive power stonith:fence_sim params pcmk_host_list=lb1,lb2");
   assert.match(await crm("why db"), /Protection of db: fence device power on lb1 lb2; nothing \(.*\) on lb3\./);
 });
+
+test("a node without sbd, and a virtual machine with nothing but SBD, are named beforehand", async () => {
+  await crm("--force configure primitive poison stonith:fence_sbd params devices=/dev/sdb pcmk_host_list=lb2,lb3");
+  assert.match(await crm("status"), /Fencing: lb3 cannot be fenced \(sbd is not running\)/);
+  assert.match((await runner.run("crm", ["fence", "test", "lb3", "--ask-only"])).stderr, /sbd is not running/);
+
+  const sbd = { disks: [{ paths: ["/dev/sdb"] }], hasWatchdog: true };
+  for (const node of ["lb2", "lb3"]) cluster.setMachineFacts(node, { virtual: true, sbd });
+  assert.match(await crm("status"), /Fencing: never tested .*; lb3 is a virtual machine, which .* while paused/);
+  assert.match(await crm("cluster health"), /lb3 is a virtual machine/);
+});

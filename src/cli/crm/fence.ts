@@ -2,6 +2,8 @@
 
 import { usesWatchdogFencing } from "../../core/cib/options/registry.js";
 import type { FencingRecord } from "../../core/cib/status.js";
+import { fenceDevices } from "../../core/fencing/device.js";
+import { sbdFailure } from "../../core/fencing/sbd.js";
 import { fencingPlan, lastConfirmedFencing } from "../../core/fencing/summary.js";
 import { formatDuration, parseDuration } from "../../core/model/duration.js";
 import { type NodeName, sortedKeys } from "../../core/model/names.js";
@@ -84,7 +86,10 @@ async function testFencing({ args, options, session }: Invocation): Promise<numb
   return fenceAndVerify(session, node, state, timeoutMs);
 }
 
-/** Runs the monitor action of the node's fence devices from the local node. Returns whether all succeeded. */
+/**
+ * Runs the monitor action of the node's fence devices from the local node. Returns whether all succeeded, and
+ * throws if one needs an sbd that the node lacks.
+ */
 async function monitorDevices(session: Session, node: NodeName, state: ClusterState): Promise<boolean> {
   const { levels, dynamic } = fencingPlan(state.revision.configuration, node);
   const devices = [...new Set([...levels.flat(), ...dynamic])];
@@ -102,6 +107,10 @@ async function monitorDevices(session: Session, node: NodeName, state: ClusterSt
       .then(() => "", deviceErrorMessage);
     if (problem !== "") allSucceeded = false;
     session.print([`${device}: ${problem === "" ? "responding" : `not responding: ${problem}`}`]);
+  }
+  for (const device of fenceDevices(state.revision.configuration).filter(({ id }) => devices.includes(id))) {
+    const failure = sbdFailure(device, node, state.status.nodes[node]);
+    if (failure) throw new CommandError(ExitCode.error, `${failure.text}; the node was not fenced`);
   }
   if (watchdog) session.print([`${watchdog}: armed`]);
   return allSucceeded;

@@ -20,7 +20,7 @@ import type { JournalEntry } from "../journal/entry.js";
 import type { CommandSummary, JournalEvent } from "../journal/event.js";
 import type { FaultReport } from "../membership/faults.js";
 import type { Name } from "../model/names.js";
-import { type Public, type PublicText, publicText } from "../model/public-text.js";
+import { assumePublic, type Public, type PublicText, publicText } from "../model/public-text.js";
 import { mapValues, pick } from "../model/records.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { ClusterState, Response } from "../protocol/client-api.js";
@@ -180,6 +180,8 @@ function projectConditions(conditions: NodeConditions, { output }: Projection): 
     ...pick(conditions, "addresses", "installing"),
     readiness: mapValues(conditions.readiness, projectProblem),
     outdated: mapValues(conditions.outdated, projectProblem),
+    // The paths of sbd's disks are public, as in the configuration.
+    ...(conditions.machine && { machine: assumePublic(conditions.machine) }),
     ...(conditions.files && { files: projectFileReport(conditions.files, output) }),
   };
 }

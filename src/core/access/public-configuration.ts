@@ -29,6 +29,7 @@ import {
 import { OBSCURED } from "../cib/passwords.js";
 import { SECRET_PLACEHOLDER } from "../cib/secret-values.js";
 import { isHaproxy, SERVER_STATES } from "../cib/server-states.js";
+import { SBD_DISKS_PARAMETER } from "../fencing/sbd.js";
 import { assumePublic, type Public } from "../model/public-text.js";
 import { mapValues, memoize, pick } from "../model/records.js";
 
@@ -143,7 +144,11 @@ function publicDefinition(definition: Primitive | Template): Public<Omit<Templat
 }
 
 function publicParamNames({ agent }: Primitive | Template): readonly string[] {
-  if (agent.class === "stonith") return FENCE_DEVICE_PARAMS.map(({ name }) => name);
+  if (agent.class === "stonith") {
+    // The status needs the disks to tell whether SBD protects a node.
+    const disks = SBD_DISKS_PARAMETER.get(agent.type);
+    return [...FENCE_DEVICE_PARAMS.map(({ name }) => name), ...(disks ? [disks] : [])];
+  }
   if (isHaproxy({ agent })) return [SERVER_STATES];
   return ADDRESS_AGENTS.includes(agent.type) ? ADDRESS_PARAMS : [];
 }

@@ -19,6 +19,21 @@ export interface NodeConditions {
   readonly files?: FileReport;
   /** Set by the DC: the id of the rollout whose files the node is to install. */
   readonly installing?: Name;
+  readonly machine?: MachineFacts;
+}
+
+/** The facts about a node's machine on which fencing depends. */
+export interface MachineFacts {
+  /** A hypervisor can pause the machine, along with its watchdog. */
+  readonly virtual?: boolean;
+  /** Absent unless sbd is running. */
+  readonly sbd?: SbdDaemon;
+}
+
+export interface SbdDaemon {
+  /** The disks that it watches. Each has the path that sbd was given, followed by the other paths of the device. */
+  readonly disks: readonly { readonly paths: readonly string[] }[];
+  readonly hasWatchdog: boolean;
 }
 
 export const NO_CONDITIONS: NodeConditions = { readiness: {}, outdated: {}, addresses: {} };

@@ -28,8 +28,9 @@ import {
   withAttempt,
 } from "./fencer-state.js";
 import { abandonPowerOn, cancelAttempt, failAttempt, reportPoweredOff, succeedAttempt } from "./outcome.js";
+import { sbdFailure } from "./sbd.js";
 import { checkTarget, isOff, isValidAnswer, withAnswer } from "./targets.js";
-import { findTopologyLevels, type PlannedLevel, planLevel } from "./topology.js";
+import { findTopologyLevels, type LevelStep, type PlannedLevel, planLevel } from "./topology.js";
 import { startWatchdogWait, watchdogUnusableCause } from "./watchdog-wait.js";
 
 /** Takes the next step of the attempt on `target`: plan its levels, query a device, wait, fence, or finish. */
@@ -82,9 +83,18 @@ function runNextAction(state: FencerState, attempt: FencingAttempt, env: FencerE
       env,
       now,
     );
+  const unmet = unmetPrecondition(attempt, step, env);
+  if (unmet) return failLevel(state, attempt, unmet, env, now);
   return (
     startDelay(state, attempt, device, env, now) ?? runCommand(state, attempt, { kind: "action", ...step }, env, now)
   );
+}
+
+/** Why the step's success would prove nothing. It is checked before the agent runs, and again afterwards. */
+function unmetPrecondition({ request }: FencingAttempt, step: LevelStep, env: FencerEnvironment): Cause | undefined {
+  const device = fenceDevices(env.configuration).find(({ id }) => id === step.device);
+  if (!device || step.action === "on") return undefined;
+  return sbdFailure(device, request.target, env.status.nodes[request.target]);
 }
 
 function finishPowerOn(state: FencerState, { request: { target } }: FencingAttempt): FencerStep {
@@ -290,6 +300,9 @@ export function handleAgentResult(
       now,
     );
   }
+  const hasRestarted = env.status.nodes[attempt.request.target]?.incarnation !== attempt.request.incarnation;
+  const unmet = succeeded && !hasRestarted ? unmetPrecondition(attempt, command, env) : undefined;
+  if (unmet) return failLevel(state, attempt, unmet, env, now);
   return succeeded
     ? handleActionSuccess(state, attempt, env, now)
     : handleActionFailure(state, attempt, command, result, env, now);

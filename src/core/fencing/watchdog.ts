@@ -19,8 +19,8 @@
  * - Therefore `stonith-watchdog-timeout` must be at least 1.8 D + lease, plus 19 % for clock drift.
  *
  * Assumptions: all nodes use the same token; the clock rates of any two machines and their devices differ by less than
- * 19 %; the device resets the machine even if the kernel hangs; only this daemon feeds it. A software watchdog in a
- * virtual machine is paused along with the machine and is not covered: use the hypervisor's watchdog.
+ * 19 %; the device resets the machine even if the kernel hangs; only this daemon feeds it. The machine is never
+ * paused: a virtual machine's watchdog stops with it, even one that the hypervisor emulates.
  *
  * Never: a node is considered fenced unless it reported, from a quorate view, that its watchdog is armed; a partition
  * relies on a watchdog without quorum, or with `two_node`, where both sides are quorate. A daemon that has reported an

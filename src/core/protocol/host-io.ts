@@ -10,6 +10,7 @@
 
 import type { AlertRun } from "../alerts/alert-runs.js";
 import type { AddressRepair } from "../cib/address-repair.js";
+import type { MachineFacts } from "../cib/conditions.js";
 import type { ClusterKey, Keyring } from "../cib/credentials.js";
 import type { Feature } from "../cib/feature-level.js";
 import type { EtcdOptions, MembershipConfig, WitnessOptions } from "../cib/membership-config.js";
@@ -103,6 +104,8 @@ export type NodeInput =
   | { readonly kind: "shutdown" }
   /** Requests an announced restart: tell the cluster, then `exit` with the resources still running. */
   | { readonly kind: "restart" }
+  /** The facts about this machine have changed. There are none at first. The end of sbd is reported within a second. */
+  | { readonly kind: "machine-facts"; readonly facts: MachineFacts }
   /** The peer's machine has answered a `probe-machine`. */
   | { readonly kind: "machine-responded"; readonly peer: NodeName };
 

@@ -5,7 +5,7 @@
  * exits. A message that belongs to a view carries the view's id, and members of other views drop it.
  */
 
-import type { FileReport, NodeConditions } from "../cib/conditions.js";
+import type { FileReport, MachineFacts, NodeConditions } from "../cib/conditions.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -34,6 +34,9 @@ export type PeerMessage =
   | { readonly kind: "handover-data"; readonly resource: ResourceId; readonly text: string }
   /** Tells the DC that the sender's watchdog is armed with this timeout until the sender leaves the cluster. */
   | { readonly kind: "watchdog-armed"; readonly view: ViewId; readonly watchdogMs: Millis }
+  /** For the DC, which answers once every member has stored the facts. */
+  | { readonly kind: "machine-facts"; readonly view: ViewId; readonly facts: MachineFacts }
+  | { readonly kind: "machine-facts-stored"; readonly view: ViewId; readonly facts: MachineFacts }
 
   // Readiness.
   /** The conditions that the sender finds itself, for the DC. `round` answers a `check-readiness`, or is 0. */

@@ -4,6 +4,8 @@
  *
  * Never: a mechanism counts while one of its preconditions is unverified.
  */
+import { fenceDevices } from "../fencing/device.js";
+import { isSbdDevice, SBD_PROBLEMS, sbdProblem } from "../fencing/sbd.js";
 import { fencingPlan } from "../fencing/summary.js";
 import { WATCHDOG } from "../fencing/watchdog.js";
 import type { NodeName, ResourceId } from "../model/names.js";
@@ -42,6 +44,10 @@ const GAPS = {
     recovery: "blocked",
     text: "there is no fence device, and two_node rules out a watchdog",
   },
+  "sbd-unknown": { recovery: "blocked", text: SBD_PROBLEMS["sbd-unknown"] },
+  "sbd-not-running": { recovery: "blocked", text: SBD_PROBLEMS["sbd-not-running"] },
+  "sbd-other-disks": { recovery: "blocked", text: SBD_PROBLEMS["sbd-other-disks"] },
+  "sbd-no-watchdog": { recovery: "blocked", text: SBD_PROBLEMS["sbd-no-watchdog"] },
 } as const;
 
 /** A `ClusterView` and the scheduler's `Model` both have these fields. */
@@ -82,18 +88,49 @@ function findNodeFencing({ input, settings: { options } }: ProtectionScope, node
   const status = getOwn(input.status.nodes, node);
   if (!options["startup-fencing"] && (status?.state ?? "unseen") === "unseen")
     return { kind: "nothing", cause: "startup-fencing-disabled" };
-  const { levels, dynamic } = fencingPlan(input.configuration, node);
-  const devices = [...new Set([...levels.flat(), ...dynamic])].filter((id) => id !== WATCHDOG);
+  const { devices, problem } = usableDevices(input, node);
   if (devices.length > 0) return { kind: "fence-device", devices };
+  const watchdog = watchdogFencing(input, node);
+  return watchdog.kind === "nothing" && problem ? { kind: "nothing", cause: problem } : watchdog;
+}
+
+/** A level of a topology counts only if all of its devices do. `problem` is the first reason why one does not. */
+function usableDevices({ configuration, status }: ScheduleInput, node: NodeName) {
+  const { levels, dynamic } = fencingPlan(configuration, node);
+  // A CIB file does not say where sbd runs.
+  const checked = status.imported ? [] : fenceDevices(configuration);
+  const problems = new Map(checked.map((device) => [device.id, sbdProblem(device, getOwn(status.nodes, node))]));
+  const all = [...levels, ...dynamic.map((id) => [id])];
+  const usable = all.filter((level) => !level.some((id) => problems.get(id)));
+  return {
+    devices: [...new Set(usable.flat())].filter((id) => id !== WATCHDOG),
+    problem: all.flat().flatMap((id) => problems.get(id) ?? [])[0],
+  };
+}
+
+function watchdogFencing(input: ScheduleInput, node: NodeName): NodeFencing {
   if (!hasWatchdog(input)) return { kind: "nothing", cause: "no-device" };
   if (input.twoNode) return { kind: "nothing", cause: "watchdog-with-two-node" };
   // A CIB file does not say whose watchdog is armed.
-  const isArmed = input.status.imported !== undefined || Boolean(status?.watchdogMs);
+  const isArmed = input.status.imported !== undefined || Boolean(getOwn(input.status.nodes, node)?.watchdogMs);
   return isArmed ? { kind: "watchdog" } : { kind: "nothing", cause: "watchdog-not-armed" };
 }
 
 export function describeGap(cause: keyof typeof GAPS): PublicText {
   return publicText`${GAPS[cause].text}`;
+}
+
+/**
+ * Whether the node is a virtual machine that only a watchdog or SBD fences. Both act from inside the machine, so they
+ * cannot stop one that is paused: when it resumes, its resources run beside their successors until it is reset.
+ */
+export function survivesFencingIfPaused(scope: ProtectionScope, node: NodeName): boolean {
+  if (!getOwn(scope.input.status.nodes, node)?.conditions?.machine?.virtual) return false;
+  const fencing = nodeFencing(scope, node);
+  if (fencing.kind !== "fence-device") return fencing.kind === "watchdog";
+  return fenceDevices(scope.input.configuration).every(
+    (each) => isSbdDevice(each) || !fencing.devices.includes(each.id),
+  );
 }
 
 /** Completes "Protection: ...", with the reason. */

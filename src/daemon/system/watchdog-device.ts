@@ -25,11 +25,9 @@ import { formatDuration, type Millis } from "../../core/model/duration.js";
 import type { WatchdogAction, WatchdogSettings } from "../../core/protocol/host-io.js";
 import type { WatchdogConfig } from "../../formats/node-config/quorate-config.js";
 import type { Logger } from "../log.js";
+import { resetMachine } from "./reboot.js";
 
 const SYSFS = "/sys/class/watchdog";
-/** See Documentation/admin-guide/sysrq.rst. The trigger works whatever `kernel.sysrq` says. */
-const SYSRQ_TRIGGER = "/proc/sysrq-trigger";
-const SYSRQ_REBOOT = "b";
 const MARKER_FILE = "daemon-since-boot";
 const FEED = "\n";
 const MAGIC_CLOSE = "V";
@@ -71,7 +69,9 @@ export class WatchdogDevice {
       this.perform(action, noResourcesRunning);
       return undefined;
     } catch (error) {
-      const text = `cannot ${action} the watchdog ${this.device}: ${(error as Error).message}`;
+      const { code, message } = error as NodeJS.ErrnoException;
+      const hint = code === "EBUSY" ? "; another program, such as sbd or systemd, is using it" : "";
+      const text = `cannot ${action} the watchdog ${this.device}: ${message}${hint}`;
       this.logger.error(text);
       return text;
     }
@@ -91,18 +91,8 @@ export class WatchdogDevice {
         this.disarm();
         return;
       case "reset":
-        // The last heartbeat leaves in this turn of the event loop.
-        setImmediate(() => this.resetMachine());
-    }
-  }
-
-  /** Only a device that the kernel lists as a watchdog shows that this daemon is meant to reset this kernel. */
-  private resetMachine(): void {
-    if (this.fd === undefined || driverTimeout(this.device) === undefined) return;
-    try {
-      writeFileSync(SYSRQ_TRIGGER, SYSRQ_REBOOT);
-    } catch (error) {
-      this.logger.error(`cannot reset this machine before its watchdog does: ${(error as Error).message}`);
+        // Only a device that the kernel lists as a watchdog shows that this daemon is meant to reset this kernel.
+        if (this.fd !== undefined && driverTimeout(this.device) !== undefined) resetMachine(this.logger);
     }
   }
 

@@ -28,6 +28,7 @@
  *   clock NODE rate=1.01|wall=-3600s|reset    reset: set the wall clock to 1970
  *   slew NODE fast|slow|off                   run its clock and timers 8.33 % fast or slow, as chrony may
  *   watchdog NODE broken
+ *   sbd NODE... disks=PATH,...|none [watchdog=off]        what the daemon finds; fence agents always reset the node
  *   gate works|broken|flushed [NODE...] [delay=50ms]      the lease gate; see world/lease-gate.ts
  *
  * Network (PATH is a->b, a<->b or a node, and by default all paths; link=1 selects one link)
@@ -310,6 +311,12 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
   witness: (scenario, args) => controlWitness(scenario, args),
   watchdog: (scenario, { positional }) =>
     withoutOutput(() => breakWatchdog(scenario, requireArgument(positional, 0), requireArgument(positional, 1))),
+  sbd: (scenario, { positional, named }) => {
+    const disks = requireNamed(named, "disks").split(",");
+    const sbd = { disks: disks.map((path) => ({ paths: [path] })), hasWatchdog: named.get("watchdog") !== "off" };
+    for (const node of positional) scenario.world.setMachineFacts(node, disks[0] === "none" ? {} : { sbd });
+    return [];
+  },
   crm: (scenario, { positional }) => crm(scenario, positional),
   join: (scenario, { positional }) => join(scenario, requireArgument(positional, 0), requireArgument(positional, 1)),
   "finish-join": (scenario) => finishJoin(scenario),

@@ -58,6 +58,7 @@ export class Lifecycle<State> {
     machine.isKnownEmpty = false;
     const daemon = this.loop.start(machine, settings);
     if (machine.noCarrier.length > 0) this.reportCarrier(machine, daemon);
+    if (machine.facts) this.loop.deliverAfter(0, daemon, { kind: "machine-facts", facts: machine.facts });
   }
 
   killDaemon(machine: Machine<State>): void {

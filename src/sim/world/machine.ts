@@ -6,6 +6,7 @@
  * every `lagMs`. A paused machine is a suspended VM: its daemon is frozen, and its clocks and timers stand still.
  */
 
+import type { MachineFacts } from "../../core/cib/conditions.js";
 import type { AttemptResult } from "../../core/client/retry.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
@@ -121,6 +122,7 @@ export class Machine<State> {
   readonly extraAddresses: string[] = [];
   /** The numbers of the links whose interface is down. */
   noCarrier: readonly number[] = [];
+  facts: MachineFacts | undefined;
   /** The machine's wall clock minus the world's. */
   wallOffsetMs: Millis = 0;
   watchdog: Watchdog | undefined;

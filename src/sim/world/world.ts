@@ -6,6 +6,7 @@
  * invariants see the true state of the world at every event.
  */
 
+import type { MachineFacts } from "../../core/cib/conditions.js";
 import type { Configuration } from "../../core/cib/configuration.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
@@ -214,6 +215,14 @@ export class World<State> extends WorldState<State> {
     machine.noCarrier = machine.noCarrier.filter((lost) => lost !== link);
     if (state === "down") machine.noCarrier = [...machine.noCarrier, link];
     if (machine.daemon) this.#lifecycle.reportCarrier(machine, machine.daemon);
+  }
+
+  /** The facts outlast a reboot. */
+  setMachineFacts(node: NodeName, facts: MachineFacts): void {
+    const machine = this.machine(node);
+    machine.facts = facts;
+    this.markActivity();
+    if (machine.daemon) this.#loop.deliverAfter(0, machine.daemon, { kind: "machine-facts", facts });
   }
 
   /** `delayMs` is how late renewals of the lease gate are applied. */

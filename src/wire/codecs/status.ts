@@ -1,7 +1,7 @@
 /** Codecs for the status section of the CIB (proto/status.proto). */
 
 import * as enums from "#enums";
-import type { FileReport, NodeConditions, RolloutVerdict } from "../../core/cib/conditions.js";
+import type { FileReport, MachineFacts, NodeConditions, RolloutVerdict, SbdDaemon } from "../../core/cib/conditions.js";
 import type { ReadinessProblem } from "../../core/cib/readiness.js";
 import type {
   ClusterStatus,
@@ -87,12 +87,20 @@ export const fileReport = record<FileReport>({
   ),
 });
 
+export const machineFacts = record<MachineFacts>({
+  virtual: optional(flag),
+  sbd: optional(
+    record<SbdDaemon>({ disks: list(record<SbdDaemon["disks"][number]>({ paths: list(text) })), hasWatchdog: flag }),
+  ),
+});
+
 export const nodeConditions = record<NodeConditions>({
   readiness: readinessProblems,
   outdated: readinessProblems,
   addresses: addressFindings,
   files: optional(fileReport),
   installing: optional(text),
+  machine: optional(machineFacts),
 });
 
 export const nodeStatus: Codec<NodeStatus> = record<Live<NodeStatus>>({

@@ -7,6 +7,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { MachineFacts } from "../../../src/core/cib/conditions.js";
 import type { Configuration } from "../../../src/core/cib/configuration.js";
 import { DEFAULT_QUORUM } from "../../../src/core/cib/membership-config.js";
 import type { NodeState } from "../../../src/core/node/node.js";
@@ -109,6 +110,11 @@ export class SimulatedCluster {
   /** Without an event, so that only a requested or periodic check notices. */
   setPrecondition(node: string, resource: string, precondition: Precondition): void {
     this.scenario.world.setPrecondition(node, resource, precondition, true);
+  }
+
+  setMachineFacts(node: string, facts: MachineFacts): void {
+    this.scenario.world.setMachineFacts(node, facts);
+    this.settle();
   }
 
   /** Runs one step of a scenario (src/sim/scenario/verbs.ts). */

@@ -358,9 +358,17 @@ const fileReport: fc.Arbitrary<FileReport> = withOptional(
   { error: text, rollout: fc.record({ id: text, state: fc.constantFrom("valid", "invalid", "failed"), reason: text }) },
 );
 
+const machineFacts = withOptional(
+  {},
+  {
+    virtual: fc.boolean(),
+    sbd: fc.record({ disks: fc.array(fc.record({ paths: fc.array(text, few) }), few), hasWatchdog: fc.boolean() }),
+  },
+);
+
 const conditions: fc.Arbitrary<NodeConditions> = withOptional(
   { readiness: readinessProblems, outdated: readinessProblems, addresses: addressFindings },
-  { files: fileReport, installing: text },
+  { files: fileReport, installing: text, machine: machineFacts },
 );
 
 const nodeStatus: fc.Arbitrary<NodeStatus> = withOptional(
@@ -762,6 +770,8 @@ export const peerMessage = oneOf<SentMessage>({
   "file-report": withOptional({ view: viewId }, { report: fileReport }),
   reload: fc.record({ view: viewId, id: count, resource: name }),
   reloaded: fc.record({ view: viewId, id: count, error: text }),
+  "machine-facts": fc.record({ view: viewId, facts: machineFacts }),
+  "machine-facts-stored": fc.record({ view: viewId, facts: machineFacts }),
   "watchdog-armed": fc.record({ view: viewId, watchdogMs: number }),
   report: fc.record({ view: viewId, report }),
   "fetch-revision": fc.record({ view: viewId, version }),

@@ -4,6 +4,7 @@ import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { describeProtection, protectionOf } from "../../../core/scheduler/protection.js";
 import { resolve } from "../../../core/scheduler/resolve/resolve.js";
+import { describePauseRisk } from "../../../status/fencing-readiness.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { LoadBalancer } from "./configuration.js";
@@ -56,12 +57,14 @@ export function describeMode(state: ClusterState, { configuration, vips }: LoadB
   }
   if (!protections.some(({ kind }) => kind === "availability-mode")) {
     const gaps = protections.filter(({ kind }) => kind === "nothing").map(describeProtection);
+    const pauseRisk = describePauseRisk(nodes, { input, settings });
     return {
       name: "fencing",
       explanation: [
         "Two nodes have no majority when one fails, but both have a fence device.",
         "A lost node is fenced before the other one takes over the address.",
         ...[...new Set(gaps)].map((gap) => `NOT YET: on one of the nodes, the protection is ${gap}.`),
+        ...(pauseRisk ? [`NOT GUARANTEED: ${pauseRisk}.`] : []),
       ],
       advice: [
         `Test the fence devices: crm fence test ${nodes[0]}`,

@@ -1,4 +1,5 @@
 /** The work that remains after a broadcast. A subsystem handles each kind in its `continuations`. */
+import type { MachineFacts } from "../../cib/conditions.js";
 import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { FenceAgentSpec } from "../../fencing/agent-call.js";
 import type { NodeName } from "../../model/names.js";
@@ -52,5 +53,6 @@ export type Continuation =
       readonly revision: Revision;
       readonly error: string;
     }
+  | { readonly kind: "machine-facts-stored"; readonly node: NodeName; readonly facts: MachineFacts }
   | { readonly kind: "watchdog-released"; readonly node: NodeName }
   | { readonly kind: "grant-shutdown" | "grant-restart"; readonly node: NodeName };

@@ -124,10 +124,22 @@ export function reactToOwnFencing(context: StepContext, from: NodeName): void {
   exitIfStopped(context);
 }
 
-/** Does at once what the armed watchdog would do later. Call it when the others count this node as fenced. */
+/** Does at once what a watchdog or sbd would do later. Call it when the others count this node as fenced. */
 export function resetIfWatchdogArmed(context: StepContext): void {
-  if (!isWatchdogArmed(context.state)) return;
+  if (!isWatchdogArmed(context.state) && !context.state.fencer.machine.facts.sbd?.hasWatchdog) return;
   context.trace("error", "fencing.self-reset", {}, "resetting this node: the cluster has counted it as fenced");
+  resetMachine(context);
+}
+
+/** Does what sbd would have done, for a node whose sbd has ended while the others rely on it. */
+export function fenceSelf(context: StepContext): void {
+  markSelfFenced(context);
+  resetMachine(context);
+  stopAllResources(context);
+  exitIfStopped(context);
+}
+
+function resetMachine(context: StepContext): void {
   context.emit({ kind: "watchdog", action: "reset" });
   if (context.state.settings.canReboot) context.emit({ kind: "reboot" });
 }

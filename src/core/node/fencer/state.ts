@@ -1,5 +1,6 @@
 /** State of fencing, the watchdog and the restart grace period. */
 
+import type { MachineFacts } from "../../cib/conditions.js";
 import type { Revision } from "../../cib/revision.js";
 import type { FenceAgentResult, PowerCommandOrigin } from "../../fencing/agent-call.js";
 import { type FencerState, newFencer } from "../../fencing/fencer-state.js";
@@ -17,6 +18,7 @@ export interface FencerSlice {
   /** Fence agents that are running for a local client, by correlation ID. */
   readonly deviceQueries: Readonly<Record<number, PendingDeviceQuery>>;
   readonly watchdog: WatchdogState;
+  readonly machine: MachineReport;
   /** Fenced nodes that still send heartbeats, with the monotonic time of the first one (fence-reaction.ts). */
   readonly fencedButAlive: Readonly<
     Record<NodeName, { readonly incarnation: number; readonly since: number; readonly isReported: boolean }>
@@ -36,6 +38,7 @@ export function initialFencerState({ self, incarnation }: NodeSettings): FencerS
     fenceRuns: {},
     deviceQueries: {},
     watchdog: NO_WATCHDOG,
+    machine: { facts: {}, sentAt: Number.NEGATIVE_INFINITY, withdrawBy: Number.POSITIVE_INFINITY },
     fencedButAlive: {},
     peerExits: {},
   };
@@ -53,6 +56,14 @@ export interface FenceRun {
   readonly result?: FenceAgentResult;
   /** Monotonic time of the result. */
   readonly finishedAt?: number;
+}
+
+/** The host's latest facts, and their way to the DC (machine-facts.ts). Times are monotonic. */
+export interface MachineReport {
+  readonly facts: MachineFacts;
+  readonly sentAt: number;
+  /** Finite while other nodes may rely on an sbd that has ended. */
+  readonly withdrawBy: number;
 }
 
 interface PendingDeviceQuery {

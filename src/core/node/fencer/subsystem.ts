@@ -7,6 +7,12 @@ import { handleDeviceQueryResult } from "./device-queries.js";
 import { driveFencer, sendFenceAgentRun } from "./dispatch.js";
 import { recordFalseSuccesses } from "./fence-reaction.js";
 import { restoreFencingHistory } from "./history.js";
+import {
+  handleMachineFactsStored,
+  observeMachineFacts,
+  reportMachineFacts,
+  storeMachineFacts,
+} from "./machine-facts.js";
 import { handleMachineResponse } from "./machine-probe.js";
 import { graceDeadline, handleConnectionClosed, updateGracePeriods } from "./restart-grace.js";
 import { INITIAL_FENCER_DC_STATE, initialFencerState } from "./state.js";
@@ -25,19 +31,26 @@ export const FENCER = {
       handleFenceAgentResult(context, correlationId, result);
     },
     "watchdog-opened": (context, { error }) => handleWatchdogOpened(context, error),
+    "machine-facts": (context, { facts }) => observeMachineFacts(context, facts),
     "machine-responded": (context, { peer }) => handleMachineResponse(context, peer),
   },
-  messagesFromDc: { "execute-fence": runFenceAgent },
+  messagesFromDc: {
+    "execute-fence": runFenceAgent,
+    "machine-facts-stored": (context, { facts }) => handleMachineFactsStored(context, facts),
+  },
   messagesToDc: {
     "executed-fence"(context, { correlationId, result }) {
       // An early result is sent again, because the fencer repeats its requests once the view is ready.
       if (context.dc.phase === "ready") driveFencer(context, { kind: "agent-finished", correlationId, result });
     },
     "fetched-journal": (context, { entries }) => restoreFencingHistory(context, entries),
+    "machine-facts": (context, { facts }, from) => storeMachineFacts(context, from.node, facts),
     "watchdog-armed": (context, { watchdogMs }, from) => handleWatchdogArmed(context, from.node, watchdogMs),
   },
   continuations: {
     "execute-fence": (context, { node, correlationId, run }) => sendFenceAgentRun(context, node, correlationId, run),
+    "machine-facts-stored": (context, { node, facts }) =>
+      context.send([node], { kind: "machine-facts-stored", view: context.dc.view.id, facts }),
     "watchdog-released": (context, { node }) => completeWatchdogRelease(context, node),
   },
   reconcile(context) {
@@ -45,6 +58,9 @@ export const FENCER = {
     updateGracePeriods(context);
     recordFalseSuccesses(context);
   },
-  finish: updateWatchdog,
-  deadline: ({ dc }) => (dc ? graceDeadline(dc) : Infinity),
+  finish(context) {
+    reportMachineFacts(context);
+    updateWatchdog(context);
+  },
+  deadline: ({ dc, fencer }) => Math.min(dc ? graceDeadline(dc) : Infinity, fencer.machine.withdrawBy),
 } as const satisfies Subsystem<NodeState>;

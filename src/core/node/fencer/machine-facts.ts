@@ -1,0 +1,81 @@
+/**
+ * Reports the host's facts about this machine to the DC, which stores them in the node's conditions.
+ *
+ * The other nodes rely on a reported sbd when they can no longer ask. If sbd ends, this node must therefore withdraw its
+ * report before they can count it as fenced. If every partition that could fence it does not confirm that in time, it
+ * fences itself. sbd's `msgwait` covers that time: see docs/internals/safety.md.
+ */
+import type { MachineFacts } from "../../cib/conditions.js";
+import { conditionsChange } from "../../cib/status-changes.js";
+import { fenceDevices } from "../../fencing/device.js";
+import { isSbdDevice } from "../../fencing/sbd.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import type { NodeName } from "../../model/names.js";
+import { currentQuorum, isQuorate, newestRevision } from "../context/queries.js";
+import { changeStatus } from "../replication/broadcast.js";
+import type { StepContext } from "./context.js";
+import { fenceSelf } from "./fence-reaction.js";
+import type { MachineReport } from "./state.js";
+import { setFencerState } from "./writer.js";
+
+const WITHDRAWAL_TIMEOUT_MS: Millis = 3000;
+const RESEND_MS: Millis = 500;
+const NEVER = Number.POSITIVE_INFINITY;
+
+export function observeMachineFacts(context: StepContext, facts: MachineFacts): void {
+  const before = context.state.fencer.machine;
+  const hasSbdEnded = before.facts.sbd !== undefined && facts.sbd === undefined;
+  if (hasSbdEnded) context.trace("warn", "fencing.sbd-ended", {}, "sbd has ended: SBD can no longer fence this node");
+  const isWeaker = before.facts.sbd !== undefined && !includes(facts.sbd, before.facts.sbd);
+  const withdrawBy = Math.min(before.withdrawBy, isWeaker ? context.now.mono + WITHDRAWAL_TIMEOUT_MS : NEVER);
+  setReport(context, { facts, sentAt: -NEVER, withdrawBy });
+}
+
+function includes(sbd: MachineFacts["sbd"], earlier: NonNullable<MachineFacts["sbd"]>): boolean {
+  if (!sbd || (earlier.hasWatchdog && !sbd.hasWatchdog)) return false;
+  return earlier.disks.every((disk) => sbd.disks.some(({ paths }) => paths[0] === disk.paths[0]));
+}
+
+/** Called after every step. */
+export function reportMachineFacts(context: StepContext): void {
+  const { state, now } = context;
+  const { facts, sentAt, withdrawBy } = state.fencer.machine;
+  if (withdrawBy <= now.mono) handleOverdueWithdrawal(context);
+  // The quorum result arrives with the join's snapshot, which would overwrite an earlier report.
+  const view = currentQuorum(state)?.view;
+  if (!view || now.mono < sentAt + RESEND_MS) return;
+  if (withdrawBy === NEVER && deepEqual(state.status.nodes[context.self]?.conditions?.machine ?? {}, facts)) return;
+  setReport(context, { sentAt: now.mono });
+  context.send([view.node], { kind: "machine-facts", view, facts });
+}
+
+function handleOverdueWithdrawal(context: StepContext): void {
+  setReport(context, { withdrawBy: NEVER });
+  if (context.state.fenced || !fenceDevices(newestRevision(context.state).configuration).some(isSbdDevice)) return;
+  const text = "sbd has ended, and the other nodes cannot be told: fencing this node in its place";
+  context.trace("error", "fencing.sbd-not-withdrawn", {}, text);
+  fenceSelf(context);
+}
+
+/** Every member of the view has stored `facts`. */
+export function handleMachineFactsStored(context: StepContext, facts: MachineFacts): void {
+  const { state } = context;
+  if (!deepEqual(facts, state.fencer.machine.facts)) return;
+  // Quorate views share a member, except with two_node.
+  const isOnlyQuorum = isQuorate(state) && !state.membershipConfig.quorum.twoNode;
+  const mayBeSplit = Object.values(state.status.nodes).some((node) => node.state === "lost" || node.state === "unseen");
+  if (isOnlyQuorum || !mayBeSplit) setReport(context, { withdrawBy: NEVER });
+}
+
+function setReport(context: StepContext, changes: Partial<MachineReport>): void {
+  setFencerState(context, { machine: { ...context.state.fencer.machine, ...changes } });
+}
+
+// --- On the DC ---
+
+export function storeMachineFacts(context: StepContext, node: NodeName, facts: MachineFacts): void {
+  if (context.dc.phase === "gathering" || context.state.status.nodes[node]?.state !== "member") return;
+  const change = conditionsChange(context.state.status, node, { machine: facts });
+  changeStatus(context, [change], { kind: "machine-facts-stored", node, facts });
+}
