@@ -2,21 +2,29 @@
 # Prints the path of a Debian root file system without Node.js, and creates it first if necessary. Needs root.
 #
 #   debian-image.sh systemd   Debian 13, which the systemd lab boots
+#   debian-image.sh vm        the same, plus a kernel and the programs that the VM lab's tests use
 #   debian-image.sh minimal   Debian 12 with little more than the package's dependencies, to reveal undeclared ones
 #
 # The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
 # that depends on its contents. Delete that directory to get newer packages.
 set -euo pipefail
 
+base=
 case "$*" in
   systemd)
     suite=trixie
     packages=adduser,conntrack,curl,dbus,haproxy,ifupdown,iproute2,iputils-arping,iputils-ping,nftables,openssl
     packages+=,procps,socat,systemd,systemd-sysv
     ;;
+  vm)
+    base=$("$0" systemd)
+    suite=${base##*/}
+    packages=cpio,drbd-utils,e2fsprogs,fence-agents-sbd,ipvsadm,keepalived,klibc-utils,kmod,ldirectord
+    packages+=,linux-image-amd64,psmisc,python3-minimal,resource-agents,sbd,tcpdump,udev,xz-utils
+    ;;
   minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
   *)
-    echo "usage: debian-image.sh systemd|minimal" >&2
+    echo "usage: debian-image.sh systemd|vm|minimal" >&2
     exit 64
     ;;
 esac
@@ -46,8 +54,32 @@ create_image() {
   mv "$image.partial" "$image"
 }
 
+extend_image() {
+  echo "creating $image with apt; this takes a few minutes, once" >&2
+  rm -rf "$image.partial"
+  cp -a "$base" "$image.partial"
+  cp -L /etc/resolv.conf /etc/hosts "$image.partial/etc"
+  # shellcheck disable=SC2016 # the inner shell expands its arguments
+  unshare --mount --pid --fork --kill-child chroot "$image.partial" sh -ec '
+    mount -t proc proc /proc
+    printf "#!/bin/sh\nexit 101\n" >/usr/sbin/policy-rc.d
+    chmod 755 /usr/sbin/policy-rc.d
+    apt-get update -q
+    # The VM lab makes its own initial RAM disk.
+    INITRD=No DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends \
+      -o DPkg::Options::=--force-unsafe-io $0
+    apt-get clean
+    rm -r /usr/sbin/policy-rc.d /var/lib/apt/lists/*' "${packages//,/ }" >"$image.log" 2>&1 || {
+    echo "apt failed: see $image.log" >&2
+    exit 1
+  }
+  mv "$image.partial" "$image"
+}
+
 mkdir -p "$cache"
 exec 9<"$cache"
 flock 9
-[ -d "$image" ] || create_image
+if [ ! -d "$image" ]; then
+  if [ -n "$base" ]; then extend_image; else create_image; fi
+fi
 echo "$image"

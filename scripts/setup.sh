@@ -5,6 +5,7 @@
 #   setup.sh           packages for the lab, the demo and `npm test`
 #   setup.sh --test    those, plus the packages for `npm run test:full`
 #   setup.sh --systemd those of the lab, plus the packages that create the systemd lab's image
+#   setup.sh --vm      those, plus QEMU, for `npm run test:vm`
 #   setup.sh --check   only shellcheck
 #   setup.sh --build   only the npm packages
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
@@ -65,6 +66,7 @@ test_packages=(
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
 systemd_packages=("debootstrap debootstrap" "dpkg-dev dpkg-shlibdeps")
+vm_packages=("qemu-system-x86 qemu-system-x86_64" "qemu-utils qemu-img" "e2fsprogs mke2fs" "xz-utils xz")
 peer_packages=(
   "pacemaker-cli-utils /usr/sbin/crm_simulate"
   "pacemaker pacemakerd"
@@ -109,12 +111,13 @@ case "$*" in
   "") packages=("${demo_packages[@]}") ;;
   --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${peer_packages[@]}" "${systemd_packages[@]}") ;;
   --systemd) packages=("${demo_packages[@]}" "${systemd_packages[@]}") ;;
+  --vm) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${vm_packages[@]}") ;;
   --check) packages=("shellcheck shellcheck") ;;
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
   --import) packages=("${import_packages[@]}") ;;
   *)
-    echo "usage: setup.sh [--test | --systemd | --check | --build | --peer | --import]" >&2
+    echo "usage: setup.sh [--test | --systemd | --vm | --check | --build | --peer | --import]" >&2
     exit 64
     ;;
 esac

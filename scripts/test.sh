@@ -1,8 +1,12 @@
 #!/bin/sh
-# test.sh fast|full [FILE...]: installs missing packages, builds, and runs the suite or only the given test files.
+# test.sh fast|full|vm [FILE...]: installs missing packages, builds, and runs the suite or only the given test files.
 set -eu
 cd "$(dirname "$0")/.."
-if [ "$1" = full ]; then scripts/setup.sh --test; else scripts/setup.sh; fi
+case $1 in
+  full) scripts/setup.sh --test ;;
+  vm) scripts/setup.sh --vm ;;
+  *) scripts/setup.sh ;;
+esac
 npm run --silent build
 # An ordinary user's PATH lacks the directories of haproxy and nft.
 PATH=$PATH:/usr/sbin:/sbin

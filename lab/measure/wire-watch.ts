@@ -17,9 +17,10 @@ export class WireWatch {
   private readonly changes: AnswerChange[] = [];
   private readonly child: ChildProcess;
 
-  constructor(address: string, machines: readonly Machine[]) {
+  /** An answer counts only if it arrives within `periodMs`, the time between two requests. */
+  constructor(address: string, machines: readonly Machine[], periodMs = 5) {
     const names = new Map(machines.map((machine) => [macAddress(machine.address), machine.name]));
-    const args = [`${PROJECT}/lab/programs/arp-watch.pl`, switchName(0), address];
+    const args = [`${PROJECT}/lab/programs/arp-watch.pl`, switchName(0), address, String(periodMs)];
     const child = spawn("perl", args, { stdio: ["ignore", "pipe", "inherit"] });
     createInterface({ input: child.stdout }).on("line", (line) => {
       const macs = line === "" ? [] : line.split(" ");

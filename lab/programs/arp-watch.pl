@@ -1,13 +1,13 @@
 #!/usr/bin/perl
-# arp-watch.pl INTERFACE ADDRESS broadcasts an ARP request for ADDRESS every 5 ms. Whenever the set of hosts that answer
-# one request changes, it prints their MAC addresses on one line. Perl, because Node.js has no packet sockets.
+# arp-watch.pl INTERFACE ADDRESS MS broadcasts an ARP request for ADDRESS every MS milliseconds. Whenever the set of hosts
+# that answer one request changes, it prints their MAC addresses on one line. Perl, because Node.js has no packet sockets.
 use strict;
 use warnings;
 use Socket qw(SOCK_DGRAM MSG_DONTWAIT inet_aton);
 
-use constant { AF_PACKET => 17, ETH_P_ARP => 0x0806, PERIOD_S => 0.005, REQUEST => 1, REPLY => 2 };
+use constant { AF_PACKET => 17, ETH_P_ARP => 0x0806, REQUEST => 1, REPLY => 2 };
 
-my ($interface, $address) = @ARGV;
+my ($interface, $address, $period_ms) = @ARGV;
 my ($index, $mac) = `ip -oneline link show dev $interface` =~ /^(\d+):.* link\/ether (\S+)/
   or die "no interface $interface\n";
 my $target = inet_aton($address);
@@ -22,7 +22,7 @@ for (my $round = 0; ; $round++) {
   my $sender = substr($target, 0, 3) . chr(240 + $round % 8);
   my $request = pack 'n n C C n H12 a4 a6 a4', 1, 0x0800, 6, 4, REQUEST, $mac =~ tr/://dr, $sender, '', $target;
   send $socket, $request, 0, $broadcast or die "cannot send on $interface: $!\n";
-  select undef, undef, undef, PERIOD_S;
+  select undef, undef, undef, $period_ms / 1000;
   my %answered;
   while (defined recv $socket, my $packet, 64, MSG_DONTWAIT) {
     my ($operation, $from_mac, $from, $to) = unpack 'x6 n H12 a4 x6 a4', $packet;

@@ -14,12 +14,11 @@ import { systemdHost } from "./host.js";
 export const SHARED_DIRECTORY = "/lab";
 export const POWER_DIRECTORY = "/run/power";
 
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+export const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** The addresses are removed again, so that ifupdown brings the network up and down as on a real host. */
-const BOOT_SCRIPT = `
+/** Makes an overlay of $LAB_IMAGE the machine's root file system, and reports that the machine is up. */
+export const ENTER_ROOT_SCRIPT = `
 set -e
-for link in /sys/class/net/eth*; do ip address flush dev "\${link##*/}"; done
 cd "$LAB_DISK"
 mkdir -p root work mount
 mount -t overlay overlay -o "lowerdir=$LAB_IMAGE,upperdir=root,workdir=work" mount
@@ -48,6 +47,12 @@ cd /
 mount --make-rshared /
 echo up
 exec </dev/null >&2
+`;
+
+/** The addresses are removed again, so that ifupdown brings the network up and down as on a real host. */
+const BOOT_SCRIPT = `
+for link in /sys/class/net/eth*; do ip address flush dev "\${link##*/}"; done
+${ENTER_ROOT_SCRIPT}
 exec unshare --cgroup sh -ec '
   mount -t cgroup2 cgroup2 /sys/fs/cgroup
   exec setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio,-syslog,-audit_control,-audit_read \\

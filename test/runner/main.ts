@@ -1,4 +1,4 @@
-/** The test runner behind scripts/test.sh: `main.js fast|full [FILE...]`. Exits with 1 unless the run succeeded. */
+/** The test runner behind scripts/test.sh: `main.js fast|full|vm [FILE...]`. Exits with 1 unless the run succeeded. */
 import { setMaxListeners } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -6,18 +6,19 @@ import { join, relative, resolve } from "node:path";
 import { run } from "node:test";
 import { Argument } from "commander";
 import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
+import { prepareVmLab } from "../../lab/vm/image.js";
 import { Report } from "./report.js";
-import { isLabTest, suiteFiles } from "./suites.js";
+import { isLabTest, SUITES, type Suite, suiteFiles, suiteOf } from "./suites.js";
 
 /** Only detects hangs. It starts with the file's process, so time spent in the queue does not count. */
 const FILE_TIMEOUT_MS = 900_000;
 const CONCURRENT_LABS = 2;
 
 const command = createCommand("scripts/test.sh", "Run a test suite, or only the given test files.")
-  .addArgument(new Argument("<suite>", "the suite to run").choices(["fast", "full"]))
+  .addArgument(new Argument("<suite>", "the suite to run").choices(SUITES))
   .argument("[file...]", "test sources to run instead of the whole suite");
 parseOrExit((args) => command.parse(args, { from: "user" }));
-const [suite, named] = command.processedArgs as ["fast" | "full", string[]];
+const [suite, named] = command.processedArgs as [Suite, string[]];
 const files = named.length > 0 ? named.map((file) => relative(".", file)) : suiteFiles(suite);
 const report = new Report(console.log, !["", "0", "false"].includes(process.env.CI ?? ""));
 
@@ -40,13 +41,17 @@ async function runFiles(title: string, sources: readonly string[], concurrency: 
   }
 }
 
+const vmFiles = files.filter((file) => suiteOf(file) === "vm");
 // Labs run real daemons with real token timeouts, so they do not share the cores with the CPU-bound tests.
 await runFiles(
   "test files",
-  files.filter((file) => !isLabTest(file)),
+  files.filter((file) => !isLabTest(file) && !vmFiles.includes(file)),
   Math.min(2 * availableParallelism(), 8),
 );
 await runFiles("lab test files", files.filter(isLabTest), CONCURRENT_LABS);
+// The files share one image. They run one at a time, because each emulated node takes a whole core.
+if (vmFiles.length > 0) await prepareVmLab();
+await runFiles("VM test files", vmFiles, 1);
 if (interruption.signal.aborted) console.log("Interrupted: the counts are incomplete");
 report.addWarnings(readFileSync(warningsFile, { encoding: "utf8", flag: "a+" }));
 rmSync(warningsDirectory, { recursive: true });

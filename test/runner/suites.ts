@@ -7,12 +7,20 @@ const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/t
 const LONGEST =
   /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
 
-export function suiteFiles(suite: "fast" | "full"): string[] {
+export const SUITES = ["fast", "full", "vm"] as const;
+export type Suite = (typeof SUITES)[number];
+
+export function suiteFiles(suite: Suite): string[] {
   return readdirSync("test", { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".test.ts"))
     .map((file) => `test/${file}`)
-    .filter((file) => FAST.some((prefix) => file.startsWith(prefix)) === (suite === "fast"))
+    .filter((file) => suiteOf(file) === suite)
     .sort((a, b) => Number(LONGEST.test(b)) - Number(LONGEST.test(a)) || a.localeCompare(b));
+}
+
+export function suiteOf(file: string): Suite {
+  if (file.startsWith("test/vm/")) return "vm";
+  return FAST.some((prefix) => file.startsWith(prefix)) ? "fast" : "full";
 }
 
 export function isLabTest(file: string): boolean {
