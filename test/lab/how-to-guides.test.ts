@@ -103,6 +103,7 @@ function commandsOf({ guide, heading }: Section): string {
     .join("\n")
     .replace(/^INFO: .*$/gm, "")
     .replace(/(?<= )(web|vip)(?=\s|$|\.monitor)/g, "lb-vip")
+    .replaceAll(" app/", " servers/")
     .replace(/vip_monitor_1000/g, "lb-vip_monitor_2000")
     .replace(/ 7\.[34]\b/g, () => ` "$(crm configure history | grep -Eo '[0-9]+\\.[0-9]+' | head -n 1)"`);
 }
@@ -111,7 +112,7 @@ function stepOf(section: Section): string {
   return [
     `echo "=== ${section.guide}: ${section.heading}"`,
     `cat >"$LAB/section.sh" <<'END_OF_SECTION'\n${commandsOf(section)}\nEND_OF_SECTION`,
-    `on lb1 sh -c 'cd "$LAB" && EDITOR=true bash -ex section.sh' </dev/null`,
+    `on lb1 sh -c 'cd "$LAB" && EDITOR=true CIB_shadow_dir="$LAB" bash -ex section.sh' </dev/null`,
     "eventually is_sound",
   ].join("\n");
 }
