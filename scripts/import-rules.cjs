@@ -23,6 +23,7 @@ const CORE = [
   "alerts",
   "protocol",
   "client",
+  "impact",
   "access",
   "joining",
   "node",

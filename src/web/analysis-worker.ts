@@ -1,6 +1,7 @@
 /** The thread that runs the scheduler for overviews, explanations and failure simulations (analysis.ts). */
 import { parentPort } from "node:worker_threads";
 import { buildSchedulerInput } from "../client/scheduler-input.js";
+import { applyNodeEvents } from "../core/impact/node-events.js";
 import { shellLine } from "../core/model/shell.js";
 import type { ClusterState } from "../core/protocol/client-api.js";
 import { explainPlacement } from "../core/scheduler/explain/explain.js";
@@ -10,7 +11,6 @@ import type { ScheduleInput } from "../core/scheduler/input.js";
 import { runScheduler } from "../core/scheduler/pipeline.js";
 import { type Action, nodeActions, resourceActions } from "../status/actions.js";
 import { buildStatusModel } from "../status/model.js";
-import { applyNodeEvents } from "../status/node-events.js";
 import { simulateNodeLosses } from "../status/overview/node-loss.js";
 import { buildOverview } from "../status/overview.js";
 import { formatChange } from "../status/text/journal-entries.js";

@@ -119,7 +119,7 @@ test("crm_node removes a stopped node", async () => {
   const edit = '{"kind":"remove-node","node":"lb3"}';
   assert.equal(
     await runCommandLine("crm_node -R lb3 -f"),
-    `INFO: removed lb3 from the cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-membership","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
+    `WARNING: vip, haproxy will no longer fail over if lb1 is lost: the remaining nodes would have no quorum\nINFO: removed lb3 from the cluster\nINFO: the cluster key was rotated: the old key and earlier join tokens are no longer valid\n> {"kind":"change-membership","edits":[${edit}],"force":true,"comment":"crm_node --remove lb3"}\nexit 0`,
   );
 });
 

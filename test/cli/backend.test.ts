@@ -54,10 +54,10 @@ test("names that cannot be checked, and unknown or malformed ones, are refused",
 test("taking the last usable server out of service needs --force", async () => {
   await expect("backend drain app/one app/two", 107, /no usable server/);
   await report("one,ready,up,1 two,ready,down,1", ["lb2"]);
-  await expect("backend disable app/one", 107, /no usable server on lb2;/);
+  await expect("backend disable app/one", 107, /no usable server on lb2$/m);
   await expect("backend weight app/one 0", 107, /no usable server/);
   await expect("backend drain app/one --force", 0, /now set to drain/);
-  await expect("backend drain app/two", 107, /no usable server on lb1, lb3;/);
+  await expect("backend drain app/two", 107, /no usable server on lb1, lb3$/m);
   assert.equal(stored(), "app/one=drain");
 });
 

@@ -46,6 +46,8 @@ $ crm cib diff t
 + vip: meta target-role: Stopped
 + constraint l2: location d 5 on lb2
 $ crm cib commit t
+! WARNING: vip will stop on lb1, and no node will take over: vip has target-role=Stopped
+! WARNING: haproxy will stop on lb1, and no node will take over: haproxy is in group g-web after vip, which will stop
 ! INFO: committed 't' shadow CIB to the cluster
 > crm cib commit t
 > + vip: meta target-role: Stopped

@@ -77,6 +77,7 @@ $ crm configure rsc_defaults night: rule date spec hours=0-6 resource-stickiness
 test("modgroup, set, monitor and default-timeouts change existing objects", async () => {
   await expectTranscript(`
 $ crm configure modgroup g-web add d before haproxy
+! WARNING: haproxy will restart on lb1; sessions will end
 > crm configure modgroup g-web add d before haproxy
 > ~ g-web: members: vip haproxy -> vip d haproxy
 $ crm configure set vip.monitor.timeout 30s
@@ -106,7 +107,7 @@ $ crm configure delete g-web -F
 > - constraint l-web: location g-web 100 on lb1
 > - constraint c-web: colocation g-web with cl-api INFINITY
 $ crm configure delete haproxy web
-! WARNING: haproxy is running on lb1 and will be stopped
+! WARNING: haproxy will stop on lb1, and no node will take over: deleted from the configuration
 > crm configure delete haproxy web
 > - tag web: vip haproxy
 > - primitive haproxy (ocf:quorate:haproxy)
@@ -232,6 +233,7 @@ $ crm -F configure apply - --base 1.3
 ! ERROR: configure.apply: the configuration changed from version 1.3 to 1.4; to preview the change again, run: crm configure plan -
 exit 103
 $ crm -F configure apply - --base 1.4
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
 > crm configure apply - --base 1.4
 > - primitive d (ocf:quorate:Dummy)
 > + cl-api: meta clone-max: 2

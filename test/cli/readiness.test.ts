@@ -47,7 +47,7 @@ test("planned work that needs an unready node is refused", async () => {
   for (const line of [...lines, "node standby lb1", "cluster stop lb1"]) {
     const { exitCode, stderr } = await crm(line);
     assert.equal(exitCode, 107, `${line}: ${stderr}`);
-    assert.match(stderr, PROBLEM);
+    assert.match(stderr, /proxy cannot start on lb2: simulated: not installed/);
   }
   assert.deepEqual(settledNodes(), ["lb1"]);
 });

@@ -91,6 +91,8 @@ $ crm resource failcount g-web show lb1
 ! ERROR: resource.failcount: g-web has no fail count of its own: specify one of vip, haproxy
 exit 64
 $ crm resource failcount haproxy set lb1 INFINITY start
+! WARNING: vip, haproxy will move from lb1 to lb2; sessions will end
+! WARNING: haproxy will no longer fail over if lb2 is lost: no other node could run it
 > {"kind":"set-status-attributes","node":"lb1","set":{"fail-count-haproxy#start_0":"INFINITY"},"remove":["fail-count-haproxy#monitor_10000","last-failure-haproxy#monitor_10000"]}
 $ crm resource failcount haproxy set lb1 0
 > {"kind":"set-status-attributes","node":"lb1","set":{},"remove":["fail-count-haproxy#monitor_10000","last-failure-haproxy#monitor_10000"]}

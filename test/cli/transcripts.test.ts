@@ -129,6 +129,7 @@ $ crm node fence lb2
 ! ERROR: node.fence: confirmation required: "Do you want to fence lb2?"; run the command again with --yes
 exit 107
 $ crm -F node fence lb2
+! WARNING: vip, haproxy will no longer fail over if lb1 is lost: the remaining nodes would have no quorum
 ! INFO: lb2 will be fenced
 > {"kind":"fence","node":"lb2"}
 $ crm -n node fence lb2
@@ -140,6 +141,7 @@ exit 1
 test("resource stop, move and cleanup", async () => {
   await expectTranscript(`
 $ crm resource stop vip
+! WARNING: haproxy will stop on lb1, and no node will take over: haproxy is in group g-web after vip, which will stop
 > {"kind":"edit","edit":{"kind":"resource-meta","resource":"vip","set":{"target-role":"Stopped"},"remove":[]},"comment":"crm resource stop vip"}
 $ crm resource move g-web lb2
 ! INFO: g-web moves to lb2; no constraint was added
@@ -328,6 +330,8 @@ $ crm -F configure import - --apply
 ! WARNING: stdin:7:1: no fence device is configured: the resources of a lost node are not recovered until an administrator confirms that it is off
 ! WARNING: stdin:8:3: skipped: bundle web: bundles are not supported; run the container with ocf:heartbeat:podman instead
 ! WARNING: stdin:14:35: skipped: unknown resource "web" (left out: constraint c)
+! WARNING: vip, haproxy will stop on lb1, and no node will take over: deleted from the configuration
+! WARNING: api will stop on lb1, lb2, and no node will take over: deleted from the configuration
 ! ERROR: configure.import: the configuration has changed since it was read (revision 1.4, now 1.5): reload it and try again
 > {"kind":"replace-configuration","comment":"crm configure import - --apply","resources":1}
 exit 103

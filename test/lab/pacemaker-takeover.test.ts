@@ -119,7 +119,7 @@ await inLab(import.meta.url, () => {
     await crm(pm1, "--wait", "configure", "property", "maintenance-mode=true");
     await crm(pm1, "configure", "export", `${exported}`);
     assert.doesNotMatch(readFileSync(`${exported}`, "utf8"), /readiness/);
-    await onAll((machine) => crm(machine, "cluster", "stop"));
+    await onAll((machine) => crm(machine, "--force", "cluster", "stop"));
     await onAll(startPacemaker);
     await waitForStatus("Pacemaker has found the resources", pacemakerStatus);
     await pacemaker(

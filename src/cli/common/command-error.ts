@@ -23,6 +23,13 @@ export class RequestError extends CommandError {
   }
 }
 
+/** Ends a command that has already said why, as after a dry run or a declined question. */
+export class CommandEnded extends CommandError {
+  constructor(exitCode: number) {
+    super(exitCode, "");
+  }
+}
+
 /** An invalid command line. No request has been sent to the cluster. */
 export function usageError(message: string): CommandError {
   return new CommandError(ExitCode.usage, message);
@@ -40,8 +47,9 @@ export function noSuchObject(message: string): CommandError {
 const MAX_LINE_LENGTH = 2000;
 
 /** The lines of the message, with very long ones shortened. */
-export function errorLines({ message }: CommandError): readonly string[] {
-  return message.split("\n").map((line) => {
+export function errorLines(error: CommandError): readonly string[] {
+  if (error instanceof CommandEnded) return [];
+  return error.message.split("\n").map((line) => {
     const excess = line.length - MAX_LINE_LENGTH;
     if (excess <= 0) return line;
     return `${line.slice(0, MAX_LINE_LENGTH / 2)}[${excess} more characters]${line.slice(-MAX_LINE_LENGTH / 2)}`;

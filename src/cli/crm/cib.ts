@@ -9,10 +9,10 @@ import { confirmationRequest } from "../../core/protocol/client-api.js";
 import { CommandError, usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { ShadowCib, shadowNames } from "../operations/backends/shadow.js";
+import { formatChanges } from "../operations/change-lines.js";
 import { readText } from "../operations/configuration-text.js";
 import type { Session } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
-import { formatChanges } from "./configure/change-lines.js";
 import { readConfiguration } from "./configure/reader.js";
 
 export const CIB: Commands = {
@@ -52,6 +52,7 @@ async function createShadow({ args, session }: Invocation): Promise<number> {
   await checkNameIsFree(name, session, flags.includes("force"));
   const live = await session.liveState();
   const { configuration } = live.revision;
+  await session.approveLocal(`create the shadow CIB ${name}`);
   await new ShadowCib(name, session).create(
     flags.includes("empty") ? EMPTY_CONFIGURATION : configuration,
     live,
@@ -124,6 +125,7 @@ async function reset(call: Invocation): Promise<number> {
   const live = await call.session.liveState();
   // Reading the shadow throws if it does not exist.
   await shadow.text();
+  await call.session.approveLocal(`overwrite the shadow CIB ${shadow.name}`);
   await shadow.create(live.revision.configuration, live);
   call.session.info(`copied live CIB to '${shadow.name}'`);
   return ExitCode.ok;
@@ -131,6 +133,7 @@ async function reset(call: Invocation): Promise<number> {
 
 async function deleteShadow(call: Invocation): Promise<number> {
   const shadow = selectedShadow(call);
+  await call.session.approveLocal(`delete the shadow CIB ${shadow.name}`);
   await shadow.delete();
   if (call.session.shadow === shadow.name) switchToShadow(undefined, call.session);
   call.session.info(`${shadow.name} shadow CIB deleted`);
@@ -145,6 +148,7 @@ async function importFile({ args, session }: Invocation): Promise<number> {
   const readOptions = { file, method: "replace", checkAgents: false, dropInvalid: session.options.force } as const;
   const { configuration, warnings } = await readConfiguration(await readText(file), live, readOptions);
   for (const warning of warnings) session.warn(warning);
+  await session.approveLocal(`create the shadow CIB ${name}`);
   await new ShadowCib(name, session).create(configuration, live);
   session.info(`${name} shadow CIB created`);
   return ExitCode.ok;

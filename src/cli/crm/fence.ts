@@ -14,7 +14,6 @@ import { ExitCode } from "../common/exit-codes.js";
 import { fenceNode, waitForState } from "../operations/fence.js";
 import { requireNode } from "../operations/object-names.js";
 import type { Session } from "../operations/session.js";
-import { reportDeclined } from "../operations/session.js";
 import type { Commands, Invocation } from "./command.js";
 
 const DEFAULT_TIMEOUT_MS = 300_000;
@@ -140,7 +139,7 @@ async function fenceAndVerify(
     throw new CommandError(ExitCode.unsafe, `${node} is the local node; run the test from another node`);
   }
   const notice = [`${node} will be fenced, and its resources will be recovered on other nodes.`];
-  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
+  await session.approve([{ kind: "fence", node }], { question: `Do you want to fence ${node}`, notice });
   const startMs = performance.now();
   const record = await fenceNode(session, { node, timeoutMs });
   if (record.state !== "succeeded") {

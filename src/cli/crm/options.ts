@@ -1,6 +1,8 @@
 /** `crm options`: shows and sets the user's preferences. Changes are saved immediately. */
+
 import { usageError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
+import type { Session } from "../operations/session.js";
 import type { Command, Commands } from "./command.js";
 import { PREFERENCES, preference, resetPreferences, saveOverrides, savePreference } from "./preferences.js";
 
@@ -18,13 +20,14 @@ export const OPTIONS: Commands = {
   set: {
     arguments: `<${PREFERENCES.map(({ name }) => name).join("|")}> <value>`,
     summary: "Set a preference.",
-    run: async ({ args }) => setPreference(args[0] ?? "", args[1] ?? ""),
+    run: ({ args, session }) => setPreference(session, args[0] ?? "", args[1] ?? ""),
   },
   ...Object.fromEntries(PREFERENCES.map(({ name, description }) => [name, preferenceCommand(name, description)])),
   reset: {
     arguments: "",
     summary: "Restore the default preferences.",
-    run: async () => {
+    run: async ({ session }) => {
+      await session.approveLocal("restore the default preferences");
       resetPreferences();
       return ExitCode.ok;
     },
@@ -32,7 +35,8 @@ export const OPTIONS: Commands = {
   save: {
     arguments: "",
     summary: "Save the preferences given with -o. All other changes are saved automatically.",
-    run: async () => {
+    run: async ({ session }) => {
+      await session.approveLocal("save the preferences");
       saveOverrides();
       return ExitCode.ok;
     },
@@ -40,10 +44,15 @@ export const OPTIONS: Commands = {
 };
 
 function preferenceCommand(name: string, summary: string): Command {
-  return { arguments: "<value>", summary: summary, run: async ({ args }) => setPreference(name, args[0] ?? "") };
+  return {
+    arguments: "<value>",
+    summary: summary,
+    run: ({ args, session }) => setPreference(session, name, args[0] ?? ""),
+  };
 }
 
-function setPreference(name: string, value: string): number {
+async function setPreference(session: Session, name: string, value: string): Promise<number> {
+  await session.approveLocal(`set the preference ${name} to ${value}`);
   savePreference(`${name}=${value}`);
   return ExitCode.ok;
 }

@@ -42,7 +42,7 @@ export async function simulate({ options, session }: Invocation): Promise<number
     throw usageError("specify an event with --down NODE, --fail NODE or --up NODE; crm_simulate supports more events");
   }
   const [{ applyNodeEvents }, { runScheduler }, { buildSchedulerInput }] = await Promise.all([
-    import("../../status/node-events.js"),
+    import("../../core/impact/node-events.js"),
     import("../../core/scheduler/pipeline.js"),
     import("../../client/scheduler-input.js"),
   ]);

@@ -5,7 +5,6 @@ import { waitForRotation } from "./key-rotation.js";
 import { requireNode } from "./object-names.js";
 import { withPairQuorum } from "./pair-quorum.js";
 import type { CommandContext } from "./session.js";
-import { reportDeclined } from "./session.js";
 
 /**
  * Removes all nodes in one change, so that the key rotation waits for none of them. With `--force`, also deletes the
@@ -16,14 +15,10 @@ export async function removeNodes({ session, line }: CommandContext, names: read
   const nodes = [...new Set(names.map((name) => requireNode(state, name)))];
   const removals = nodes.map((node) => ({ kind: "remove-node", node }) as const);
   const { edits, note } = withPairQuorum(state, removals);
-  if (!(await session.confirm(`Do you want to remove ${nodes.join(" ")} from the cluster`)))
-    return reportDeclined(session);
-  const message = await session.request({
-    kind: "change-membership",
-    edits,
-    force: session.options.force,
-    comment: line,
-  });
+  const message = await session.request(
+    { kind: "change-membership", edits, force: session.options.force, comment: line },
+    { question: `Do you want to remove ${nodes.join(" ")} from the cluster` },
+  );
   if (message) session.info(message);
   session.info(`removed ${nodes.join(" ")} from the cluster`);
   if (note) session.info(note);

@@ -11,16 +11,23 @@ import { threeWayMerge } from "../../core/cib/editing/three-way-merge.js";
 import { formatPath } from "../../core/cib/path.js";
 import { compareVersions, formatVersion } from "../../core/cib/revision.js";
 import { type ClusterState, confirmationRequest, type Request } from "../../core/protocol/client-api.js";
-import { CommandError, RequestError } from "../common/command-error.js";
+import { CommandEnded, CommandError, RequestError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 
 /** Limits how often a commit is rebased and retried. */
 const MAX_ATTEMPTS = 10;
 
+/** A question that a command asks whatever the impact is. `notice` is printed before it. */
+export interface Confirmation {
+  /** Without the question mark. */
+  readonly question: string;
+  readonly notice?: readonly string[];
+}
+
 /** The part of a session that pending changes need. */
 interface ClusterAccess {
   state(): Promise<ClusterState>;
-  request(request: Request): Promise<string>;
+  request(request: Request, confirmation?: Confirmation): Promise<string>;
 }
 
 export class PendingChanges {
@@ -75,11 +82,11 @@ export class PendingChanges {
   }
 
   /** Commits atomically. Throws CommandError if the cluster refuses; the changes then stay pending. */
-  async commit(): Promise<void> {
+  async commit(confirmation?: Confirmation): Promise<void> {
     try {
-      await this.write();
+      await this.write(confirmation);
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
+      if (!(error instanceof CommandError) || error instanceof CommandEnded) throw error;
       if (this.inDoubt && error.exitCode !== ExitCode.outcomeUnknown) {
         throw new RequestError(
           "outcome-unknown",
@@ -94,17 +101,20 @@ export class PendingChanges {
     this.discard();
   }
 
-  private async write(): Promise<void> {
+  private async write(confirmation: Confirmation | undefined): Promise<void> {
     for (let attempt = 1; this.base && this.configuration && this.hasChanges; attempt++) {
       const { configuration, base } = this;
       const comment = this.comments.join("; ");
       try {
-        await this.cluster.request({
-          kind: "replace-configuration",
-          configuration,
-          base: base.revision.version,
-          comment,
-        });
+        await this.cluster.request(
+          {
+            kind: "replace-configuration",
+            configuration,
+            base: base.revision.version,
+            comment,
+          },
+          attempt === 1 ? confirmation : undefined,
+        );
         return;
       } catch (error) {
         if (!(error instanceof CommandError) || error.exitCode !== ExitCode.outdated || attempt === MAX_ATTEMPTS)

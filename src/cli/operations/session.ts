@@ -3,6 +3,8 @@
  *
  * A session converts the daemon's errors to CommandError and confirms destructive actions. `--yes` and `--force`
  * confirm, `--no` declines, and without a terminal the command fails instead of guessing.
+ *
+ * Never: a request that writes leaves the session without having passed `approve`.
  */
 
 import type { ClusterClient } from "../../client/cluster-client.js";
@@ -10,6 +12,8 @@ import type { JoinTokenInfo } from "../../core/cib/credentials.js";
 import { NO_REVISION } from "../../core/cib/history.js";
 import type { ManagedFile } from "../../core/cib/managed-files.js";
 import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
+import type { Change } from "../../core/impact/change.js";
+import type { Impact } from "../../core/impact/consequence.js";
 import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
@@ -23,7 +27,7 @@ import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backends/backend.js";
 import { LiveCib } from "./backends/live.js";
-import { PendingChanges } from "./pending-changes.js";
+import { type Confirmation, PendingChanges } from "./pending-changes.js";
 
 export interface CommonOptions {
   readonly force: boolean;
@@ -40,7 +44,16 @@ export interface CommonOptions {
   readonly history?: string;
   /** Print each request to the daemon with its duration. */
   readonly debug?: boolean;
+  /** Show the first change and its impact, and end the command instead of making it. */
+  readonly dryRun?: boolean;
+  /** The command only reads, so a change is a bug. */
+  readonly isQuery?: boolean;
+  /** The program is one of Pacemaker's tools, which warn of an impact, but neither ask nor refuse. */
+  readonly isTool?: boolean;
 }
+
+/** A state that was read this recently is good enough for a prediction. */
+const MAX_STATE_AGE_MS = 500;
 
 export type { Environment };
 
@@ -55,6 +68,11 @@ export class Session {
   private changed = false;
   /** The version of the configuration that this session read last. */
   private lastVersion: RevisionVersion | undefined;
+  /** The state that this session read last, unless it has written since. */
+  private lastRead: { readonly state: ClusterState; readonly atMs: number } | undefined;
+  private readonly approved = new WeakSet<Change>();
+  /** The predicted impact of the changes of the current command. */
+  impact: Impact = [];
   /** The name of the active shadow CIB; undefined for the live configuration. */
   shadow: string | undefined;
   /** The CIB file that replaces the live cluster. While it is set, the session never connects to the daemon. */
@@ -93,6 +111,7 @@ export class Session {
   beginCommand(options: CommonOptions): void {
     this.commandOptions = options;
     this.changed = false;
+    this.impact = [];
   }
 
   print(lines: readonly Output[]): void {
@@ -128,6 +147,12 @@ export class Session {
     return (await this.liveBackend()).state();
   }
 
+  /** Like `liveState`, but avoids a round trip if the state has just been read. */
+  async recentState(): Promise<ClusterState> {
+    const { state, atMs = 0 } = this.lastRead ?? {};
+    return state && performance.now() - atMs < MAX_STATE_AGE_MS ? state : this.liveState();
+  }
+
   /** The selected CIB as XML, with its status. For a file, this is the file's own XML. */
   async readCibXml(): Promise<CibXml> {
     return (await this.backend()).readXml();
@@ -138,6 +163,7 @@ export class Session {
    * is invalid, 103 if the CIB has changed since `base`. The live cluster takes only the `<configuration>`.
    */
   async writeCibXml(element: XmlElement, base: CibXml, comment = "replace the CIB"): Promise<void> {
+    if (!this.isLive) await this.approveLocal(comment);
     await (await this.backend()).writeXml(element, base, comment);
   }
 
@@ -166,14 +192,65 @@ export class Session {
     this.changed = true;
   }
 
+  /**
+   * Validates changes, predicts their combined impact, and reports it or asks (changes/review.ts). Throws CommandError
+   * unless they may be made. A command calls this itself only for several requests that belong together, for a change
+   * that is not a request, or to add a question.
+   */
+  async approve(changes: readonly Change[], confirmation?: Confirmation): Promise<void> {
+    await this.review(changes, this.isLive || changes.some(({ kind }) => kind === "stop-nodes"), confirmation);
+  }
+
+  /** Approves a change outside the cluster's state. `description` is an imperative phrase. */
+  async approveLocal(description: string, confirmation?: Confirmation): Promise<void> {
+    await this.approve([{ kind: "local", description }], confirmation);
+  }
+
+  private async review(changes: readonly Change[], isLive: boolean, confirmation?: Confirmation): Promise<void> {
+    if (this.options.isQuery) throw new Error("a command that is listed as a query tried to make a change");
+    const mayHaveImpact = isLive && changes.some((change) => this.isPredicted(change));
+    if (mayHaveImpact || confirmation || this.options.dryRun) {
+      const { review } = await import("./changes/review.js");
+      const impact = await review(this, { changes, isLive, confirmation, reported: this.impact });
+      this.impact = [...this.impact, ...impact];
+    }
+    for (const change of changes) this.approved.add(change);
+  }
+
+  /** Agents and monitoring scripts update attributes many times a minute, and nobody reads their warnings. */
+  private isPredicted(change: Change): boolean {
+    if (change.kind === "local") return false;
+    if (!this.options.isTool) return true;
+    if (this.environment.OCF_RESOURCE_INSTANCE !== undefined) return false;
+    if (change.kind !== "set-status-attributes") return true;
+    return [...Object.keys(change.set), ...change.remove].some((name) => name === "standby" || name === "maintenance");
+  }
+
+  /** Throws RequestError if the cluster would refuse the request. Changes nothing. */
+  async validate(request: Request): Promise<void> {
+    await this.exchange({ ...request, validateOnly: true });
+  }
+
+  /** Approves the requests together, and then applies them in order. */
+  async requestAll(requests: readonly Request[]): Promise<void> {
+    await this.approve(requests);
+    for (const request of requests) await this.request(request);
+  }
+
   /** Applies a request to the selected CIB and returns its message. */
-  async request(request: Request): Promise<string> {
+  async request(request: Request, confirmation?: Confirmation): Promise<string> {
+    if (this.needsApproval(request)) await this.approve([request], confirmation);
     return (await this.backend()).request(request);
   }
 
   /** Like `request`, but ignores an active shadow CIB. */
   async requestLive(request: Request): Promise<string> {
+    if (this.needsApproval(request)) await this.review([request], this.file === undefined);
     return (await this.liveBackend()).request(request);
+  }
+
+  private needsApproval(request: Request): boolean {
+    return REQUEST_CLASSES[request.kind] !== "read" && !request.validateOnly && !this.approved.has(request);
   }
 
   /**
@@ -209,6 +286,14 @@ export class Session {
     throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a managed file");
   }
 
+  /** The content of a file on the disk of a member, or undefined if it has none. Only root may read it. */
+  async nodeFile(node: string, path: string): Promise<Buffer | undefined> {
+    const response = await this.exchange({ kind: "read-node-file", node, path });
+    if (response.kind !== "node-file")
+      throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a file");
+    return response.content === undefined ? undefined : Buffer.from(response.content, "base64");
+  }
+
   async joinTokens(): Promise<readonly JoinTokenInfo[]> {
     const response = await this.exchange({ kind: "get-join-tokens" });
     if (response.kind === "join-tokens") return response.tokens;
@@ -230,10 +315,13 @@ export class Session {
     }
   }
 
-  /** Asks a yes/no question. `notice` is printed only before a prompt. Throws (exit code 107) if it cannot prompt. */
+  /**
+   * Asks a yes/no question. `notice` is printed only before a prompt. Throws (exit code 107) if it cannot prompt. A dry
+   * run assumes yes, so that it reaches the change.
+   */
   async confirm(question: string, notice: readonly string[] = []): Promise<boolean> {
     if (this.options.no) return false;
-    if (this.options.yes || this.options.force) return true;
+    if (this.options.yes || this.options.force || this.options.dryRun) return true;
     if (!this.terminal.isTty) {
       const reason = `confirmation required: "${question}?"; run the command again with --yes`;
       throw new CommandError(ExitCode.unsafe, reason);
@@ -294,11 +382,13 @@ export class Session {
 
   private async exchange(request: Request): Promise<Response> {
     this.refuseFile();
+    if (this.needsApproval(request)) await this.review([request], true);
     const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
     if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")
       await this.liveState().catch(() => undefined);
     const response = await submit(() => this.connect(), request, this.lastVersion ?? NO_REVISION.version);
+    this.lastRead = response.kind === "state" ? { state: response.state, atMs: performance.now() } : undefined;
     if (response.kind === "refused") throw new RequestError(response.code, response.message);
     if (response.kind === "state") this.lastVersion = response.state.revision.version;
     if (this.options.debug) {

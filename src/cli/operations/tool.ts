@@ -108,7 +108,7 @@ async function formatXml(
 }
 
 async function runInSession(tool: Tool, options: ParsedOptions, caller: Caller): Promise<CommandOutput | number> {
-  const common = { force: options.has("force"), yes: true, no: false, wait: false, colour: false };
+  const common = { force: options.has("force"), yes: true, no: false, wait: false, colour: false, isTool: true };
   const session = new Session(caller.terminal, common, caller.environment);
   try {
     return await session.runCommand(async () => {

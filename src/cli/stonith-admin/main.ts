@@ -8,7 +8,14 @@ import { runTask } from "./tasks.js";
 /** Returns the exit code. */
 export async function stonithAdmin(argv: readonly string[]): Promise<number> {
   const terminal = processTerminal();
-  const session = new Session(terminal, { force: false, yes: true, no: false, wait: false, colour: false });
+  const session = new Session(terminal, {
+    force: false,
+    yes: true,
+    no: false,
+    wait: false,
+    colour: false,
+    isTool: true,
+  });
   try {
     return await session.runCommand(() => runTask(session, readAdminOptions(argv)));
   } catch (error) {

@@ -69,6 +69,7 @@ export function projectResponse(response: Response, projection: Projection): Res
     case "join-tokens":
       return { kind: "join-tokens", tokens: [] };
     case "file":
+    case "node-file":
       return { kind: "refused", code: "not-permitted", message: "you may not read managed files" };
     case "operation":
       return { ...pick(response, "kind", "timedOut", "rc"), reason: projection.output(response.reason) };

@@ -63,6 +63,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "roll-out-files":
     case "unregister-files":
     case "get-file":
+    case "read-node-file":
     case "get-join-tokens":
     case "switch-ticket":
     case "cancel-wait-for-all":

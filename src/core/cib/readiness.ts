@@ -6,6 +6,7 @@
 import type { ResourceId } from "../model/names.js";
 import { sortedKeys } from "../model/names.js";
 import { getOwn } from "../model/records.js";
+import type { AgentName } from "./configuration.js";
 
 /**
  * - `warning`: the resource could start, but something needs attention. Placement is not affected.
@@ -46,4 +47,20 @@ export function resourcesWithProblems(conditions: ProblemConditions | undefined)
 /** Whether the problem means that a start is expected to fail. */
 export function preventsStart(problem: ReadinessProblem | undefined): problem is ReadinessProblem {
   return problem !== undefined && problem.state !== "warning";
+}
+
+const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
+/** Agents that provide no file or device for a later resource. */
+const NETWORK_SERVICE_AGENT = /^(haproxy|nginx|httpd|apache|ping|check)$/;
+/** Agents and units that create network interfaces or announce routes. */
+const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-|^bird/i;
+
+export function isAddress({ type }: AgentName): boolean {
+  return ADDRESS_AGENT.test(type);
+}
+
+/** Whether a resource may provide a file, device or interface that the check of a later one needs. */
+export function mayProvideFor(dependency: AgentName, dependent: AgentName): boolean {
+  if (isAddress(dependent)) return INTERFACE_AGENT.test(dependency.type);
+  return !isAddress(dependency) && !NETWORK_SERVICE_AGENT.test(dependency.type);
 }

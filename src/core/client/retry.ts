@@ -69,7 +69,7 @@ export function afterAttempt(previous: Submission, result: AttemptResult, now: n
 }
 
 function classifyFailure(request: Request, failure: AttemptFailure): RefusalCode {
-  const isRead = REQUEST_CLASSES[request.kind] === "read";
+  const isRead = REQUEST_CLASSES[request.kind] === "read" || request.validateOnly;
   if (failure.kind === "refused") return isRead && failure.code === "outcome-unknown" ? "try-again" : failure.code;
   return failure.kind === "no-answer" && !isRead ? "outcome-unknown" : "not-connected";
 }

@@ -25,7 +25,11 @@ import type { PublicText } from "../model/public-text.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
 
-export type Request = RequestBody & { readonly attempt?: RequestAttempt };
+export type Request = RequestBody & {
+  readonly attempt?: RequestAttempt;
+  /** The DC answers whether it would accept the request, and changes nothing. Not for `force-operation`. */
+  readonly validateOnly?: true;
+};
 
 /** Identifies a write across retries, so that the DC applies it at most once (requests/deduplication.ts). */
 export interface RequestAttempt {
@@ -51,6 +55,7 @@ export const REQUEST_CLASSES: Readonly<
   "get-journal": "read",
   "get-join-tokens": "read",
   "get-file": "read",
+  "read-node-file": "read",
   "query-device": "read",
   "check-readiness": "read",
   "check-resource": "read",
@@ -141,6 +146,8 @@ export type RequestBody =
   | { readonly kind: "unregister-files"; readonly paths: readonly string[]; readonly comment: string }
   /** Returns the current or the previous version of a managed file with its content, even if it is secret. */
   | { readonly kind: "get-file"; readonly path: string; readonly previous?: boolean }
+  /** Reads a file that could be managed from the disk of a member. Answered with `node-file`. Only root may send it. */
+  | { readonly kind: "read-node-file"; readonly node: NodeName; readonly path: string }
   /** Clears failures and reprobes the failed resources. An absent `resource` or `node` means all of them. */
   | {
       readonly kind: "cleanup";
@@ -238,6 +245,8 @@ export type Response =
   | { readonly kind: "history"; readonly revisions: readonly Revision[] }
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
   | { readonly kind: "file"; readonly file: ManagedFile }
+  /** `content` is in base64, and absent if there is no such file. */
+  | { readonly kind: "node-file"; readonly content?: string }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };

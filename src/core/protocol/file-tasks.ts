@@ -1,12 +1,14 @@
 /**
- * The work on managed files that the core asks of its host (`run-file-task`). At most one task runs at a time. The core
- * itself reloads and monitors the resources, with `run-operation`.
+ * The work on managed files that the core asks of its host (`run-file-task`). At most one task runs at a time, apart
+ * from `read`. The core itself reloads and monitors the resources, with `run-operation`.
  */
 import type { Values } from "../cib/configuration.js";
 import type { ManagedFile } from "../cib/managed-files.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 
 export type FileTask =
+  /** Returns `content`. Fails if the path could not be managed, or the file is larger than a managed one may be. */
+  | { readonly kind: "read"; readonly path: string }
   /** Returns `record` and `drift`, and changes no managed file. The `files` have no content, and there may be none. */
   | { readonly kind: "inspect"; readonly files: readonly ManagedFile[] }
   /**
@@ -34,6 +36,8 @@ export type FileTask =
 export interface FileTaskResult {
   /** One line that says why the task failed. It must not contain the content of a secret file. */
   readonly error?: string;
+  /** For `read`: in base64. Absent if there is no file. */
+  readonly content?: string;
   /** For `inspect`: the stored record. A record that is missing or damaged is empty. */
   readonly record?: Values;
   /** For `inspect`: by path, how the disk differs, such as "the content differs". Omits the files that match. */

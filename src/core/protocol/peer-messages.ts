@@ -56,6 +56,21 @@ export type PeerMessage =
       readonly id: number;
       readonly operation: OperationSpec;
     }
+  /** The same for a `read-node-file` request. */
+  | {
+      readonly kind: "read-file";
+      readonly view: ViewId;
+      readonly node: NodeName;
+      readonly id: number;
+      readonly path: string;
+    }
+  | {
+      readonly kind: "file-read";
+      readonly view: ViewId;
+      readonly node: NodeName;
+      readonly id: number;
+      readonly response: Response;
+    }
   | {
       readonly kind: "resource-checked";
       readonly view: ViewId;

@@ -50,15 +50,23 @@ export class FileTasks {
     return this.managed.filter(({ resources }) => resources.includes(primitive)).map(({ path }) => path);
   }
 
-  /** Calls must not overlap. Never rejects. */
+  /** Only a `read` may overlap another call. Never rejects. */
   async run(task: FileTask): Promise<FileTaskResult> {
     try {
+      if (task.kind === "read") return await this.readContent(task.path);
       if (task.kind === "inspect") return await this.inspect(task.files);
       await (task.kind === "validate" ? this.validate(task) : this.write(task));
       return {};
     } catch (error) {
-      return { error: oneLine(maskSecretContent(errorSummary(error), task.files)) };
+      return { error: oneLine(maskSecretContent(errorSummary(error), task.kind === "read" ? [] : task.files)) };
     }
+  }
+
+  private async readContent(path: string): Promise<FileTaskResult> {
+    const file = await this.read(path);
+    if (file && file.content.length > FILE_LIMITS.fileBytes)
+      throw new Error(`${path} has ${file.content.length} bytes`);
+    return file ? { content: file.content.toString("base64") } : {};
   }
 
   private async inspect(files: readonly ManagedFile[]): Promise<FileTaskResult> {

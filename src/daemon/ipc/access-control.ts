@@ -263,11 +263,11 @@ export class AccessControl {
       return { kind: "allowed", request: confirmationRequest(this.state()), message };
     const denial = this.checkChange(name, permissions, edited.configuration);
     if (denial) return denial;
-    const { comment } = request;
-    const replacement = { kind: "replace-configuration", configuration: edited.configuration, base, comment } as const;
+    const { edit: _, ...envelope } = request;
+    const replacement = { kind: "replace-configuration", configuration: edited.configuration, base } as const;
     return {
       kind: "allowed",
-      request: { ...replacement, ...(request.attempt && { attempt: request.attempt }) },
+      request: { ...envelope, ...replacement },
       message,
     };
   }

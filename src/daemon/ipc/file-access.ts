@@ -15,10 +15,10 @@ type Refused = Extract<Response, { readonly kind: "refused" }>;
 export function checkFileRequest(caller: Caller, request: Request, current: () => Revision): Refused | undefined {
   if (request.kind === "restore-backup" && !isRoot(caller))
     return { kind: "refused", code: "not-permitted", message: "only root may restore a backup" };
-  if (request.kind !== "roll-out-files" && request.kind !== "unregister-files" && request.kind !== "get-file")
-    return undefined;
+  const isRead = request.kind === "get-file" || request.kind === "read-node-file";
+  if (request.kind !== "roll-out-files" && request.kind !== "unregister-files" && !isRead) return undefined;
   if (!isRoot(caller)) {
-    const action = request.kind === "get-file" ? "read" : "change";
+    const action = isRead ? "read" : "change";
     return { kind: "refused", code: "not-permitted", message: `only root may ${action} managed files` };
   }
   for (const { path, data, settings } of request.kind === "roll-out-files" ? request.files : []) {

@@ -89,6 +89,10 @@ export class Files {
   }
 
   #result(task: FileTask): FileTaskResult {
+    if (task.kind === "read") {
+      const file = this.onDisk.get(task.path);
+      return file ? { content: btoa(file.text) } : {};
+    }
     if (task.kind === "write") return {};
     if (task.kind === "validate") {
       const isRefused = task.operations.length > 0 && task.files.some((file) => textOf(file).includes("malformed"));

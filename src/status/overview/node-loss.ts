@@ -2,6 +2,7 @@
 
 import { preventsStart, readinessProblem } from "../../core/cib/readiness.js";
 import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
+import { hasQuorumAfter } from "../../core/impact/node-events.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { StatusEditor } from "../../core/planner/status-editor.js";
 import type { ClusterState } from "../../core/protocol/client-api.js";
@@ -10,7 +11,6 @@ import { allowsFailover, protectionOf } from "../../core/scheduler/protection.js
 import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
 import { failureBans } from "../history.js";
 import type { StatusModel } from "../model.js";
-import { hasQuorumAfter } from "../node-events.js";
 import { takeoverProblems } from "../readiness.js";
 
 /** The nodes that would run a resource, or the reason why none would. */

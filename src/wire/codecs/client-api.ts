@@ -73,6 +73,7 @@ const requestBody = union<RequestBody>({
   reload: { resource: text, node: optional(text) },
   "roll-out-files": { id: text, files: list(fileUpdate), comment: text },
   "unregister-files": { paths: list(text), comment: text },
+  "read-node-file": { node: text, path: text },
   "get-file": { path: text, previous: optional(flag) },
   cleanup: { resource: optional(text), node: optional(text), operation: optional(text) },
   refresh: { resource: optional(text), node: optional(text) },
@@ -103,13 +104,20 @@ const MAX_REQUEST_ID_LENGTH = 64;
 const attempt = optional(record<RequestAttempt>({ id: name, retrySince: optional(revisionVersion) }));
 
 export const request = strict<Request>({
-  toWire: (value) => ({ ...(requestBody.toWire(value) as object), attempt: attempt.toWire(value.attempt) }),
+  toWire: (value) => ({
+    ...(requestBody.toWire(value) as object),
+    attempt: attempt.toWire(value.attempt),
+    validateOnly: value.validateOnly,
+  }),
   fromWire: (wire) => {
     const body = requestBody.fromWire(wire);
     const requestAttempt = attempt.fromWire((wire as { attempt?: unknown }).attempt);
     if (requestAttempt && requestAttempt.id.length > MAX_REQUEST_ID_LENGTH)
       throw new DecodeError("the request id is too long");
-    return requestAttempt ? { ...body, attempt: requestAttempt } : body;
+    const validateOnly = optional(flag).fromWire((wire as { validateOnly?: unknown }).validateOnly);
+    if (validateOnly && body.kind === "force-operation")
+      throw new DecodeError("a forced operation cannot be validated");
+    return { ...body, ...(requestAttempt && { attempt: requestAttempt }), ...(validateOnly && { validateOnly }) };
   },
 });
 
@@ -120,6 +128,7 @@ export const response = union<Response>({
   journal: { entries: list(journalEntry) },
   refused: { code: refusalCode, message: text },
   file: { file: managedFile },
+  "node-file": { content: optional(text) },
   "join-tokens": { tokens: list(joinTokenInfo) },
   operation: { timedOut: flag, rc: number, reason: text },
 });

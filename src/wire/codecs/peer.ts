@@ -119,6 +119,8 @@ const sentMessage = union<SentMessage>({
   readiness: { view: viewId, problems: readinessProblems, addresses: addressFindings, round: count },
   "check-readiness": { view: viewId, round: count },
   "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
+  "read-file": { view: viewId, node: name, id: count, path: text },
+  "file-read": { view: viewId, node: name, id: count, response },
   "resource-checked": { view: viewId, node: name, id: count, response },
   "file-report": { view: viewId, report: optional(fileReport) },
   reload: { view: viewId, id: count, resource: name },

@@ -72,7 +72,7 @@ function respond(
       return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("a-token") });
     case "request": {
       const { attempt: _, ...request } = frame.request;
-      if (request.kind === "check-readiness")
+      if (["check-readiness", "check-resource", "read-node-file"].includes(request.kind) || request.validateOnly)
         return serverFrameCodec.encode({ kind: "response", id: frame.id, response: doneResponse("") });
       if (request.kind !== "get-state" && request.kind !== "confirm-configuration") requests.push(request);
       const response =

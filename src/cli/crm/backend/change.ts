@@ -51,7 +51,6 @@ async function commitChange(call: Invocation, names: readonly string[], change: 
   const before = [...new Set(names)].flatMap((name) => findServers(proxies, name, session.options.force));
   const targets = before.map((server) => ({ ...server, override: change(server) }));
   const after = [...proxies.servers.filter((server) => !before.includes(server)), ...targets];
-  if (!session.options.force) for (const server of before) refuseLastServer(server, after);
   let { configuration } = state.revision;
   for (const id of new Set(targets.map(({ resource }) => resource))) {
     const overrides = after.filter(({ resource }) => resource === id).map((s) => [serverName(s), s.override] as const);
@@ -62,23 +61,6 @@ async function commitChange(call: Invocation, names: readonly string[], change: 
   await changes.commit();
   for (const server of before) reportChange(session, state, server, change(server));
   return targets;
-}
-
-function refuseLastServer(server: BackendServer, after: readonly BackendServer[]): void {
-  const siblings = after.filter(({ resource, backend }) => resource === server.resource && backend === server.backend);
-  const nodes = server.reports
-    .map(({ node }) => node)
-    .filter((node) => isUsable(server, node) && !siblings.some((sibling) => isUsable(sibling, node)));
-  if (nodes.length === 0) return;
-  const problem = `backend ${server.backend} of ${server.resource} would have no usable server on ${nodes.join(", ")}`;
-  throw new CommandError(ExitCode.unsafe, `${problem}; enable another server first, or use --force`);
-}
-
-/** A server counts only once the node has enabled it, and no longer once its drain is configured. */
-function isUsable({ override, reports }: BackendServer, node: string): boolean {
-  const report = reports.find((each) => each.node === node);
-  if (report?.state !== "ready" || report.health === "down" || override.state !== undefined) return false;
-  return (override.weight ?? report.weight) > 0;
 }
 
 function reportChange(session: Session, state: ClusterState, server: BackendServer, override: ServerOverride): void {

@@ -66,7 +66,6 @@ export const RESTORE: Command = {
     { flags: "--keep-fencing", summary: "Leave the fence devices enabled, because they control these machines." },
     PASSPHRASE_FILE_OPTION,
     ...FIRST_NODE_OPTIONS,
-    { flags: "--dry-run", summary: "Check the backup and show the steps without performing them." },
   ],
   run: restore,
 };
@@ -92,13 +91,12 @@ async function restore(call: Invocation): Promise<number> {
   await refuseSurvivors(before?.membership ?? config.membership);
   for (const line of describeBackup(backup)) session.terminal.printError(line);
 
-  const dryRun = options.dryRun === true;
+  const dryRun = session.options.dryRun === true;
   if (!before) {
-    if (!dryRun && !(await session.confirm("Do you want to create a cluster on this machine for this backup")))
+    if (!(await session.confirm("Do you want to create a cluster on this machine for this backup")))
       return reportDeclined(session);
     const steps = [keyStep(generateKey), configStep(() => printQuorateYaml(config)), startStep()];
-    await runSteps((text) => session.info(text), steps, dryRun);
-    if (dryRun) return ExitCode.ok;
+    await runSteps(session, (text) => session.info(text), steps);
   }
   const state = await gatherNodes(session, backup.revision.membership, nodes, dryRun);
   if (!state) return dryRun ? ExitCode.ok : ExitCode.temporary;
@@ -113,13 +111,11 @@ async function restore(call: Invocation): Promise<number> {
   if (isConfigured(state)) printOverwrite(session, state, backup, plan);
   const warnings = [...plan.warnings, ...(isSameCluster ? [] : machineWarnings(backup, savedConfig, config, state))];
   for (const warning of warnings) session.warn(warning);
-  if (dryRun) return ExitCode.ok;
   const question =
     isSameCluster || options.stopped === true
       ? "Do you want to restore the backup"
       : "Do you confirm that the old cluster is off, so that its resources can start here";
-  if (!(await session.confirm(question))) return reportDeclined(session);
-  await applyPlan(call, backup, plan);
+  await applyPlan(call, backup, plan, question);
   await waitForFiles(session, backup);
   session.info(`restored ${clusterName(backup)}; check it with: crm cluster health`);
   return ExitCode.ok;
@@ -272,11 +268,14 @@ function machineWarnings(
   ].filter((warning) => typeof warning === "string");
 }
 
-async function applyPlan({ session, line }: Invocation, backup: Backup, plan: RestorePlan) {
+async function applyPlan({ session, line }: Invocation, backup: Backup, plan: RestorePlan, question: string) {
   const { configuration, membershipEdits } = plan;
   const { version, secrets = {}, files } = backup.revision;
   const comment = session.options.comment ?? `${line} (revision ${formatVersion(version)} of ${backup.cluster})`;
-  await session.request({ kind: "restore-backup", configuration, secrets, ...(files && { files }), comment });
+  await session.request(
+    { kind: "restore-backup", configuration, secrets, ...(files && { files }), comment },
+    { question },
+  );
   if (membershipEdits.length > 0)
     await session.request({ kind: "change-membership", edits: membershipEdits, force: false, comment });
 }

@@ -13,7 +13,6 @@ import { asCommandError, CommandError, usageError } from "../../common/command-e
 import { ExitCode } from "../../common/exit-codes.js";
 import { waitForState } from "../../operations/fence.js";
 import type { Session } from "../../operations/session.js";
-import { reportDeclined } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 import { FENCE } from "../fence.js";
 import { crashDaemon } from "./service.js";
@@ -52,9 +51,13 @@ async function crashTest(call: Invocation): Promise<number> {
   return splitBrainIptables ? testSplitBrain(call, state) : killDaemon(call, state);
 }
 
+function approveFault(session: Session, description: string, notice: string): Promise<void> {
+  return session.approveLocal(description, { question: `Do you want to ${description}`, notice: [notice] });
+}
+
 async function killDaemon({ session, options }: Invocation, { self }: ClusterState): Promise<number> {
   const notice = `If ${self} is fenced, this session ends. Run \`crm history log\` on another node to see the outcome.`;
-  if (!(await session.confirm(`Do you want to kill quorated on ${self}`, [notice]))) return reportDeclined(session);
+  await approveFault(session, `kill quorated on ${self}`, notice);
   do {
     const startMs = performance.now();
     await crashDaemon();
@@ -90,7 +93,7 @@ async function killSbdDaemon({ session }: Invocation, { self }: ClusterState): P
     );
   }
   const notice = `The sbd watchdog will reboot ${self}. Run \`crm history log\` on another node to see the outcome.`;
-  if (!(await session.confirm(`Do you want to kill sbd on ${self}`, [notice]))) return reportDeclined(session);
+  await approveFault(session, `kill sbd on ${self}`, notice);
   for (const pid of pids) process.kill(pid, "SIGKILL");
   session.info(`killed sbd on ${self}`);
   for (const startMs = performance.now(); performance.now() - startMs < TIMEOUT_MS; ) await delay(POLL_MS);
@@ -102,8 +105,7 @@ async function testSplitBrain({ session }: Invocation, state: ClusterState): Pro
   const peers = sortedKeys(membership.nodes).filter((node) => node !== self && status.nodes[node]?.state === "member");
   if (peers.length === 0) throw new CommandError(ExitCode.unsafe, `cannot isolate ${self}: no other node is online`);
   const notice = `One side will be fenced. If it is ${self}, run \`crm history log\` on another node to see the outcome.`;
-  const question = `Do you want to isolate ${self} from ${peers.join(" ")}`;
-  if (!(await session.confirm(question, [notice]))) return reportDeclined(session);
+  await approveFault(session, `isolate ${self} from ${peers.join(" ")}`, notice);
   const earlierFencingIds = new Set(status.fencing.map(({ id }) => id));
   const startMs = performance.now();
   const reconnect = await isolateFrom(

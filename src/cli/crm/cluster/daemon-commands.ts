@@ -3,12 +3,13 @@
  * quorated.
  */
 
+import type { Change } from "../../../core/impact/change.js";
 import type { Millis } from "../../../core/model/duration.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { followDrains } from "../../operations/drain-progress.js";
-import { requireReadyTargets, stateWithFreshReadiness } from "../../operations/readiness.js";
+import { stateWithFreshReadiness } from "../../operations/readiness.js";
 import type { Command, Commands, Invocation } from "../command.js";
 import { checkHealth } from "./health.js";
 import { machineName } from "./local-identity.js";
@@ -17,7 +18,6 @@ import { requireSafeRestart, waitUntilRejoined } from "./restart-check.js";
 import { exitDaemonForRestart, isDaemonReachable, localService, type Service, waitForDaemon } from "./service.js";
 import { forEachNode, resolveTargetNodes, runOnNode, splitLines } from "./ssh.js";
 import { waitUntilMember } from "./startup.js";
-import { describeUnmanagedResources } from "./stop-check.js";
 
 const STARTUP_TIMEOUT_MS: Millis = 30_000;
 
@@ -90,7 +90,7 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
     run: async (call) => {
       const { args, session } = call;
       const isStopping = verb === "stop" || verb === "restart";
-      if (isStopping && call.options.all !== true) await checkEvacuation(call);
+      await approveAction(call, verb);
       if (call.options.all !== true && args.every((node) => node === machineName())) {
         await action(call, localService());
         return ExitCode.ok;
@@ -106,11 +106,17 @@ function serviceCommand(verb: string, summary: string, action: ServiceAction): C
   };
 }
 
-/** Checks all nodes at once, so the commands that run on other nodes skip this check. */
-async function checkEvacuation({ args, session }: Invocation): Promise<void> {
-  if (!(await isDaemonReachable())) return;
-  const { self } = await session.liveState();
-  await requireReadyTargets(session, { evacuate: args.length > 0 ? args : [self] });
+/** Covers all nodes at once, so the commands that run on other nodes are forced. */
+async function approveAction({ args, options, session }: Invocation, verb: string): Promise<void> {
+  const targets = options.all === true ? "all nodes" : args.join(", ") || "this node";
+  const changes: Change[] = [{ kind: "local", description: `${verb} quorated on ${targets}` }];
+  // A daemon that does not answer must not prevent its own stop.
+  const state = verb === "stop" && (await isDaemonReachable()) && (await session.liveState().catch(() => undefined));
+  if (state) {
+    const named = options.all === true ? Object.keys(state.membership.nodes) : args;
+    changes.push({ kind: "stop-nodes", nodes: named.length > 0 ? named : [state.self] });
+  }
+  await session.approve(changes);
 }
 
 async function start({ session }: Invocation, service = localService()): Promise<void> {
@@ -123,15 +129,7 @@ async function start({ session }: Invocation, service = localService()): Promise
 }
 
 async function stop({ session }: Invocation, service = localService()): Promise<void> {
-  if (await isDaemonReachable()) {
-    // The warning must not prevent the stop of a daemon that does not answer.
-    const warning = await session
-      .liveState()
-      .then(describeUnmanagedResources)
-      .catch(() => undefined);
-    if (warning) session.warn(warning);
-    session.info("moving resources off this node");
-  }
+  if (await isDaemonReachable()) session.info("moving resources off this node");
   void followDrains(session);
   await service.stop();
   session.info("stopped quorated");

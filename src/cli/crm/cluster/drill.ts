@@ -12,7 +12,6 @@ import { ExitCode } from "../../common/exit-codes.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
 import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
-import { reportDeclined } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Command, Invocation } from "../command.js";
 import { availableServices, DowntimeTracker, servicesOn } from "./downtime.js";
@@ -29,10 +28,13 @@ async function drill({ args, session, line }: Invocation): Promise<number> {
   const services = servicesOn(clusterView(state), node);
   checkReady(state, node, services);
   const notice = `${services.join(" ")} will move off ${node} and be briefly unavailable.`;
-  if (!(await session.confirm(`Do you want to put ${node} in standby and then bring it back online`, [notice])))
-    return reportDeclined(session);
+  const request = standbyRequest(node, true, line);
+  const question = `Do you want to put ${node} in standby and then bring it back online`;
+  await session.approve([request], { question, notice: [notice] });
+  // Ending the standby is part of what the user has agreed to.
+  session.beginCommand({ ...session.options, force: true });
   const allRunning = await runPhases(session, services, [
-    { description: `putting ${node} in standby`, request: standbyRequest(node, true, line) },
+    { description: `putting ${node} in standby`, request },
     { description: `bringing ${node} back online`, request: { ...CLEAR_STANDBY_REQUEST, node } },
   ]);
   return allRunning ? ExitCode.ok : ExitCode.error;

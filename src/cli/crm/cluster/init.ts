@@ -81,7 +81,6 @@ export const INIT: Command = {
     { flags: "--timing <profile>", summary: "Failure detection: fast, default, relaxed, or a duration." },
     { flags: "-u, --unicast", summary: "Ignored: unicast is always used." },
     { flags: "-q, --quiet", summary: "Print only the join command." },
-    { flags: "--dry-run", summary: "Show the steps without performing them." },
     { flags: "--qnetd-hostname <host>", summary: "Stage qdevice: host of the witness." },
     { flags: "--etcd", summary: "Stage qdevice: use the cluster's etcd instead of a witness host." },
     { flags: "--qdevice-port <port>", summary: "Stage qdevice: port of the witness (default: 5403)." },
@@ -112,8 +111,7 @@ async function init(call: Invocation): Promise<number> {
   const config = existingConfig ?? (await newConfig(options));
   const [node, member] = Object.entries(config.membership.nodes)[0] ?? [];
   const question = `Do you want to create the cluster ${config.cluster} with this machine as node ${node} (${member?.addresses.join(", ")})`;
-  const dryRun = options.dryRun === true;
-  if (!existingConfig && !dryRun && !(await session.confirm(question))) return reportDeclined(session);
+  if (!existingConfig && !(await session.confirm(question))) return reportDeclined(session);
   const adminIp = options.adminIp === undefined ? undefined : parseHostAddress(String(options.adminIp));
   const steps = [
     keyStep(generateKey),
@@ -123,8 +121,7 @@ async function init(call: Invocation): Promise<number> {
     ...(timing === undefined ? [] : [timingStep(call, timing)]),
   ];
   const log: ProgressLog = options.quiet === true ? () => undefined : (text) => session.info(text);
-  await runSteps(log, steps, dryRun);
-  if (dryRun) return ExitCode.ok;
+  await runSteps(session, log, steps);
   log(`this token admits ${TOKEN_USES} machines and expires in one hour; to create another, run: crm cluster token`);
   log("to keep the token out of the process list, run `crm cluster join` without arguments and paste it at the prompt");
   log(`when all machines have joined, ${SETUP_HINT}`);

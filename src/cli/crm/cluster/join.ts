@@ -61,7 +61,6 @@ export const JOIN: Command = {
     },
     { flags: "-q, --quiet", summary: "Print only errors." },
     { flags: "--token-file <file>", summary: "Read the token from this file." },
-    { flags: "--dry-run", summary: "Show the steps without performing them." },
     { flags: "-c, --cluster-node <host>", summary: "Fetch a token from this cluster node over SSH." },
   ],
   run: join,
@@ -81,7 +80,6 @@ async function join(call: Invocation): Promise<number> {
     ? await chooseAddresses(interfaces)
     : await findSourceAddresses(token).catch(rethrowAsCommandError);
   const joiner = { node: machineName(), addresses };
-  const dryRun = options.dryRun === true;
   const log: ProgressLog = options.quiet === true ? () => undefined : (info) => session.info(info);
 
   let welcome: JoinWelcome | undefined;
@@ -99,8 +97,7 @@ async function join(call: Invocation): Promise<number> {
     configStep(() => printQuorateYaml({ ...receivedWelcome(), membership: receivedWelcome().membership, ...watchdog })),
     startStep(),
   ];
-  await runSteps(log, steps, dryRun);
-  if (dryRun) return ExitCode.ok;
+  await runSteps(session, log, steps);
   const { membership, revision } = await waitUntilMember(session);
   const nodeNames = Object.keys(membership.nodes);
   const quorumSettings = quorumForSize(membership, revision.configuration);

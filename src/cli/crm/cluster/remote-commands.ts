@@ -46,6 +46,7 @@ export const REMOTE_COMMANDS: Commands = {
 async function runOnNodes({ args, session }: Invocation): Promise<number> {
   const [shellCommand = "", ...nodeNames] = args;
   const { self, includesSelf, others } = await resolveTargetNodes(session, nodeNames);
+  await session.approveLocal(`run the command on ${nodeNames.join(", ") || "all nodes"}`);
   const executions = [
     ...(includesSelf ? [{ node: self, result: runProcess("/bin/sh", ["-c", shellCommand]) }] : []),
     ...others.map((remoteNode) => ({ node: remoteNode.node, result: runOnNode(remoteNode, shellCommand) })),
@@ -75,6 +76,7 @@ async function copy({ args, session }: Invocation): Promise<number> {
   const installCommand = `cat >new && chmod ${mode} new && mv -fT new ${shellQuote(file)}`;
   const shellCommand = `d=$(mktemp -d ${shellQuote(`${file}.XXXXXX`)}) && trap 'rm -rf "$d"' EXIT && cd "$d" && ${installCommand}`;
   const { others } = await resolveTargetNodes(session, nodeNames);
+  await session.approveLocal(`copy ${file} to ${others.map(({ node }) => node).join(", ")}`);
   return forEachNode(session, others, async (remoteNode) => {
     const result = await runOnNode(remoteNode, shellCommand, content);
     if (result.code !== 0) throw remoteError(remoteNode, result);

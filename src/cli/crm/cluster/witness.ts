@@ -36,8 +36,10 @@ export async function addWitness(call: Invocation): Promise<number> {
     throw noSuchObject(`cannot resolve the host name ${host}; check its spelling, or specify an IP address`);
   });
   const { cluster } = await session.state();
-  session.info(`run these commands on ${host} as root:`);
-  session.print(witnessSetupCommands(cluster, await fetchWitnessKey()));
+  if (!session.options.dryRun) {
+    session.info(`run these commands on ${host} as root:`);
+    session.print(witnessSetupCommands(cluster, await fetchWitnessKey()));
+  }
   if (!(await session.confirm(`Is quorate-witness now running on ${host}`))) {
     session.info("the witness was not added; run this command again once it is running");
     return ExitCode.error;

@@ -82,6 +82,33 @@ export const LEVELS: Readonly<Record<string, AliasTable>> = {
   },
 };
 
+/**
+ * The commands that never change the cluster, its nodes or the user's settings, by level; the top level is "". They may
+ * write the output file that the user names. Every other command has `--dry-run`, and must pass `Session.approve`.
+ */
+const QUERIES: Readonly<Record<string, string>> = {
+  "": "status verify report simulate explain why",
+  node: "show server",
+  resource: "status locate constraints operations scores explain why",
+  file: "list show diff history",
+  backend: "list",
+  configure:
+    "get_property show refresh verify upgrade schema validate-all save export simulate ptest plan history diff",
+  cluster: "status health wait_for_startup diff backup",
+  corosync: "status show get reload",
+  cib: "use diff list",
+  cibstatus: "load save origin show node op quorum ticket run simulate",
+  ra: "classes list providers validate info",
+  fence: "show",
+  options: "show",
+  history:
+    "info latest limit transitions show diff wdiff events log node resource peinputs detail exclude source refresh setnodes graph",
+};
+
+export function isQuery(level: string | undefined, name: string): boolean {
+  return QUERIES[level ?? ""]?.split(" ").includes(name) === true;
+}
+
 /** Maps every name and alias to its canonical name. */
 export function spellings(table: AliasTable): ReadonlyMap<string, string> {
   return new Map(Object.entries(table).flatMap(([name, aliases]) => [name, ...aliases].map((word) => [word, name])));

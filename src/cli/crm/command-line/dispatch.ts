@@ -5,13 +5,14 @@
  * `commit`.
  */
 
-import { asCommandError, errorLines } from "../../common/command-error.js";
+import { asCommandError, errorLines, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { multiLine } from "../../common/output.js";
 import type { Terminal } from "../../common/terminal.js";
 import type { Session } from "../../operations/session.js";
 import { commandName } from "../command.js";
 import { preference } from "../preferences.js";
+import { isQuery } from "./command-table.js";
 import { joinMasked } from "./join-arguments.js";
 import { loadCommand } from "./levels.js";
 import {
@@ -92,7 +93,11 @@ async function runCommand(
     return ExitCode.ok;
   }
   if (HOST_LEVELS.includes(level ?? name)) session.refuseFile();
-  session.beginCommand(effectiveOptions(mergeOptions(context.options, parsed.common)));
+  const isStaged = context.level === "configure" && level === "configure" && name !== "commit";
+  if (isStaged && parsed.common.dryRun)
+    throw usageError("changes at this level wait for `commit`: use `commit --dry-run`");
+  const options = effectiveOptions(mergeOptions(context.options, parsed.common));
+  session.beginCommand({ ...options, isQuery: isQuery(level, name) });
   // Child processes and `configure edit` find the editor in VISUAL.
   process.env.VISUAL = preference("editor") || process.env.VISUAL || "";
   const line = session.options.comment ?? joinMasked([fullName, ...rest]);
@@ -106,8 +111,9 @@ async function runCommand(
 }
 
 export async function waitIfRequested(session: Session): Promise<void> {
-  if (session.options.wait && session.hasChanged)
-    await (await import("../../operations/wait-idle.js")).waitUntilIdle(session);
+  if (!session.options.wait || !session.hasChanged) return;
+  await (await import("../../operations/wait-idle.js")).waitUntilIdle(session);
+  await (await import("../../operations/changes/result.js")).reportResult(session, session.impact);
 }
 
 /** Discards the changes on failure, because outside the `configure` level they cannot be corrected. */

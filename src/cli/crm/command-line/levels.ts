@@ -1,5 +1,8 @@
 /** Loads the commands of each level on demand, to keep start-up fast. */
+import { mapValues } from "../../../core/model/records.js";
 import type { Command, Commands } from "../command.js";
+import { isQuery } from "./command-table.js";
+import { DRY_RUN_OPTION } from "./parser.js";
 
 interface Level {
   /** The description in the overview of `crm help`. */
@@ -75,7 +78,9 @@ export const SUPPORTED_LEVELS: Readonly<Record<string, Level>> = {
 /** Loads the top-level commands if `level` is undefined. An unsupported level has no commands. */
 export async function loadLevel(level: string | undefined): Promise<Commands> {
   if (level === undefined) return (await import("../top-level.js")).TOP_LEVEL;
-  return (await SUPPORTED_LEVELS[level]?.load()) ?? {};
+  return mapValues((await SUPPORTED_LEVELS[level]?.load()) ?? {}, (command, name) =>
+    isQuery(level, name) ? command : { ...command, options: [...(command.options ?? []), DRY_RUN_OPTION] },
+  );
 }
 
 /** `level` is undefined for a top-level command. Throws CommandError if the command is not supported. */

@@ -56,8 +56,15 @@ const COMMON_OPTIONS: readonly CommandOption[] = [
   { flags: "-h, --help", summary: "Show help." },
 ];
 
+/** Every command that changes something has this option. Before the level, it applies to all commands of a script. */
+export const DRY_RUN_OPTION: CommandOption = {
+  flags: "--dry-run",
+  summary: "Check the change and show its impact, but change nothing.",
+};
+
 /** Options that are accepted only before the level. */
 const GLOBAL_OPTIONS: readonly CommandOption[] = [
+  DRY_RUN_OPTION,
   { flags: "-f, --file <file>", summary: "Read commands from a file (- for standard input)." },
   { flags: "-c, --cib <shadow>", summary: "Use a shadow CIB (see `crm cib new`) instead of the live configuration." },
   {
@@ -302,6 +309,7 @@ function readCommonOptions(parsed: Readonly<Record<string, unknown>>): CommonFla
     yes: parsed.yes === true,
     no: parsed.no === true,
     wait: parsed.wait === true,
+    ...(parsed.dryRun === true ? { dryRun: true } : {}),
     ...(parsed.debug === true ? { debug: true } : {}),
     ...(typeof parsed.comment === "string" ? { comment: parsed.comment } : {}),
     ...(parsed.display === undefined ? {} : { display: parseDisplay(String(parsed.display)) }),

@@ -118,6 +118,7 @@ async function importMembership(call: Invocation, files: readonly InputFile[]): 
   if (call.options.apply) {
     if (!(await confirmDifferences(session, imported.notes))) return reportDeclined(session);
     const { createNodeFiles } = await import("../cluster/node-files.js");
+    await session.approveLocal("write the node configuration and the cluster key");
     await createNodeFiles(imported.text);
     session.print([COROSYNC_APPLIED_MESSAGE]);
     return ExitCode.ok;

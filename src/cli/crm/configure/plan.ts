@@ -14,6 +14,7 @@ import { runScheduler } from "../../../core/scheduler/pipeline.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { withoutEmptyNodes } from "../../operations/backends/conversion.js";
+import { formatChanges } from "../../operations/change-lines.js";
 import { findIssues, formatIssue } from "../../operations/configuration-issues.js";
 import { readText } from "../../operations/configuration-text.js";
 import type { Session } from "../../operations/session.js";
@@ -21,7 +22,6 @@ import { readSimulateOptions } from "../../operations/simulation/options.js";
 import { simulateCluster } from "../../operations/simulation/simulation.js";
 import { readSource } from "../../operations/simulation/source.js";
 import type { Invocation } from "../command.js";
-import { formatChanges } from "./change-lines.js";
 import { loadFile } from "./load.js";
 import { readForPreview } from "./offline.js";
 

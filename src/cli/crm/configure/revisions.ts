@@ -3,9 +3,9 @@ import { findRevision, isEmptyVersion } from "../../../core/cib/history.js";
 import { formatVersion, type Revision } from "../../../core/cib/revision.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { formatChanges } from "../../operations/change-lines.js";
 import { validateAndStage } from "../../operations/staging.js";
 import type { Invocation } from "../command.js";
-import { formatChanges } from "./change-lines.js";
 
 /** `diff [A [B]]`. B defaults to the current revision, and A to its parent. */
 export async function diff({ args, session }: Invocation): Promise<number> {

@@ -1,30 +1,20 @@
 /** The commands of `crm file` that change nothing. They never print the content or the hash of a secret file. */
 
 import { existsSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
 import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
-import { containsPrivateKey } from "../../../formats/managed-files/content.js";
 import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/files.js";
 import { formatDate } from "../../../status/text/date.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { exactValue } from "../../common/output.js";
+import { compareVersions, type FileVersion } from "../../operations/file-differences.js";
 import type { Session } from "../../operations/session.js";
-import { runProcess } from "../cluster/ssh.js";
 import { formatTable } from "../columns.js";
 import type { Invocation } from "../command.js";
 import { clusterState, requireFile, selectFiles } from "./paths.js";
 import { readContent } from "./sources.js";
-
-/** One side of a comparison. */
-interface Version {
-  readonly label: string;
-  readonly content: Buffer;
-  readonly secret: boolean;
-}
 
 export async function listFiles({ session }: Invocation): Promise<number> {
   const state = await clusterState(session);
@@ -68,9 +58,9 @@ export async function diffFiles({ args, options, session }: Invocation): Promise
   for (const { path } of files) {
     const current = await fetchVersion(session, path, false);
     const differences = options.previous
-      ? compare(path, await fetchVersion(session, path, true), current)
-      : compare(path, current, await localVersion(path, state.self));
-    lines.push(...(await differences));
+      ? compareVersions(path, await fetchVersion(session, path, true), current)
+      : compareVersions(path, current, await localVersion(path, state.self));
+    lines.push(...differences);
   }
   session.print(lines);
   return lines.length === 0 ? ExitCode.ok : ExitCode.error;
@@ -90,29 +80,15 @@ export async function showHistory({ args, session }: Invocation): Promise<number
   return ExitCode.ok;
 }
 
-async function fetchVersion(session: Session, path: string, previous: boolean): Promise<Version> {
+async function fetchVersion(session: Session, path: string, previous: boolean): Promise<FileVersion> {
   const { version, content, secret } = await session.managedFile(path, previous);
   return { label: `version ${version}`, content: Buffer.from(content, "base64"), secret };
 }
 
-async function localVersion(path: string, node: string): Promise<Version> {
+async function localVersion(path: string, node: string): Promise<FileVersion> {
   if (!existsSync(path)) return { label: `missing on ${node}`, content: Buffer.alloc(0), secret: false };
   const content = await readContent(path, []);
-  return { label: `on ${node}`, content, secret: containsPrivateKey(content) };
-}
-
-async function compare(path: string, before: Version, after: Version): Promise<string[]> {
-  if (before.content.equals(after.content)) return [];
-  if (before.secret || after.secret) return [`Secret files ${path} (${before.label}) and (${after.label}) differ`];
-  const directory = await mkdtemp(join(tmpdir(), "crm-"));
-  try {
-    await writeFile(join(directory, "before"), before.content);
-    const labels = [before, after].flatMap(({ label }) => ["--label", `${path} (${label})`]);
-    const { stdout } = await runProcess("diff", ["-u", ...labels, join(directory, "before"), "-"], after.content);
-    return splitLines(stdout.toString());
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  return { label: `on ${node}`, content, secret: false };
 }
 
 function splitLines(text: string): string[] {

@@ -10,9 +10,9 @@ import type { JournalEntry } from "../../../core/journal/entry.js";
 import { escapeText } from "../../../formats/xml/printer.js";
 import { noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { formatChanges } from "../../operations/change-lines.js";
 import type { Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
-import { formatChanges } from "../configure/change-lines.js";
 import { findTransition } from "./find-transition.js";
 import { readJournal, showEntries } from "./journal.js";
 
@@ -107,6 +107,7 @@ export async function saveAsShadow(reference: string, { args, session }: Invocat
   if ((await shadowNames()).includes(name) && !session.options.force)
     throw usageError(`shadow CIB ${name} already exists; choose another name or add --force`);
   const live = await session.liveState();
+  await session.approveLocal(`create the shadow CIB ${name}`);
   await new ShadowCib(name, session).create(revision.configuration, live);
   const ageNote = compareVersions(revision.version, live.revision.version) < 0 ? " from an earlier revision" : "";
   session.info(`${name} shadow CIB created${ageNote}; to use it, run: crm -c ${name}`);

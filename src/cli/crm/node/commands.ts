@@ -16,8 +16,6 @@ import {
 } from "../../operations/node-attributes.js";
 import { removeNodes } from "../../operations/node-removal.js";
 import { requireNode } from "../../operations/object-names.js";
-import { requireReadyTargets } from "../../operations/readiness.js";
-import { reportDeclined } from "../../operations/session.js";
 import { membershipChangeRequest, parseWholeNumber } from "../cluster/membership-requests.js";
 import type { Commands, Invocation } from "../command.js";
 
@@ -31,11 +29,8 @@ export const NODE: Commands = {
     options: ALL_NODES_OPTION,
     run: async ({ args, options, session, line }) => {
       const { nodes, reboot } = parseNodeArguments(args, options.all === true, await session.state());
-      await requireReadyTargets(session, { evacuate: nodes });
-      for (const node of nodes) {
-        await session.request(standbyRequest(node, reboot, line));
-        session.info(`standby node ${node}`);
-      }
+      await session.requestAll(nodes.map((node) => standbyRequest(node, reboot, line)));
+      for (const node of nodes) session.info(`standby node ${node}`);
       return ExitCode.ok;
     },
   },
@@ -45,10 +40,9 @@ export const NODE: Commands = {
     options: ALL_NODES_OPTION,
     run: async ({ args, options, session, line }) => {
       const state = await session.state();
-      for (const node of parseNodeArguments(args, options.all === true, state).nodes) {
-        for (const request of removeAttributeRequests(state, node, "standby", line)) await session.request(request);
-        session.info(`online node ${node}`);
-      }
+      const { nodes } = parseNodeArguments(args, options.all === true, state);
+      await session.requestAll(nodes.flatMap((node) => removeAttributeRequests(state, node, "standby", line)));
+      for (const node of nodes) session.info(`online node ${node}`);
       return ExitCode.ok;
     },
   },
@@ -148,6 +142,7 @@ function nodeOrLocal(args: readonly string[], state: ClusterState): NodeName {
 async function endMaintenance({ args, session, line }: Invocation): Promise<number> {
   const state = await session.state();
   const node = nodeOrLocal(args, state);
+  const requests: Request[] = [];
   for (const { id, name } of findUnmanagedSettings(state)) {
     if (
       !(await session.offer(
@@ -158,9 +153,9 @@ async function endMaintenance({ args, session, line }: Invocation): Promise<numb
       continue;
     }
     const edit = { kind: "resource-meta" as const, resource: id, set: {}, remove: [name] };
-    await session.request({ kind: "edit", edit, comment: line });
+    requests.push({ kind: "edit", edit, comment: line });
   }
-  for (const request of removeAttributeRequests(state, node, "maintenance", line)) await session.request(request);
+  await session.requestAll([...requests, ...removeAttributeRequests(state, node, "maintenance", line)]);
   return ExitCode.ok;
 }
 
@@ -175,8 +170,7 @@ export function findUnmanagedSettings(state: ClusterState): { readonly id: strin
 async function fence({ args, session }: Invocation): Promise<number> {
   const node = requireNode(await session.state(), args[0] ?? "");
   const notice = [`Fencing stops ${node} immediately. Its resources will be recovered on other nodes.`];
-  if (!(await session.confirm(`Do you want to fence ${node}`, notice))) return reportDeclined(session);
-  session.info(await session.request({ kind: "fence", node }));
+  session.info(await session.request({ kind: "fence", node }, { question: `Do you want to fence ${node}`, notice }));
   return ExitCode.ok;
 }
 
@@ -186,8 +180,8 @@ async function clearState({ args, session }: Invocation): Promise<number> {
   const { formatLastKnownState } = await import("./last-known-state.js");
   const warning = `If ${node} is still running, its resources will run on two nodes and data may be lost.`;
   const notice = [...formatLastKnownState(node, state, Date.now()), warning];
-  if (!(await session.confirm(`Do you confirm that ${node} is off`, notice))) return reportDeclined(session);
-  session.info(await session.request({ kind: "confirm-fenced", node }));
+  const question = `Do you confirm that ${node} is off`;
+  session.info(await session.request({ kind: "confirm-fenced", node }, { question, notice }));
   return ExitCode.ok;
 }
 

@@ -17,7 +17,6 @@ import { currentValues } from "../../operations/current-values.js";
 import { scheduleCurrentState } from "../../operations/explanation.js";
 import { cleanupRequest } from "../../operations/fail-counts.js";
 import { requireNode, requireResource } from "../../operations/object-names.js";
-import { requireReadyTargets } from "../../operations/readiness.js";
 import { locationLines } from "../../operations/resource-location.js";
 import type { ValueKind } from "../../operations/resource-values.js";
 import type { Session } from "../../operations/session.js";
@@ -211,14 +210,16 @@ function promotableClone({ revision }: ClusterState, id: string): string {
 async function setMetaAttribute({ args, session, line }: Invocation, option: string, value: string): Promise<number> {
   const state = await session.state();
   const ids = args.map((word) => requireResource(state, word));
+  const requests: Request[] = [];
   for (const id of ids) {
     for (const child of conflictingChildren(state, id, option, value)) {
       if (await session.offer(`Do you want to override ${option} for child resource ${child} of ${id}`)) {
-        await session.request(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
+        requests.push(editRequest({ kind: "resource-meta", resource: child, set: {}, remove: [option] }, line));
       } else session.warn(`${child} keeps its own ${option} setting`);
     }
-    await session.request(metaAttributeRequest(id, option, value, line));
+    requests.push(metaAttributeRequest(id, option, value, line));
   }
+  await session.requestAll(requests);
   return ExitCode.ok;
 }
 
@@ -255,16 +256,18 @@ function isSameValue(a: string, b: string): boolean {
 
 async function restart({ args, options, session }: Invocation): Promise<number> {
   const { restartResource } = await import("./restart.js");
-  for (const word of args) {
-    const state = await session.state();
-    await restartResource(requireResource(state, word), state, session, options.timeoutMs as number | undefined);
-  }
+  const state = await session.state();
+  const ids = args.map((word) => requireResource(state, word));
+  if (ids.length > 1) await session.approve(ids.map((resource) => ({ kind: "restart", resource })));
+  for (const id of ids)
+    await restartResource(id, await session.state(), session, options.timeoutMs as number | undefined);
   return ExitCode.ok;
 }
 
 async function move({ args, options, session, line }: Invocation): Promise<number> {
-  const request = parseMove(args, options, await session.state(), session.options.force, Date.now());
-  await checkTargets(session, request, args);
+  const state = await session.state();
+  const request = parseMove(args, options, state, session.options.force, Date.now());
+  applyForceWord(session, parsePlacement(args, state, Date.now()));
   try {
     if (request.kind === "add-location")
       reportConstraint(await session.request(editRequest(request, line)), request, session);
@@ -276,19 +279,9 @@ async function move({ args, options, session, line }: Invocation): Promise<numbe
   return ExitCode.ok;
 }
 
-/** Without a node, the word `force` only selects the current node. It overrides the check if a node is named too. */
-async function checkTargets(
-  session: Session,
-  request: ReturnType<typeof parseMove>,
-  [, ...args]: readonly string[],
-): Promise<void> {
-  const { resource } = request;
-  const move =
-    request.kind === "move"
-      ? request
-      : ({ kind: "move", resource, [request.score > 0 ? "to" : "from"]: request.node } as const);
-  const isForced = args.includes("force") && args.some((word) => word === move.to || word === move.from);
-  if (!isForced) await requireReadyTargets(session, { move });
+/** Without a node, the word `force` only selects the current node. With one, it has the effect of `--force`. */
+function applyForceWord(session: Session, { node, force }: ReturnType<typeof parsePlacement>): void {
+  if (force && node !== undefined) session.beginCommand({ ...session.options, force });
 }
 
 /**
@@ -320,8 +313,9 @@ export function parseMove(
 }
 
 async function ban({ args, options, session, line }: Invocation): Promise<number> {
-  const edit = parseBan(args, options, await session.state(), Date.now());
-  await checkTargets(session, edit, args);
+  const state = await session.state();
+  const edit = parseBan(args, options, state, Date.now());
+  applyForceWord(session, parsePlacement(args, state, Date.now()));
   reportConstraint(await session.request(editRequest(edit, line)), edit, session);
   return ExitCode.ok;
 }

@@ -15,7 +15,6 @@ export const SETUP: Commands = {
         flags: "--timing <profile>",
         summary: "Set the cluster's failure detection: fast, default, relaxed, or a duration.",
       },
-      { flags: "--dry-run", summary: "Run the checks and show the plan, but change nothing." },
     ],
     run: async (call) => (await import("./load-balancer.js")).setUpLoadBalancer(call),
   },

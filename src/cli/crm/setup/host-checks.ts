@@ -1,11 +1,14 @@
 /** Has every node run the readiness checks of a proposed load balancer. See docs/internals/readiness.md. */
+
 import { allResources, type Primitive, type Values } from "../../../core/cib/configuration.js";
+import { findFile } from "../../../core/cib/managed-files.js";
 import { effectiveValues, optionsOf } from "../../../core/cib/options/attribute-sets.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError, RequestError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { printDifferences, readCopies } from "../../operations/changes/files.js";
 import type { Session } from "../../operations/session.js";
 import { addressesOf, type LoadBalancer } from "./configuration.js";
 
@@ -33,6 +36,20 @@ export async function checkHosts(session: Session, state: ClusterState, plan: Lo
   throw new CommandError(
     ExitCode.unsafe,
     `the checks failed on ${failed.join(", ")}; nothing was changed. Repair that, and run the command again`,
+  );
+}
+
+/** Shows how the nodes' copies of the proxy's configuration differ. Only root may read them. */
+export async function compareProxyFiles(session: Session, state: ClusterState, path: string): Promise<void> {
+  const copies = await readCopies(session, state, path).catch(() => []);
+  const local = copies.find(({ node }) => node === state.self);
+  if (local?.kind !== "read") return;
+  const secret = findFile(state.revision.files?.current ?? [], path)?.secret === true;
+  const nodes = printDifferences(session, path, { label: `on ${state.self}`, content: local.content, secret }, copies);
+  if (nodes.length === 0) return;
+  session.warn(
+    `${path} on ${nodes.join(", ")} differs from the file on ${state.self}, so a failover changes what clients get; ` +
+      "merge the differences before you run `crm file add`",
   );
 }
 

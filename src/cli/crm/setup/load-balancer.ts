@@ -8,22 +8,22 @@ import { activeNodeNames, currentView } from "../../../core/scheduler/current.js
 import { problemText } from "../../../formats/common/problem.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
+import { formatChanges } from "../../operations/change-lines.js";
 import { requireValid } from "../../operations/configuration-issues.js";
-import { reportDeclined, type Session } from "../../operations/session.js";
+import type { Session } from "../../operations/session.js";
 import { describeTimingChange } from "../../operations/timing.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Invocation } from "../command.js";
-import { formatChanges } from "../configure/change-lines.js";
 import { formatImpact } from "../configure/plan.js";
 import { addressesOf, type LoadBalancer, planLoadBalancer } from "./configuration.js";
-import { checkHosts } from "./host-checks.js";
+import { checkHosts, compareProxyFiles } from "./host-checks.js";
 import { describeMode, type Mode } from "./mode.js";
 import { parseOptions } from "./options.js";
 
 export async function setUpLoadBalancer(call: Invocation): Promise<number> {
   const { session } = call;
   const options = parseOptions(call.options);
-  const dryRun = call.options.dryRun === true;
+  const { dryRun } = session.options;
   if (!session.isLive || session.pendingChanges.hasChanges)
     throw usageError("this command changes the live cluster: leave the shadow CIB or commit your changes first");
   const state = await session.state();
@@ -32,17 +32,15 @@ export async function setUpLoadBalancer(call: Invocation): Promise<number> {
   const issues = await requireValid(state, plan.configuration, !session.options.force);
   const mode = describeMode(state, plan);
   if (hasChanges || dryRun) await checkHosts(session, state, plan);
+  if (hasChanges || dryRun) await compareProxyFiles(session, state, configPath(plan.proxy));
   session.print([`Mode: ${mode.name}`, ...indent(mode.explanation), ""]);
   for (const issue of issues) session.warn(problemText(issue));
   session.print(hasChanges ? formatPlan(state, plan) : ["The configuration is already up to date.", ""]);
-  if (dryRun) {
-    session.print([...mode.advice, "This was a dry run; nothing was changed."]);
-    return ExitCode.ok;
-  }
-  if (hasChanges && !(await session.confirm("Do you want to apply this plan"))) return reportDeclined(session);
+  if (dryRun) session.print(mode.advice);
   if (hasChanges) session.pendingChanges.stage(state, plan.configuration, call.line);
   else session.pendingChanges.confirmUnchanged(state);
   await commit(session);
+  if (dryRun) await session.approve([]);
   const settled = await waitUntilQuiet(session, (each) => describeActivity(each) ?? describeTimingChange(each));
   reportResult(session, settled, plan, mode);
   return ExitCode.ok;
@@ -51,7 +49,7 @@ export async function setUpLoadBalancer(call: Invocation): Promise<number> {
 /** A refused plan must not stay pending in the shell. */
 async function commit({ pendingChanges }: Session): Promise<void> {
   try {
-    await pendingChanges.commit();
+    await pendingChanges.commit({ question: "Do you want to apply this plan" });
   } finally {
     pendingChanges.discard();
   }
@@ -83,7 +81,7 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
   const vip = vips[0]?.id ?? "";
   const [holder] = nodesOf(vip);
   const standby = proxyNodes.find((node) => node !== holder);
-  const conf = effectiveValues(proxy.params).conf ?? defaultConfig(proxy.agent.type);
+  const conf = configPath(proxy);
   const isManaged = state.revision.files?.current.some(({ path }) => path === conf);
   session.print([
     `${holder} serves ${vips.flatMap(addressesOf).join(", ")}, and ${proxy.agent.type} runs on ${proxyNodes.join(", ")}.`,
@@ -104,8 +102,10 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
   ]);
 }
 
-function defaultConfig(program: string): string {
-  return program === "nginx" ? "/etc/nginx/nginx.conf" : "/etc/haproxy/haproxy.cfg";
+function configPath({ params, agent }: LoadBalancer["proxy"]): string {
+  return (
+    effectiveValues(params).conf ?? (agent.type === "nginx" ? "/etc/nginx/nginx.conf" : "/etc/haproxy/haproxy.cfg")
+  );
 }
 
 function indent(lines: readonly string[]): string[] {

@@ -5,6 +5,7 @@
  * level. A script commits them at that point. It stops at the first error (unless forced) and discards them.
  */
 
+import { CommandEnded } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { processTerminal } from "../../common/terminal.js";
 import { Session } from "../../operations/session.js";
@@ -97,7 +98,13 @@ export class Shell {
     this.session.beginCommand(effectiveOptions(this.options));
     const choice = pendingChanges.hasChanges ? await this.mode.uncommitted() : "commit";
     if (choice === "commit") {
-      await pendingChanges.commit().finally(() => this.mode.isScript && pendingChanges.discard());
+      await pendingChanges
+        .commit()
+        .catch((error: unknown) => {
+          if (!(error instanceof CommandEnded && error.exitCode === ExitCode.ok)) throw error;
+          pendingChanges.discard();
+        })
+        .finally(() => this.mode.isScript && pendingChanges.discard());
       await this.session.runCommand(() => waitIfRequested(this.session));
     }
     if (choice === "drop") pendingChanges.discard();

@@ -11,6 +11,8 @@ import type { ViewId } from "../../model/view-id.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
 
 export interface FilesSlice {
+  /** The running tasks of `read-node-file` requests. */
+  readonly reads: readonly { readonly correlationId: number; readonly view: ViewId; readonly client: RequestOrigin }[];
   /** The record of installed versions on disk (record.ts). Undefined until it has been read. */
   readonly record: Values | undefined;
   readonly job: FileJob | undefined;
@@ -94,6 +96,7 @@ export interface ReloadRequest {
 }
 
 export const INITIAL_FILES_STATE: FilesSlice = {
+  reads: [],
   record: undefined,
   job: undefined,
   inspected: [],

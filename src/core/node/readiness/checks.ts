@@ -4,14 +4,14 @@
  * A check runs periodically, and sooner after a change of the configuration or the network, after a stop, and on
  * request. Checks run beside the resource's operations, so they never delay one.
  */
-import { type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
+import { isAddress, type ReadinessProblem, WHOLE_NODE } from "../../cib/readiness.js";
 import { deepEqual } from "../../model/deep-equal.js";
 import type { Millis } from "../../model/duration.js";
 import type { ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { StepContext } from "./context.js";
 import type { Check } from "./state.js";
-import { activeResources, isAddress } from "./verdict.js";
+import { activeResources } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
 const MAX_CONCURRENT_CHECKS = 4;

@@ -8,7 +8,7 @@
 
 import { withoutDegraded } from "../../cib/operation-result.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import { preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
+import { isAddress, preventsStart, type ReadinessProblem } from "../../cib/readiness.js";
 import type { Millis } from "../../model/duration.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { OcfRc } from "../../model/ocf.js";
@@ -21,7 +21,7 @@ import type { StepContext } from "./context.js";
 import { finishResourceCheck } from "./proposals.js";
 import { reportReadiness } from "./report.js";
 import type { Check, HeldFailure } from "./state.js";
-import { activeResources, interpretResult, isAddress, isSelfContained } from "./verdict.js";
+import { activeResources, interpretResult, isSelfContained } from "./verdict.js";
 import { setReadinessState } from "./writer.js";
 
 /** The longest that a check may delay the recovery from a failure. */

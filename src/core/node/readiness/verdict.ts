@@ -4,23 +4,12 @@
  * On a standby, a check can fail merely because a resource that starts earlier is not there yet, such as the file
  * system that holds the configuration. Such a failure says nothing, and is not reported.
  */
-import type { AgentName } from "../../cib/configuration.js";
-import type { ReadinessProblem } from "../../cib/readiness.js";
+import { mayProvideFor, type ReadinessProblem } from "../../cib/readiness.js";
 import { primitiveId, type ResourceId } from "../../model/names.js";
 import { describeExitCode, OcfRc } from "../../model/ocf.js";
 import { getOwn } from "../../model/records.js";
 import type { ReadinessResult } from "../../protocol/host-io.js";
 import type { NodeState } from "./context.js";
-
-const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
-/** Agents that provide no file or device for a later resource. */
-const NETWORK_SERVICE_AGENT = /^(haproxy|nginx|httpd|apache|ping|check)$/;
-/** Agents and units that create network interfaces or announce routes. */
-const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-|^bird/i;
-
-export function isAddress({ type }: AgentName): boolean {
-  return ADDRESS_AGENT.test(type);
-}
 
 /** The resources that may be active on this node. Instances of a unique clone count as their primitive. */
 export function activeResources({ executor: { execution } }: NodeState): ReadonlySet<ResourceId> {
@@ -68,9 +57,4 @@ function dependenciesOf(
     const agent = targetOf(id)?.spec.agent;
     return agent ? { id, mayProvide: mayProvideFor(agent, target.spec.agent) } : [];
   });
-}
-
-function mayProvideFor(dependency: AgentName, dependent: AgentName): boolean {
-  if (isAddress(dependent)) return INTERFACE_AGENT.test(dependency.type);
-  return !isAddress(dependency) && !NETWORK_SERVICE_AGENT.test(dependency.type);
 }

@@ -11,6 +11,10 @@ export function refuse(context: StepContext, client: RequestOrigin, refusal: Ref
   if (refusal) replyToClient(context, client, { kind: "refused", ...refusal });
 }
 
+export function answerValidation(context: StepContext, client: RequestOrigin, refusal: Refusal | undefined): void {
+  replyToClient(context, client, refusal ? { kind: "refused", ...refusal } : { kind: "done", message: "" });
+}
+
 /** Journals the request and runs `execute`, which either returns an error or arranges for a later reply. */
 export function runJournaled(context: StepContext, queued: QueuedRequest, execute: () => Refusal | undefined): void {
   const entry = journalCommand(context, queued);

@@ -13,13 +13,14 @@ import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
+import { relayFileRead } from "../files/remote-reads.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
 import { checkReadiness } from "../readiness/dc.js";
 import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
 import { switchTicket } from "../tickets/requests.js";
 import { absorbAttributeUpdate, confirmAttributes, setAttributes } from "./attributes.js";
-import { refuse, requestClient, runJournaled } from "./common.js";
+import { answerValidation, refuse, requestClient, runJournaled } from "./common.js";
 import { editConfiguration, replaceConfiguration, restoreBackup, updateSecret } from "./configuration.js";
 import type { StepContext } from "./context.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
@@ -49,12 +50,22 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
     refuse(context, client, earlierAttempt === "applied" ? confirmApplied(context, client, request) : earlierAttempt);
   else if (attributeError) refuse(context, client, { code: "invalid", message: attributeError });
   else if (request.kind === "confirm-configuration") refuse(context, client, confirmRead(context, client, request));
-  else if (request.kind === "set-status-attributes" && absorbAttributeUpdate(context, request))
+  else if (request.kind === "set-status-attributes" && !request.validateOnly && absorbAttributeUpdate(context, request))
     confirmAttributes(context, client, request.node);
   else if (request.kind === "check-readiness") checkReadiness(context, client);
   else if (request.kind === "check-resource") refuse(context, client, relayResourceCheck(context, client, request));
+  else if (request.kind === "read-node-file") refuse(context, client, relayFileRead(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);
+  else if (request.validateOnly) validateRequest(context, client, () => executeRequest(context, queued, request));
   else runJournaled(context, queued, () => executeRequest(context, queued, request));
+}
+
+/** Runs the real handler and undoes everything that it did, so that validation cannot differ from execution. */
+function validateRequest(context: StepContext, client: RequestOrigin, execute: () => Refusal | undefined): void {
+  const rollBack = context.savepoint();
+  const refusal = execute();
+  rollBack();
+  answerValidation(context, client, refusal);
 }
 
 function confirmApplied(context: StepContext, client: RequestOrigin, request: Request): Refusal | undefined {
@@ -90,7 +101,10 @@ function writesConfiguration(context: StepContext, request: Request): boolean {
 function executeRequest(
   context: StepContext,
   queued: QueuedRequest,
-  request: Exclude<Request, MoveRequest | ConfirmRequest | { kind: "check-readiness" | "check-resource" }>,
+  request: Exclude<
+    Request,
+    MoveRequest | ConfirmRequest | { kind: "check-readiness" | "check-resource" | "read-node-file" }
+  >,
 ): Refusal | undefined {
   const client = requestClient(queued);
   switch (request.kind) {

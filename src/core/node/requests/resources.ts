@@ -21,7 +21,7 @@ import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { releaseLocks } from "../controller/shutdown-locks.js";
 import { recheckUnreadyNodes } from "../readiness/dc.js";
 import { changeStatus } from "../replication/broadcast.js";
-import { isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
+import { answerValidation, isNode, nodeNotFound, requestClient, resourceNotFound, runJournaled } from "./common.js";
 import type { StepContext } from "./context.js";
 import { recordRequest } from "./deduplication.js";
 import { addOneShotRequest } from "./one-shot.js";
@@ -33,7 +33,8 @@ export type MoveRequest = Extract<Request, { kind: "move" }>;
 export function moveResource(context: StepContext, queued: QueuedRequest, request: MoveRequest): void {
   const move = resolveMove(context, request);
   if (move.kind === "refused") {
-    runJournaled(context, queued, () => move);
+    if (request.validateOnly) answerValidation(context, requestClient(queued), move);
+    else runJournaled(context, queued, () => move);
     return;
   }
   const correlationId = context.allocateCorrelationId();
@@ -74,6 +75,10 @@ export function handleMoveChecked(context: StepContext, correlationId: number, r
   if (!pending) return;
   setRequestsDcState(context, { pendingMoves: moves });
   const { queued, move } = pending;
+  if (queued.request.validateOnly) {
+    answerValidation(context, requestClient(queued), refusal);
+    return;
+  }
   runJournaled(context, queued, () => {
     if (!refusal)
       addOneShotRequest(context, requestClient(queued), move, describeMove(move), recordRequest(queued.request));

@@ -27,6 +27,7 @@ test("only root may read or change managed files, even without ACLs", () => {
     push({ path }),
     { kind: "unregister-files", paths: [path], comment: "" },
     { kind: "get-file", path },
+    { kind: "read-node-file", node: "lb1", path },
   ];
   for (const request of requests) {
     assert.equal(authorize(request), "allowed");

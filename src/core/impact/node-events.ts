@@ -1,9 +1,9 @@
-/** Simulates nodes that fail, leave or join, for `crm simulate`, the dashboard and the verdict of `crm_mon`. */
-import type { NodeName } from "../core/model/names.js";
-import { StatusEditor } from "../core/planner/status-editor.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
-import { evaluateQuorum, maxWitnessVotes } from "../core/quorum/quorum.js";
-import type { ScheduleInput } from "../core/scheduler/input.js";
+/** Simulates nodes that fail, leave or join. */
+import type { NodeName } from "../model/names.js";
+import { StatusEditor } from "../planner/status-editor.js";
+import type { ClusterState } from "../protocol/client-api.js";
+import { evaluateQuorum, maxWitnessVotes } from "../quorum/quorum.js";
+import type { ScheduleInput } from "../scheduler/input.js";
 
 /** Applied in the order up, down, fail. The caller has checked that the nodes exist. */
 export interface NodeEvents {

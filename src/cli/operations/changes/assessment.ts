@@ -1,0 +1,89 @@
+/**
+ * Gathers the facts for a prediction (core/impact). The first prediction uses only the cluster state. The nodes are
+ * asked for more only if a running service is affected, so a harmless change waits for no check.
+ */
+import type { Change } from "../../../core/impact/change.js";
+import { type ProposedCheck, proposedChecks } from "../../../core/impact/checks.js";
+import type { Impact } from "../../../core/impact/consequence.js";
+import type { FailedCheck } from "../../../core/impact/forecast.js";
+import { applyChanges, isInterruption, predictImpact } from "../../../core/impact/predict.js";
+import type { Millis } from "../../../core/model/duration.js";
+import { errorSummary } from "../../../core/model/invariant.js";
+import { primitiveId } from "../../../core/model/names.js";
+import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { CommandError } from "../../common/command-error.js";
+import { stateWithFreshReadiness } from "../readiness.js";
+import type { Session } from "../session.js";
+import { describeActivity, waitUntilQuiet } from "../wait-idle.js";
+import { emptiedBackends } from "./backends.js";
+
+const SETTLE_TIMEOUT_MS: Millis = 10_000;
+
+/** A prediction that fails is reported, but never stands in the way: the change may be the repair. */
+export async function assess(session: Session, changes: readonly Change[]): Promise<Impact> {
+  if (changes.every(({ kind }) => kind === "local")) return [];
+  const state = await session.recentState().catch(ignoreCommandError);
+  // The request itself reports an unreachable daemon, and a user who may not read the status may still write.
+  if (!state) return [];
+  const files: Impact[] = [];
+  for (const update of changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : [])))
+    files.push(await (await import("./files.js")).overwrittenFiles(session, state, update));
+  try {
+    return [...files.flat(), ...(await predict(session, state, changes))];
+  } catch (error) {
+    if (error instanceof CommandError) throw error;
+    session.warn(`cannot predict the impact of this change: ${errorSummary(error)}`);
+    return files.flat();
+  }
+}
+
+async function predict(session: Session, initial: ClusterState, changes: readonly Change[]): Promise<Impact> {
+  const { force, dryRun, isTool } = session.options;
+  let state = initial;
+  let impact = predictImpact(state, changes, [], Date.now());
+  const isUnplannedStop = impact.some(({ kind, severity }) => kind === "stop" && severity === "harmful");
+  const startsSomething = impact.some(({ kind }) => ["move", "restart", "failed-check"].includes(kind));
+  // Fencing is often urgent, and a check would wait for the very node that hangs.
+  const isUrgent = changes.some(({ kind }) => kind === "fence" || kind === "confirm-fenced");
+  if (!force && !isTool && !isUrgent && (isUnplannedStop || startsSomething)) {
+    // The previous command of a script may still be starting something that this change relies on.
+    if (isUnplannedStop && describeActivity(state) !== undefined)
+      await waitUntilQuiet(session, describeActivity, SETTLE_TIMEOUT_MS).catch(ignoreCommandError);
+    state = await stateWithFreshReadiness(session);
+    impact = predictImpact(state, changes, [], Date.now());
+  }
+  const changed = applyChanges(state, changes, Date.now());
+  if (!force && (dryRun || impact.some((each) => each.kind === "reload" || isInterruption(each)))) {
+    const failures = await runChecks(session, proposedChecks(state, changed, Date.now()));
+    if (failures.length > 0) impact = predictImpact(state, changes, failures, Date.now());
+  }
+  return [...emptiedBackends(state, changed), ...impact];
+}
+
+/** Each node runs its checks one after the other. A check that cannot run or does not finish proves nothing. */
+async function runChecks(session: Session, checks: readonly ProposedCheck[]): Promise<FailedCheck[]> {
+  const checkNode = async (name: string) => {
+    const failures: FailedCheck[] = [];
+    for (const { node, operation } of checks.filter((check) => check.node === name)) {
+      const result = await session
+        .runForcedOperation({ kind: "check-resource", node, operation })
+        .catch(ignoreCommandError);
+      if (!result || result.timedOut || PASSING_CODES.includes(result.rc)) continue;
+      failures.push({
+        resource: primitiveId(operation.resource),
+        node,
+        reason: result.reason || describeExitCode(result.rc),
+      });
+    }
+    return failures;
+  };
+  return (await Promise.all([...new Set(checks.map(({ node }) => node))].map(checkNode))).flat();
+}
+
+const PASSING_CODES: readonly number[] = [OcfRc.ok, OcfRc.degraded, OcfRc.unimplemented, OcfRc.notRunning];
+
+function ignoreCommandError(error: unknown): undefined {
+  if (error instanceof CommandError) return undefined;
+  throw error;
+}

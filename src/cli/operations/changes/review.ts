@@ -1,0 +1,101 @@
+/**
+ * The step that every change passes before it is made: validate it, predict its impact, and report that or ask.
+ * `Session.approve` is the only caller. See docs/internals/changes.md.
+ */
+import type { Change } from "../../../core/impact/change.js";
+import { describeImpact, type Impact, type Severity } from "../../../core/impact/consequence.js";
+import { applyChanges } from "../../../core/impact/predict.js";
+import type { Request } from "../../../core/protocol/client-api.js";
+import { CommandEnded, CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Confirmation } from "../pending-changes.js";
+import { reportDeclined, type Session } from "../session.js";
+import { assess } from "./assessment.js";
+
+export interface Proposal {
+  readonly changes: readonly Change[];
+  /** False for a shadow CIB or a file, whose changes affect no service. */
+  readonly isLive: boolean;
+  readonly confirmation: Confirmation | undefined;
+  /** The consequences that earlier changes of the same command have reported. */
+  readonly reported: Impact;
+}
+
+/** Returns the impact if the changes may be made. Otherwise throws CommandError, or CommandEnded after a dry run. */
+export async function review(session: Session, proposal: Proposal): Promise<Impact> {
+  const { changes, isLive, confirmation } = proposal;
+  const { dryRun, force, yes, no, isTool } = session.options;
+  // A prediction is wasted if the question cannot be answered with yes.
+  const mayAgree = !no && (session.terminal.isTty || yes || force);
+  if (confirmation && !dryRun && !mayAgree) await ask(session, confirmation);
+  const impact = isLive ? await assess(session, changes) : [];
+  const known = new Set(proposal.reported.map((each) => JSON.stringify(each)));
+  const news = impact.filter((each) => !known.has(JSON.stringify(each)));
+  const lines = (...severities: readonly Severity[]) =>
+    describeImpact(news.filter(({ severity }) => severities.includes(severity)));
+  const harms = lines("dangerous", "harmful", "requested");
+  const isInteractive = no || (session.terminal.isTty && !yes && !force);
+  const isRefused = lines("dangerous").length > 0 && !force && !isTool && !isInteractive;
+  // An invalid change must get its error, not a warning or a question about an impact that it cannot have.
+  if (isLive && (dryRun || harms.length > 0)) await validate(session, changes);
+
+  if (dryRun) await printDryRun(session, proposal, impact);
+  if (isRefused) {
+    const advice = "nothing was changed; to make the change anyway, run the command again with --force";
+    throw new CommandError(ExitCode.unsafe, [...harms, advice].join("\n"));
+  }
+  if (dryRun) throw new CommandEnded(ExitCode.ok);
+
+  const stepDown = describeImpact(
+    news.filter((each) => each.kind === "unprotected" && each.protection.kind === "availability-mode"),
+  );
+  if (stepDown.length > 0 && !isInteractive && !yes && !force && !isTool)
+    throw new CommandError(
+      ExitCode.unsafe,
+      [...stepDown, "nothing was changed; to accept this, run the command again with --yes"].join("\n"),
+    );
+
+  const asksAboutImpact = isInteractive && harms.length > 0;
+  if (confirmation || asksAboutImpact) {
+    const notice = [...(confirmation?.notice ?? []), ...harms.map((line) => `WARNING: ${line}`)];
+    if (no) for (const line of harms) session.warn(line);
+    await ask(session, { question: confirmation?.question ?? "Do you want to make this change", notice });
+  }
+  if (!asksAboutImpact) for (const line of lines("dangerous", "harmful")) session.warn(line);
+  return impact;
+}
+
+async function ask(session: Session, { question, notice }: Confirmation): Promise<void> {
+  if (!(await session.confirm(question, notice))) throw new CommandEnded(reportDeclined(session));
+}
+
+async function validate(session: Session, changes: readonly Change[]): Promise<void> {
+  // A forced operation runs on the local node, so the DC cannot validate it.
+  const isForDc = (change: Change): change is Request =>
+    !["local", "stop-nodes", "force-operation"].includes(change.kind);
+  for (const request of changes.filter(isForDc)) await session.validate(request);
+}
+
+async function printDryRun(session: Session, { changes, isLive }: Proposal, impact: Impact): Promise<void> {
+  const section = (title: string, lines: readonly string[]) =>
+    lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`), ""] : [];
+  const steps = changes.flatMap((change) => (change.kind === "local" ? change.description : []));
+  const isLocal = steps.length === changes.length;
+  session.print([
+    ...steps.map((step) => `Would ${step}.`),
+    ...section("Changes to the configuration:", await configurationChanges(session, changes, isLive)),
+    ...(isLive && !isLocal
+      ? section("Impact:", impact.length > 0 ? describeImpact(impact) : ["no service is affected"])
+      : []),
+    "This was a dry run; nothing was changed.",
+  ]);
+}
+
+async function configurationChanges(session: Session, changes: readonly Change[], isLive: boolean) {
+  // The differences of a secret would show its value.
+  const edits = changes.filter(({ kind }) => kind === "edit" || kind === "replace-configuration");
+  if (edits.length === 0) return [];
+  const { formatChanges } = await import("../change-lines.js");
+  const state = await (isLive ? session.liveState() : session.state());
+  return formatChanges(state.revision.configuration, applyChanges(state, edits, Date.now()).revision.configuration);
+}

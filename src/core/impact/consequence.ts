@@ -1,0 +1,106 @@
+/** The parts of an impact, and how they are shown. */
+
+import { groupBy } from "../model/collections.js";
+import type { NodeName, ResourceId } from "../model/names.js";
+import { describeProtection, type Protection } from "../scheduler/protection.js";
+
+/** `stop`: no instance remains. `stop-instances`: some do. `demote`: no promoted instance remains. */
+export type ServiceChange = "start" | "promote" | "reload" | "restart" | "stop" | "stop-instances" | "demote";
+
+/** `resource` is a primitive. For a promotable one, `move` and `restart` are about the promoted instance. */
+export type Consequence =
+  | {
+      readonly kind: ServiceChange;
+      readonly resource: ResourceId;
+      readonly nodes: readonly NodeName[];
+      readonly reason?: string | undefined;
+    }
+  | {
+      readonly kind: "move";
+      readonly resource: ResourceId;
+      readonly from: readonly NodeName[];
+      readonly to: readonly NodeName[];
+      readonly keepsSessions: boolean;
+    }
+  /** An unmanaged resource keeps running on a node that leaves. */
+  | { readonly kind: "abandon"; readonly resource: ResourceId; readonly node: NodeName }
+  | {
+      readonly kind: "failed-check" | "no-failover";
+      readonly resource: ResourceId;
+      readonly node: NodeName;
+      readonly reason: string;
+    }
+  /** `protection` is what remains. */
+  | { readonly kind: "unprotected"; readonly resource: ResourceId; readonly protection: Protection }
+  | { readonly kind: "fence"; readonly node: NodeName }
+  | { readonly kind: "lose-quorum"; readonly remaining: readonly NodeName[] }
+  | {
+      readonly kind: "empty-backend";
+      readonly resource: ResourceId;
+      readonly backend: string;
+      readonly nodes: readonly NodeName[];
+    }
+  /** `difference` completes "FILE on NODE ...". */
+  | { readonly kind: "overwrite-file"; readonly path: string; readonly node: NodeName; readonly difference: string };
+
+/**
+ * - `harmless`: clients do not notice it, or it is the routine purpose of the command, such as the moves of a standby.
+ * - `requested`: an interruption that the command names.
+ * - `harmful`: an interruption or a risk that the command does not name.
+ * - `dangerous`: an outage or a loss of data that hardly anyone wants, so it needs `--force`.
+ */
+export type Severity = "harmless" | "requested" | "harmful" | "dangerous";
+
+export type Impact = readonly (Consequence & { readonly severity: Severity })[];
+
+/** One sentence for each consequence. Resources with the same fate share one. */
+export function describeImpact(impact: readonly Consequence[]): string[] {
+  const groups = groupBy(impact, (each) => describe(each, ""));
+  return [...groups.values()].map((group) => {
+    const subjects = new Set(group.flatMap((each) => ("resource" in each ? each.resource : [])));
+    return describe(group[0] as Consequence, [...subjects].join(", "));
+  });
+}
+
+function describe(consequence: Consequence, subject: string): string {
+  const nodes = "nodes" in consequence ? consequence.nodes.join(", ") : "";
+  switch (consequence.kind) {
+    case "start":
+    case "reload":
+      return `${subject} will ${consequence.kind} on ${nodes}`;
+    case "promote":
+      return `${subject} will be promoted on ${nodes}`;
+    case "stop-instances":
+      return `${subject} will stop on ${nodes}, and keep running on other nodes`;
+    case "restart":
+      return `${subject} will restart on ${nodes}; sessions will end`;
+    case "stop":
+    case "demote": {
+      const outcome = consequence.kind === "stop" ? "stop" : "be demoted";
+      return `${subject} will ${outcome} on ${nodes}, and no node will take over${consequence.reason ? `: ${consequence.reason}` : ""}`;
+    }
+    case "move": {
+      const { from, to, keepsSessions } = consequence;
+      return `${subject} will move from ${from.join(", ")} to ${to.join(", ")}; sessions will ${keepsSessions ? "survive" : "end"}`;
+    }
+    case "abandon":
+      return (
+        `${subject} will keep running unmanaged on ${consequence.node}; start that node again, or stop the resource by ` +
+        "hand, before it is managed again"
+      );
+    case "failed-check":
+      return `${subject} cannot start on ${consequence.node}: ${consequence.reason}`;
+    case "no-failover":
+      return `${subject} will no longer fail over if ${consequence.node} is lost: ${consequence.reason}`;
+    case "unprotected":
+      return `${subject} will no longer be protected against running twice; the protection will be ${describeProtection(consequence.protection)}`;
+    case "fence":
+      return `${consequence.node} will be fenced`;
+    case "lose-quorum":
+      return `the cluster will lose quorum, because ${consequence.remaining.join(", ")} will not have enough votes`;
+    case "empty-backend":
+      return `backend ${consequence.backend} of ${subject} will have no usable server on ${nodes}`;
+    case "overwrite-file":
+      return `${consequence.path} on ${consequence.node} will be overwritten, but it ${consequence.difference}`;
+  }
+}

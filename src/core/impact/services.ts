@@ -1,0 +1,109 @@
+/** Reads from a forecast which services start, stop, restart or move. */
+import { ADDRESS_AGENTS, isRoutedAddress } from "../cib/address-agents.js";
+import { waitsForDrain } from "../handover/settings.js";
+import { at, groupBy } from "../model/collections.js";
+import { parseDuration } from "../model/duration.js";
+import { type NodeName, primitiveId, type ResourceId, sortedNames } from "../model/names.js";
+import type { ClusterView } from "../scheduler/current.js";
+import { summarize } from "../scheduler/explain/summary.js";
+import type { ResourceAction } from "../scheduler/graph.js";
+import { directDependencies } from "../scheduler/takeover.js";
+import type { Consequence, ServiceChange } from "./consequence.js";
+import { type Forecast, type Location, locations, NOWHERE } from "./forecast.js";
+
+/** The fate of each primitive, from `current` to the end of the forecast. */
+export function serviceChanges(current: ClusterView, future: Forecast): Consequence[] {
+  const [before, after] = [locations(current), locations(future.view)];
+  const operations = groupBy(
+    future.actions.filter((action) => action.kind === "resource"),
+    ({ resource }) => primitiveId(resource),
+  );
+  const fenced = future.actions.flatMap((action) =>
+    action.kind === "fence" && action.action !== "on" ? action.node : [],
+  );
+  return [
+    ...[...new Set(fenced)].map((node) => ({ kind: "fence", node }) as const),
+    ...[...new Set([...before.keys(), ...after.keys()])].flatMap((id) => {
+      const from = before.get(id) ?? NOWHERE;
+      const own = operations.get(id) ?? [];
+      const abandoned = from.active.filter(
+        (node) => future.state.status.nodes[node]?.state === "left" && !nodesOf(own, "stop").includes(node),
+      );
+      const settings = current.settings.resourcesById.get(id);
+      // A leased address ends with the daemon that renews it.
+      const isLeased = settings?.kind === "primitive" && settings.requires === "lease";
+      if (abandoned.length > 0 && !isLeased)
+        return abandoned.map((node) => ({ kind: "abandon", resource: id, node }) as const);
+      return primitiveChanges(id, from, after.get(id) ?? NOWHERE, own, () =>
+        keepsSessions(id, from.serving, operations, future),
+      );
+    }),
+  ];
+}
+
+function nodesOf(operations: readonly ResourceAction[], ...names: readonly string[]): NodeName[] {
+  return sortedNames(new Set(operations.flatMap(({ operation, node }) => (names.includes(operation) ? node : []))));
+}
+
+function primitiveChanges(
+  resource: ResourceId,
+  from: Location,
+  to: Location,
+  operations: readonly ResourceAction[],
+  survives: () => boolean,
+): Consequence[] {
+  const on = (kind: ServiceChange, nodes: readonly NodeName[]) => (nodes.length > 0 ? [{ kind, resource, nodes }] : []);
+  const without = (nodes: readonly NodeName[], others: readonly NodeName[]) =>
+    nodes.filter((node) => !others.includes(node));
+  if (to.active.length === 0) return on("stop", from.active);
+  const instanceChanges = [
+    ...on("start", without(to.active, from.active)),
+    ...on("stop-instances", without(from.active, to.active)),
+    ...on("reload", nodesOf(operations, "reload", "reload-agent")),
+  ];
+  if (from.serving.length === 0) return [...instanceChanges, ...on("promote", nodesOf(operations, "promote"))];
+  if (to.serving.length === 0) return on("demote", from.serving);
+  const undisturbed = without(from.serving, nodesOf(operations, "stop", "demote", "migrate_to"));
+  if (undisturbed.some((node) => to.serving.includes(node))) return instanceChanges;
+  if (without(to.serving, from.serving).length === 0) return on("restart", from.serving);
+  return [{ kind: "move", resource, from: from.serving, to: to.serving, keepsSessions: survives() }];
+}
+
+/**
+ * Sessions survive a live migration. For an address, the source must also drain them (docs/internals/handover.md), which
+ * a server prevents if it stops there at once.
+ */
+function keepsSessions(
+  id: ResourceId,
+  sources: readonly NodeName[],
+  operations: ReadonlyMap<ResourceId, readonly ResourceAction[]>,
+  { runs, failures }: Forecast,
+): boolean {
+  const own = operations.get(id) ?? [];
+  const migration = own.find(({ operation }) => operation === "migrate_to");
+  if (!migration || nodesOf(own, "start").length > 0 || failures.some(({ resource }) => resource === id)) return false;
+  if (!ADDRESS_AGENTS.includes(migration.agent.type)) return true;
+  if (isRoutedAddress(migration.agent) || parseDuration(migration.params.drain_timeout ?? "") === 0) return false;
+  const related = [...directDependencies(at(runs, 0).model)].flatMap(([dependent, primaries]) => {
+    if (dependent.id === id) return primaries;
+    return primaries.includes(id) ? dependent.id : [];
+  });
+  return related
+    .flatMap((other) => operations.get(other) ?? [])
+    .filter(({ operation, node }) => operation === "stop" && sources.includes(node))
+    .every(({ agent }) => ADDRESS_AGENTS.includes(agent.type) || waitsForDrain(agent));
+}
+
+/** Adds the scheduler's first reason to each stop and demotion. */
+export function withReasons(consequences: readonly Consequence[], { runs, view }: Forecast): Consequence[] {
+  const isOutage = ({ kind }: Consequence) => kind === "stop" || kind === "demote";
+  const lines = consequences.some(isOutage) ? runs.flatMap(summarize) : [];
+  const reasons = new Map(
+    lines.map(({ change, subject, because }) => [`${change} ${primitiveId(subject)}`, because[0]]),
+  );
+  const reasonFor = (change: string, id: ResourceId) =>
+    view.settings.resourcesById.has(id) ? reasons.get(`${change} ${id}`) : "deleted from the configuration";
+  return consequences.map((each) =>
+    each.kind === "stop" || each.kind === "demote" ? { ...each, reason: reasonFor(each.kind, each.resource) } : each,
+  );
+}
