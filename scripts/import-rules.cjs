@@ -51,7 +51,7 @@ const SRC = {
   sim: { folders: ["core", "formats", "wire"], packages: ["commander"] },
   status: { folders: ["core", "formats"], packages: ["zod"] },
   tui: { folders: ["core", "client", "status"], packages: ["blessed"] },
-  web: { folders: ["core", "client", "status"], packages: ["fastify", "preact", "prom-client", "zod"] },
+  web: { folders: ["core", "client", "status"], packages: ["fastify", "preact", "prom-client", "uplot", "zod"] },
   cli: {
     folders: ["core", "formats", "agents", "client", "status", "tui", "web"],
     packages: ["commander", "zod"],

@@ -67,6 +67,6 @@ copy_nodejs
 link_commands
 copy_units
 copy_documentation
-install -D -m 644 -t "$root/usr/share/quorate" deploy/prometheus/quorate-alerts.yml
+install -D -m 644 -t "$root/usr/share/quorate" deploy/prometheus/quorate-alerts.yml deploy/grafana/quorate-dashboard.json
 chmod -R u=rwX,go=rX "$root"
 chmod 750 "$root/var/lib/quorate"

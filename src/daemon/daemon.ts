@@ -321,6 +321,7 @@ export class Daemon {
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
       runOperation: (operation) => components.gate.around(operation, () => executor.runOperation(operation)),
+      readTraffic: (resource, since) => executor.readTraffic(resource, since),
       checkReadiness: (operation) => executor.checkReadiness(operation),
       runFileTask: (task) => executor.runFileTask(task),
       probeNetwork: (probe) => executor.probeNetwork(probe),

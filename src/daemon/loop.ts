@@ -45,6 +45,7 @@ import type {
 } from "../core/protocol/host-io.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import type { Preflight } from "../core/protocol/preflight.js";
+import type { Traffic } from "../core/protocol/traffic.js";
 import type { WitnessRequest } from "../core/witness/messages.js";
 import { SteadyClock } from "./system/steady-clock.js";
 import { isSliceUsedUp, startSlice } from "./time-slice.js";
@@ -59,6 +60,7 @@ export interface EffectHost {
   /** Resolves with an error message, or undefined on success. Never rejects. */
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
+  readonly readTraffic: (resource: ResourceId, since: number) => Promise<Traffic | undefined>;
   readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
   readonly runFileTask: (task: FileTask) => Promise<FileTaskResult>;
   readonly probeNetwork: (probe: NetworkProbe) => Promise<NetworkProbeResult>;
@@ -220,6 +222,11 @@ export class Loop {
       case "check-readiness":
         this.inputWhenDone(host.checkReadiness(effect.operation), (result) => {
           return { kind: "readiness-checked", correlationId: effect.correlationId, result };
+        });
+        break;
+      case "read-traffic":
+        this.inputWhenDone(host.readTraffic(effect.query.resource, effect.query.since), (traffic) => {
+          return { kind: "traffic-read", query: effect.query, traffic };
         });
         break;
       case "probe-network":

@@ -3,7 +3,9 @@
 import { type Backend, backendsIn } from "../core/cib/backend-attributes.js";
 import { haproxyResources, parseServerStates, type ServerOverride, serverStatesOf } from "../core/cib/server-states.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
-import { sortedKeys } from "../core/model/names.js";
+import { primitiveId, sortedKeys } from "../core/model/names.js";
+import type { ProxyInstance } from "../core/protocol/traffic.js";
+import { instanceViews } from "../core/scheduler/current.js";
 import { nodeAttributes } from "./attributes.js";
 import type { StatusModel } from "./model.js";
 
@@ -126,4 +128,15 @@ function serverReports(resource: ResourceId, model: StatusModel): Map<string, Se
     }
   }
   return reports;
+}
+
+/** The HAProxy instances that can report their traffic. */
+export function runningProxies({ state, view }: StatusModel): ProxyInstance[] {
+  const proxies = haproxyResources(state.revision.configuration).map(({ id }) => id);
+  return view.resources
+    .flatMap(instanceViews)
+    .filter(({ historyId }) => proxies.includes(primitiveId(historyId)))
+    .flatMap(({ historyId: resource, on }) =>
+      on.flatMap(({ node, failed, unclean }) => (failed || unclean ? [] : { resource, node })),
+    );
 }

@@ -20,7 +20,7 @@ import { etcdProblems } from "./etcd.js";
 import { assessClusterFencing } from "./fencing-readiness.js";
 import { fileProblems } from "./files.js";
 import { failedActions, failureBans } from "./history.js";
-import { failedLinks, witnessWarning } from "./membership.js";
+import { failedLinks, mayRunElsewhere, witnessWarning } from "./membership.js";
 import type { StatusModel } from "./model.js";
 import { passiveResources } from "./passive-resources.js";
 import { describeLeftRunning, protectionWarnings, resourcesLeftRunning } from "./protection.js";
@@ -120,9 +120,10 @@ function stoppedResources(model: StatusModel): HealthProblem[] {
   const { stopped: passive } = passiveResources(model);
   const isFenceDevice = (resource: ResourceView) =>
     instanceViews(resource).every(({ agent }) => agent.class === "stonith");
+  const label = mayRunElsewhere(model) ? "not running in this partition" : "stopped resource";
   return model.view.resources
     .filter((resource) => isUnexpectedlyStopped(resource, passive))
-    .map((resource) => resourceProblem(`stopped resource: ${resource.id}`, resource.id, !isFenceDevice(resource)));
+    .map((resource) => resourceProblem(`${label}: ${resource.id}`, resource.id, !isFenceDevice(resource)));
 }
 
 /** Reports proxy backends in which every server is down. */

@@ -8,6 +8,8 @@ import type { NodeName } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
 import type { ClusterState, WitnessStatus } from "../core/protocol/client-api.js";
 import { expectedVotes, majority, maxWitnessVotes } from "../core/quorum/quorum.js";
+import type { NodeView } from "../core/scheduler/current.js";
+import type { StatusModel } from "./model.js";
 
 export function nodeId(name: string, { nodes }: MembershipConfig): number {
   return nodes[name]?.id ?? 0;
@@ -57,4 +59,14 @@ export function witnessWarning({ witness, self }: ClusterState): string | undefi
 export function witnessAddress({ address, port }: WitnessStatus): string {
   if (address === ETCD_WITNESS) return address;
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}
+
+/** Whether nothing is known about what runs on the node: it has neither left cleanly nor been fenced. */
+export function isUnreachable({ state }: Pick<NodeView, "state">): boolean {
+  return state === "lost" || state === "unseen";
+}
+
+/** Whether a resource that is stopped in this partition may be running in another one. */
+export function mayRunElsewhere({ state, view }: StatusModel): boolean {
+  return !state.quorate && view.nodes.some(isUnreachable);
 }

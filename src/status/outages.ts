@@ -22,10 +22,10 @@ export interface Outage {
 export type OutageCause =
   | ({ readonly kind: "reported" } & Omit<ServingEnd, "time">)
   | { readonly kind: "node-lost" }
-  /** No node witnessed the end of the service, as after a power failure of all nodes. It is earlier than `start`. */
-  | { readonly kind: "unwitnessed" };
+  /** No node witnessed the end of the service, as after a power failure of all nodes. It lies between `after` and `start`. */
+  | { readonly kind: "unwitnessed"; readonly after: number };
 
-export interface ServiceRecord {
+interface ServiceRecord {
   /** Sorted by start. */
   readonly outages: readonly Outage[];
   /** For each service, the time from which the journal accounts for it. */
@@ -109,11 +109,12 @@ function findEnd(report: Report, later: readonly Report[], absences: readonly Ab
   const nextStart = later[0]?.since ?? Number.POSITIVE_INFINITY;
   if (absence?.event.kind !== "view") {
     if (droppedAt === undefined) return lost(Number.POSITIVE_INFINITY);
-    return { time: following.at(-1)?.time ?? droppedAt, cause: { kind: "unwitnessed" } };
+    return { time: following.at(-1)?.time ?? droppedAt, cause: { kind: "unwitnessed", after: reportedAt } };
   }
   // A node that leaves with a resource running, as in maintenance, provides the service until there is other evidence.
   if (absence.event.left.includes(node)) return lost(isLeased ? absence.time : nextStart);
-  if (!absence.event.lost.includes(node)) return { time: absence.time, cause: { kind: "unwitnessed" } };
+  if (!absence.event.lost.includes(node))
+    return { time: absence.time, cause: { kind: "unwitnessed", after: reportedAt } };
   const wait = following.find(({ event }) => event.kind === "awaited" && event.peer === node);
   if (wait?.event.kind !== "awaited") return lost(faultTime(absence.time, absence.event.silentMs));
   // Only the daemon has exited. An address then lasts for its lease, which an announced restart extends.
@@ -145,4 +146,26 @@ export function totalOutageMs(outages: readonly Pick<Outage, "start" | "end">[],
     coveredUntil = Math.max(coveredUntil, end);
   }
   return total;
+}
+
+export interface Availability {
+  readonly service: ResourceId;
+  /** The start and the length of the time that the journal accounts for. */
+  readonly since: number;
+  readonly spanMs: number;
+  readonly outageMs: number;
+  /** False if an outage began at an unknown time. It then counts from the last entry that shows the service running. */
+  readonly isExact: boolean;
+}
+
+export function findAvailability(entries: readonly JournalEntry[], now: number): Availability[] {
+  const { outages, since } = findOutages(entries);
+  return [...since].map(([service, start]) => {
+    const own = outages.filter((outage) => outage.service === service);
+    const longest = own.map((each) =>
+      each.cause.kind === "unwitnessed" ? { ...each, start: each.cause.after } : each,
+    );
+    const isExact = own.every(({ cause }) => cause.kind !== "unwitnessed");
+    return { service, since: start, spanMs: now - start, outageMs: totalOutageMs(longest, now), isExact };
+  });
 }

@@ -35,7 +35,7 @@ export function buildOverview(model: StatusModel): Overview {
     revision: formatVersion(state.revision.version),
     time: now,
     verdict: buildVerdict(model, { resources, backends, servers }, losses),
-    nodes: nodeRows(model),
+    nodes: nodeRows(model, resources),
     links: linkRows(model),
     resources,
     backends,

@@ -2,6 +2,7 @@
 import type { HealthProblem } from "../status/health.js";
 import type { Label, Overview } from "../status/overview.js";
 import { formatTime } from "../status/text/date.js";
+import { describeTraffic } from "../status/traffic.js";
 import type { Connection, LiveModel } from "./model.js";
 import { progressTexts } from "./progress.js";
 import { formatAge, justify, type Line, labelSpan, type Span, span, wrap } from "./text.js";
@@ -21,11 +22,12 @@ export function headerLines(model: LiveModel, now: number): Line[] {
   if (connection.kind === "lost") return disconnectedLines(model, connection, now).slice(0, maxLines);
   if (!cluster) return [[span("Connecting to the local cluster daemon...")]];
   const { verdict } = cluster.overview;
+  const traffic = describeTraffic(model.traffic);
   const sentence = (name: string, label: Label) =>
     rows < 20 ? [[fieldName(name), labelSpan(label)]] : field(name, labelSpan(label), columns).slice(0, 2);
   const lines = [
     titleLine([BADGES[verdict.level], ...identity(cluster.overview)], columns, now),
-    ...sentence("Service", verdict.service),
+    ...sentence("Service", { ...verdict.service, text: [verdict.service.text, traffic].filter(Boolean).join(" · ") }),
     ...sentence("Failover", verdict.redundancy),
   ];
   const progress = progressTexts({ ...cluster.status, now }, cluster.successors).map((text) =>

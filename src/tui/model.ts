@@ -79,6 +79,7 @@ export function newLiveModel(display: DisplayOptions, rows: number, columns: num
     columns,
     connection: { kind: "connecting" },
     incidents: [],
+    traffic: [],
     showsIncidents: true,
     tables: [],
     page: fitsTables ? undefined : { kind: "status", id: "", top: 0 },

@@ -6,6 +6,9 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { ClusterClient } from "../client/cluster-client.js";
+import { TrafficPoller } from "../client/traffic-poller.js";
+import { TRAFFIC_POLL_MS } from "../core/protocol/traffic.js";
+import { runningProxies } from "../status/backends.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import type { CrmCommand } from "./actions.js";
 import { renderFrame } from "./frame.js";
@@ -115,11 +118,17 @@ class LiveScreen {
     while (this.isRunning) {
       try {
         this.client = await ClusterClient.open();
-        if (this.isRunning) await Promise.race([this.followState(this.client), this.followJournal(this.client)]);
+        if (this.isRunning)
+          await Promise.race([
+            this.followState(this.client),
+            this.followJournal(this.client),
+            this.followTraffic(this.client),
+          ]);
       } catch (error) {
         this.show(markDisconnected(this.model, error instanceof Error ? error.message : String(error), Date.now()));
       }
       this.client?.close();
+      this.client = undefined;
       await this.sleep(RETRY_MS);
     }
   }
@@ -145,6 +154,18 @@ class LiveScreen {
         this.journalMark = mark;
       }
       await this.sleep(JOURNAL_POLL_MS);
+    }
+  }
+
+  private async followTraffic(client: ClusterClient): Promise<void> {
+    const poller = new TrafficPoller((request) => client.request(request));
+    const withoutHistory = () => Number.MAX_SAFE_INTEGER;
+    while (this.isRunning && this.client === client) {
+      const status = this.model.cluster?.status;
+      const traffic = status && (await poller.poll(runningProxies(status), withoutHistory));
+      if (traffic && traffic.length + this.model.traffic.length > 0)
+        this.show(rebuildTables({ ...this.model, traffic }));
+      await this.sleep(status ? TRAFFIC_POLL_MS : MIN_UPDATE_GAP_MS);
     }
   }
 

@@ -2,14 +2,32 @@
 import { incidentLines } from "./incident-lines.js";
 import type { LiveModel } from "./model.js";
 import { cellSpans, type Item, layOutColumns, MARGIN, type Table } from "./table.js";
-import { justify, type Line, type Row, span } from "./text.js";
+import { fit, justify, type Line, type Row, span } from "./text.js";
 
 /** The rows of the event pane, with its title, that long tables and blank lines must leave to it. */
 const MIN_INCIDENT_ROWS = 5;
 /** A title and one item. */
 const MIN_TABLE_ROWS = 2;
 
+/** From this width on, the incidents are beside the tables. */
+const MIN_WIDE_COLUMNS = 160;
+const TABLE_SHARE = 0.55;
+
 export function tableRows(model: LiveModel, height: number, now: number): Row[] {
+  const incidents = model.tables.find(({ name }) => name === "incidents");
+  if (!incidents || !model.showsIncidents || model.columns < MIN_WIDE_COLUMNS || height < MIN_INCIDENT_ROWS)
+    return stackedRows(model, height, now);
+  const columns = Math.floor(model.columns * TABLE_SHARE);
+  const left = stackedRows({ ...model, columns, showsIncidents: false }, height, now);
+  const pane = incidentRows(incidents, height - 2, { ...model, columns: model.columns - columns - 1 }, now);
+  const right = [...(left[0]?.spans.length === 0 ? [{ spans: [] }] : []), ...pane];
+  // Only the marker shows the selection here, because a highlight would extend over both panes.
+  return Array.from({ length: height }, (_, index) => ({
+    spans: [...fit(left[index]?.spans ?? [], columns), span(" "), ...(right[index]?.spans ?? [])],
+  }));
+}
+
+function stackedRows(model: LiveModel, height: number, now: number): Row[] {
   const tables = model.tables.filter(({ name, items }) => (name === "incidents" ? model.showsIncidents : items.length));
   const needed = tables.map(({ name, items }) =>
     name !== "incidents" ? items.length + 1 : items.length > 0 ? MIN_INCIDENT_ROWS : MIN_TABLE_ROWS,

@@ -2,12 +2,14 @@
 
 import { primitiveId } from "../core/model/names.js";
 import { formatScore } from "../core/model/score.js";
+import type { CurrentTraffic } from "../core/protocol/traffic.js";
 import { instanceViews } from "../core/scheduler/current.js";
 import type { DisplayOptions } from "../status/display-options.js";
 import { filterResources, isNodeShown } from "../status/filter.js";
 import type { Incident } from "../status/incidents.js";
 import type { StatusModel } from "../status/model.js";
 import type { BackendRow, FileRow, Label, NodeRow, Overview, ResourceRow, ServerRow } from "../status/overview.js";
+import { describeTraffic, serverSessions } from "../status/traffic.js";
 import { buildTable, type Column, type Item, OPTIONAL, type Table } from "./table.js";
 import { type Line, labelSpan, type Style, span } from "./text.js";
 
@@ -18,6 +20,7 @@ export interface TableFilter {
   readonly onlyProblems: boolean;
   /** The height of the terminal. */
   readonly rows: number;
+  readonly traffic: readonly CurrentTraffic[];
 }
 
 const NODE_COLUMNS: readonly Column[] = [
@@ -25,6 +28,7 @@ const NODE_COLUMNS: readonly Column[] = [
   { title: "ADDRESS", rank: 3, min: 15 },
   { title: "STATE", rank: 0, min: 12 },
   { title: "ROLE", rank: 1 },
+  { title: "TRAFFIC", rank: OPTIONAL },
   { title: "LINKS", rank: 2 },
   { title: "FENCING", rank: 4, min: 12 },
   { title: "RUNS", rank: OPTIONAL, min: 11 },
@@ -85,9 +89,13 @@ export function buildTables(
   );
   const backendItems = serverless.flatMap((backend) => backendItem(backend, resources));
   const tables = [
-    buildTable("nodes", NODE_COLUMNS, keep(nodes.map((node) => nodeItem(node, overview)))),
+    buildTable("nodes", NODE_COLUMNS, keep(nodes.map((node) => nodeItem(node, overview, options.traffic)))),
     buildTable("resources", RESOURCE_COLUMNS, keep(resourceItems(resources, query !== "" || options.onlyProblems))),
-    buildTable("backends", BACKEND_COLUMNS, keep([...servers.map(serverItem), ...backendItems])),
+    buildTable(
+      "backends",
+      BACKEND_COLUMNS,
+      keep([...servers.map((server) => serverItem(server, options.traffic)), ...backendItems]),
+    ),
   ];
   const files = overview.files
     .map(fileItem)
@@ -129,8 +137,8 @@ function isProblem(label: Label | undefined): boolean {
   return label?.tone === "bad" || label?.tone === "warning";
 }
 
-function nodeItem(node: NodeRow, { self }: Overview): Item {
-  const { name, addresses, state, dc, links, fencing, resources } = node;
+function nodeItem(node: NodeRow, { self }: Overview, traffic: readonly CurrentTraffic[]): Item {
+  const { name, addresses, state, dc, holds, links, fencing, resources } = node;
   return {
     key: `node ${name}`,
     target: { kind: "node", node },
@@ -139,7 +147,8 @@ function nodeItem(node: NodeRow, { self }: Overview): Item {
       cell(name, "heading"),
       cell(addresses[0]),
       [labelSpan(state)],
-      cell(dc ? "DC" : ""),
+      [...cell(holds.length > 0 ? `holder${dc ? " " : ""}` : "", "good"), ...cell(dc ? "DC" : "")],
+      cell(describeTraffic(traffic.filter((each) => each.node === name))),
       name === self ? cell("local", "quiet") : noteCell(links),
       noteCell(fencing),
       cell(resources.length > 5 ? `${resources.length} resources` : resources.join(" ")),
@@ -195,7 +204,7 @@ function resourceItem(resource: ResourceRow, branch: string): Item {
   };
 }
 
-function serverItem(server: ServerRow): Item {
+function serverItem(server: ServerRow, traffic: readonly CurrentTraffic[]): Item {
   const nodes = server.reports.map(({ node }) => node).join(" ");
   return {
     key: `server ${server.resource} ${server.backend} ${server.server}`,
@@ -206,7 +215,7 @@ function serverItem(server: ServerRow): Item {
       cell(server.server),
       [labelSpan(server.status)],
       cell(server.weight?.toString()),
-      cell(server.sessions?.toString()),
+      cell(serverSessions(server, traffic)?.toString()),
       cell(nodes ? `${server.resource} on ${nodes}` : server.resource, "quiet"),
     ],
   };

@@ -1,11 +1,16 @@
 /** The JSON documents that the API derives from a snapshot. */
 import { entryKey, formatEntryId } from "../core/journal/entry.js";
 import { findIncidents } from "../status/incidents.js";
+import { findAvailability } from "../status/outages.js";
 import { describeEntry } from "../status/text/journal-entries.js";
 import type { Snapshot } from "./snapshot.js";
 
 export function incidentsOf(snapshot: Snapshot) {
   return snapshot.cached("incidents", () => findIncidents(snapshot.journal));
+}
+
+export function availabilityOf({ journal, time }: Snapshot) {
+  return findAvailability(journal, time);
 }
 
 /** Oldest first. */

@@ -12,7 +12,7 @@ import { reportProjection } from "../core/access/redaction.js";
 import { isSameVersion, type Revision, type RevisionVersion } from "../core/cib/revision.js";
 import { entryKey, type JournalEntry } from "../core/journal/entry.js";
 import type { Millis } from "../core/model/duration.js";
-import type { ClusterState } from "../core/protocol/client-api.js";
+import type { ClusterState, Request, Response } from "../core/protocol/client-api.js";
 import { Snapshot } from "./snapshot.js";
 
 const POLL_MS = 500;
@@ -58,6 +58,11 @@ export class Feed {
       this.snapshot = new Snapshot(projectState(state, projection), projectJournal(this.journal, projection), now);
     }
     return { snapshot: this.snapshot };
+  }
+
+  /** Rejects if the daemon is unreachable. */
+  request(request: Request): Promise<Response> {
+    return this.client?.request(request) ?? Promise.reject(new Error(this.error));
   }
 
   stop(): void {

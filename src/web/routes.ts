@@ -1,19 +1,20 @@
-/** The routes of quorate-web. None of them sends a request to the daemon. */
+/** The routes of quorate-web. Only that of the traffic sends requests to the daemon, at most once a second. */
 import { z } from "zod";
 import { INCIDENT } from "../status/incidents/incident.js";
 import { statusJson } from "../status/json.js";
 import { STATUS } from "../status/json-schema.js";
 import { OVERVIEW } from "../status/overview/schema.js";
 import type { Analyst } from "./analysis.js";
-import { eventsOf, incidentsOf } from "./documents.js";
+import { availabilityOf, eventsOf, incidentsOf } from "./documents.js";
 import { type Feed, JOURNAL_ENTRIES } from "./feed.js";
 import { CHECKED_ROLES, type CheckedResource, checkNode, checkResource, indexResources } from "./health.js";
 import { HttpError } from "./http-error.js";
 import { renderMetrics } from "./metrics.js";
 import { openApiDocument, type Route, route } from "./route.js";
-import { EVENTS, EXPLANATION, FAILURE_SIMULATION, HEALTHY } from "./schemas.js";
+import { AVAILABILITY, EVENTS, EXPLANATION, FAILURE_SIMULATION, HEALTHY, TRAFFIC } from "./schemas.js";
 import type { Snapshot } from "./snapshot.js";
 import { MAX_STREAMS, type Streams } from "./stream.js";
+import { TrafficCache } from "./traffic.js";
 
 export interface Services {
   readonly feed: Feed;
@@ -83,6 +84,7 @@ function healthRoutes({ feed }: Services): Route[] {
 }
 
 function statusRoutes({ feed, overviews, streams }: Services): Route[] {
+  const traffic = new TrafficCache(feed);
   const document = (name: string, summary: string, response: Route["response"], build: (from: Snapshot) => unknown) =>
     route({
       path: `/api/v1/${name}`,
@@ -117,6 +119,19 @@ function statusRoutes({ feed, overviews, streams }: Services): Route[] {
     }),
     document("events", `The newest ${JOURNAL_ENTRIES} journal entries, oldest first`, EVENTS, eventsOf),
     document("incidents", "The events, grouped into failovers and other incidents", z.array(INCIDENT), incidentsOf),
+    document(
+      "availability",
+      "Each service's time without service, over the journal's span",
+      AVAILABILITY,
+      availabilityOf,
+    ),
+    route({
+      path: "/api/v1/traffic",
+      summary: "The request rate and the sessions of each HAProxy, now and over the last hour",
+      response: TRAFFIC,
+      errors: NO_DAEMON,
+      handle: () => traffic.read(requireSnapshot(feed)),
+    }),
     route({
       path: "/api/v1/stream",
       summary: "Server-sent events with `{connected, error, overview, incidents}`, on every change and every 5 seconds",

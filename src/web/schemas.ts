@@ -60,3 +60,32 @@ export const FAILURE_SIMULATION = z.object({
   steps: z.array(z.string()).describe("The changes as text."),
   lines: z.array(z.string()).describe("The changes with their reasons, as text."),
 });
+
+export const AVAILABILITY = z.array(
+  z.object({
+    service: z.string(),
+    since: z.number().describe("The start of the time that the journal accounts for, in milliseconds since 1970."),
+    spanMs: z.number(),
+    outageMs: z.number(),
+    isExact: z.boolean().describe("False if `outageMs` is an upper bound, because all nodes were down for some time."),
+  }),
+);
+
+const SAMPLE = z.object({
+  time: z.number().describe("Milliseconds since 1970."),
+  rate: z.number().describe("HTTP requests, and connections of TCP frontends, per second."),
+  sessions: z.number(),
+});
+
+export const TRAFFIC = z.object({
+  time: z.number(),
+  proxies: z.array(
+    z.object({
+      resource: z.string(),
+      node: z.string(),
+      current: SAMPLE,
+      servers: z.array(z.object({ name: z.string(), sessions: z.number() })),
+    }),
+  ),
+  histories: z.array(z.object({ resource: z.string(), node: z.string(), samples: z.array(SAMPLE) })),
+});

@@ -202,7 +202,7 @@ test("a user whose roles hide a part of the CIB gets no marker, not even in a re
 
 test("of all the text in state, history and journal, only names are public", () => {
   // The reasons and messages whose type is PublicText, and the operands of rules.
-  const provenPublic = /^(publicBecause|publicMessage|note|quorumNote|value)$/;
+  const provenPublic = /^(publicBecause|publicMessage|cause|note|quorumNote|value)$/;
   const isSentence = (value: unknown, key: string) =>
     typeof value === "string" && /[a-z] [a-z]/.test(value) && !provenPublic.test(key) && !/^(#|request$)/.test(key);
   const marked = walk(fullResponses, (value, key) => (isSentence(value, key) ? `${value} MARKED` : value));

@@ -31,6 +31,12 @@ const JOURNAL: readonly JournalEntry[] = [
     node: "lb1",
     event: { kind: "view", members: ["lb1", "lb2"], joined: [], lost: ["lb3"], left: [] },
   },
+  {
+    id: { view: { epoch: 2, node: "lb1", incarnation: 1 }, number: 2 },
+    time: NOW,
+    node: "lb1",
+    event: { kind: "serving", periods: [{ service: "g-web", since: NOW, isLeased: false, wasFound: false }] },
+  },
 ];
 
 async function serve(context: TestContext, state = clusterState(), ...args: readonly string[]) {

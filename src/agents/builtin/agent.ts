@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Values } from "../../core/cib/configuration.js";
 import { errorSummary, invariant } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
+import type { Traffic } from "../../core/protocol/traffic.js";
 import { PACKAGE_ROOT } from "../agent-files.js";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -17,6 +18,8 @@ export interface BuiltInAgent {
   run(call: AgentCall): Promise<void>;
   /** Ends the work that continues in the background after an action. */
   close(): void;
+  /** The figures that the monitors have collected, with the history after `since` (milliseconds since 1970). */
+  readTraffic?(since: number): Traffic | undefined;
 }
 
 /** The services that the caller provides to an agent. */

@@ -5,6 +5,7 @@ import type { Millis } from "../../core/model/duration.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { type ExitCode, OcfRc } from "../../core/model/ocf.js";
 import { timerDelay } from "../../core/model/timer-delay.js";
+import type { Traffic } from "../../core/protocol/traffic.js";
 import { OWN_PROVIDER } from "../agent-files.js";
 import {
   AgentCall,
@@ -86,6 +87,11 @@ export class BuiltInAgents {
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  /** Undefined unless the resource is an HAProxy that has been monitored. */
+  readTraffic(instance: string, since: number): Traffic | undefined {
+    return this.instances.get(`haproxy ${instance}`)?.readTraffic?.(since);
   }
 
   close(): void {

@@ -1,4 +1,4 @@
-/** `crm status`: shows the same as `crm_mon -1`, with keywords instead of options. */
+/** `crm status`: shows the verdict and then the same as `crm_mon -1`, with keywords instead of options. */
 
 import {
   DEFAULT_DISPLAY,
@@ -74,8 +74,11 @@ function parseKeyword(word: string): DisplayChange | StatusForm {
   return match.value;
 }
 
-async function status({ args, session }: Invocation): Promise<number> {
-  const request = { ...parseStatusArguments(args), colour: session.options.colour };
+async function status({ args, options, session }: Invocation): Promise<number> {
+  const { display, form } = parseStatusArguments(args);
+  if (options.json && args.length > 0) throw usageError("--json always has the whole status, so it takes no arguments");
+  const withVerdict = SUMMARY_SECTIONS.some((section) => display.sections.has(section));
+  const request = { display, form: options.json ? "json" : form, colour: session.options.colour, withVerdict } as const;
   // Load the renderer while waiting for the daemon.
   const [state, { renderStatus }] = await Promise.all([session.state(), import("../operations/render-status.js")]);
   const output = renderStatus(state, Date.now(), request);
@@ -85,6 +88,7 @@ async function status({ args, session }: Invocation): Promise<number> {
 
 export const STATUS: Command = {
   arguments: `[${[...KEYWORDS.keys(), ...FORMATS.keys()].join("|")}...]`,
-  summary: "Show the status of nodes and resources.",
+  summary: "Show whether the services are up, and the status of nodes and resources.",
+  options: [{ flags: "--json", summary: "Print the status and the verdict as JSON." }],
   run: status,
 };

@@ -10,8 +10,10 @@ import { checkHealth } from "../../status/health.js";
 import { DEFAULT_PAGE, type PageOptions, statusHtml } from "../../status/html.js";
 import { statusJson } from "../../status/json.js";
 import { buildStatusModel, type StatusModel } from "../../status/model.js";
-import { plainText } from "../../status/text/lines.js";
+import { buildOverview } from "../../status/overview.js";
+import { joinSections, plainText } from "../../status/text/lines.js";
 import { statusText } from "../../status/text/status-text.js";
+import { verdictLines } from "../../status/text/verdict-lines.js";
 import { legacyStatusXml, statusXml } from "../../status/xml/status-xml.js";
 import { type CommandError, noSuchObject } from "../common/command-error.js";
 import { multiLine, type Output } from "../common/output.js";
@@ -27,6 +29,8 @@ export interface StatusRequest {
   readonly page?: PageOptions;
   /** Reload interval of the HTML page. */
   readonly refreshMs?: number;
+  /** Whether the text begins with the verdict, and the JSON includes it. */
+  readonly withVerdict?: boolean;
 }
 
 export interface StatusOutput {
@@ -49,17 +53,21 @@ export function renderStatus(state: ClusterState, now: number, request: StatusRe
 
 function statusLines(model: StatusModel, request: StatusRequest): readonly Output[] {
   const { display, form, colour, page = DEFAULT_PAGE, refreshMs = DEFAULT_REFRESH_MS } = request;
+  const verdict = () => (request.withVerdict ? buildOverview(model).verdict : undefined);
   switch (form) {
     case "json":
-      return [multiLine(JSON.stringify(statusJson(model), undefined, 2))];
+      return [multiLine(JSON.stringify({ ...statusJson(model), verdict: verdict() }, undefined, 2))];
     case "xml":
       return [multiLine(statusXml(model, display))];
     case "legacy-xml":
       return [multiLine(legacyStatusXml(model, display))];
     case "html":
       return [multiLine(statusHtml(statusText(model, display), checkHealth(model), page, refreshMs))];
-    case "text":
-      return statusText(model, display).map((line) => (colour ? line : plainText(line)));
+    case "text": {
+      const shown = verdict();
+      const lines = joinSections([shown ? verdictLines(shown) : [], statusText(model, display)]);
+      return lines.map((line) => (colour ? line : plainText(line)));
+    }
     default:
       return [];
   }

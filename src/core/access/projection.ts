@@ -66,6 +66,8 @@ export function projectResponse(response: Response, projection: Projection): Res
       return { kind: "history", revisions: response.revisions.map((each) => projectRevision(each, projection)) };
     case "journal":
       return { kind: "journal", entries: projectJournal(response.entries, projection) };
+    case "traffic":
+      return response;
     case "join-tokens":
       return { kind: "join-tokens", tokens: [] };
     case "file":

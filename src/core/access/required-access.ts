@@ -23,6 +23,7 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "get-state":
     case "get-history":
     case "get-journal":
+    case "get-traffic":
     case "check-readiness":
       return "read";
     case "move": {

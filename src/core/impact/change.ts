@@ -103,6 +103,7 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "get-journal":
     case "get-join-tokens":
     case "get-file":
+    case "get-traffic":
     case "read-node-file":
     case "query-device":
     case "check-readiness":

@@ -24,6 +24,7 @@ import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
+import type { Traffic } from "./traffic.js";
 
 export type Request = RequestBody & {
   readonly attempt?: RequestAttempt;
@@ -56,6 +57,7 @@ export const REQUEST_CLASSES: Readonly<
   "get-join-tokens": "read",
   "get-file": "read",
   "read-node-file": "read",
+  "get-traffic": "read",
   "query-device": "read",
   "check-readiness": "read",
   "check-resource": "read",
@@ -148,6 +150,8 @@ export type RequestBody =
   | { readonly kind: "get-file"; readonly path: string; readonly previous?: boolean }
   /** Reads a file that could be managed from the disk of a member. Answered with `node-file`. Only root may send it. */
   | { readonly kind: "read-node-file"; readonly node: NodeName; readonly path: string }
+  /** Returns the traffic through a proxy on one member, with its history after `since` (milliseconds since 1970). */
+  | { readonly kind: "get-traffic"; readonly resource: ResourceId; readonly node: NodeName; readonly since: number }
   /** Clears failures and reprobes the failed resources. An absent `resource` or `node` means all of them. */
   | {
       readonly kind: "cleanup";
@@ -247,6 +251,7 @@ export type Response =
   | { readonly kind: "file"; readonly file: ManagedFile }
   /** `content` is in base64, and absent if there is no such file. */
   | { readonly kind: "node-file"; readonly content?: string }
+  | { readonly kind: "traffic"; readonly traffic: Traffic }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };

@@ -64,15 +64,11 @@ export type PeerMessage =
       readonly id: number;
       readonly path: string;
     }
+  /** The DC relays a `get-traffic` request in the same way. */
+  | TrafficQuery
+  /** A member's answer to a relayed request. */
   | {
-      readonly kind: "file-read";
-      readonly view: ViewId;
-      readonly node: NodeName;
-      readonly id: number;
-      readonly response: Response;
-    }
-  | {
-      readonly kind: "resource-checked";
+      readonly kind: "relayed-response";
       readonly view: ViewId;
       readonly node: NodeName;
       readonly id: number;
@@ -234,3 +230,12 @@ export interface PeerExitReport extends Member {
  * The health returns to `intact` only when a `recovered` record has been persisted.
  */
 export type StorageHealth = "intact" | "empty" | "damaged";
+
+export interface TrafficQuery {
+  readonly kind: "read-traffic";
+  readonly view: ViewId;
+  readonly node: NodeName;
+  readonly id: number;
+  readonly resource: ResourceId;
+  readonly since: number;
+}

@@ -18,6 +18,7 @@ import type {
   OperationRun,
   ReadinessResult,
 } from "../../core/protocol/host-io.js";
+import type { Traffic } from "../../core/protocol/traffic.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
 import type { WorkerProcess } from "../workers/worker-process.js";
@@ -67,6 +68,11 @@ export class ExecutorProxy {
     return this.worker
       .use((worker) => worker.call("checkReadiness", spec))
       .catch((error) => ({ ...interrupted(error), method: "none", kind: "not-run" }));
+  }
+
+  /** Never rejects. */
+  readTraffic(resource: ResourceId, since: number): Promise<Traffic | undefined> {
+    return this.worker.use((worker) => worker.call("readTraffic", resource, since)).catch(() => undefined);
   }
 
   /** Never rejects. */

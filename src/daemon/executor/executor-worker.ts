@@ -14,6 +14,7 @@ export interface ExecutorService
     Executor,
     | "runOperation"
     | "checkReadiness"
+    | "readTraffic"
     | "runFileTask"
     | "runFenceAgent"
     | "announceAddresses"
@@ -41,6 +42,7 @@ export function runExecutorWorker(): void {
     },
     runOperation: (operation) => requireExecutor().runOperation(operation),
     checkReadiness: (operation) => requireExecutor().checkReadiness(operation),
+    readTraffic: (resource, since) => requireExecutor().readTraffic(resource, since),
     runFileTask: (task) => requireExecutor().runFileTask(task),
     runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
     announceAddresses: () => requireExecutor().announceAddresses(),

@@ -36,6 +36,7 @@ import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
+import type { Traffic } from "../../core/protocol/traffic.js";
 import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
 import { validationOperation } from "../files/validator.js";
@@ -164,6 +165,10 @@ export class Executor {
       if (this.queues.get(spec.resource) === result) this.queues.delete(spec.resource);
     });
     return result;
+  }
+
+  readTraffic(resource: ResourceId, since: number): Traffic | undefined {
+    return this.builtIns.readTraffic(resource, since);
   }
 
   /** Checks the resource, or without `spec` the node. Bypasses the resource's queue and watches. Never rejects. */

@@ -77,8 +77,12 @@ export class AccessControl {
     // Deny even a write that would change nothing: a read-only user must not add revisions to the history.
     if (isWrite && permissions && !permissions.some(({ kind }) => kind === "write"))
       return denied(name, "change the configuration", "write");
-    // This runs agents on every node, and its result is part of the status.
-    if (request.kind === "check-readiness" && permissions && accessAt(permissions, "cib", "status") === "deny")
+    // These make other nodes work, and their results belong to the status.
+    if (
+      ["check-readiness", "get-traffic"].includes(request.kind) &&
+      permissions &&
+      accessAt(permissions, "cib", "status") === "deny"
+    )
       return denied(name, "see the status", "read status");
     const tooLarge = sizeError("the request", request);
     if (tooLarge) return refused(tooLarge, "invalid");

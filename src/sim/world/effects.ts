@@ -79,6 +79,9 @@ export class Effects<State> {
           ),
         );
         return;
+      case "read-traffic":
+        this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
+        return;
       case "run-file-task":
         if (effect.task.kind !== "inspect") this.world.markActivity();
         machine.resources.files.run(

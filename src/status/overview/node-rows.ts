@@ -1,10 +1,11 @@
 /** The node and link tables of the overview. */
 import { instanceViews, type NodeView } from "../../core/scheduler/current.js";
 import { assessNodeFencing } from "../fencing-readiness.js";
+import { isUnreachable } from "../membership.js";
 import type { StatusModel } from "../model.js";
-import type { Label, LinkRow, NodeRow } from "./schema.js";
+import type { Label, LinkRow, NodeRow, ResourceRow } from "./schema.js";
 
-export function nodeRows(model: StatusModel): NodeRow[] {
+export function nodeRows(model: StatusModel, resources: readonly ResourceRow[]): NodeRow[] {
   const { state, view } = model;
   const instances = view.resources.flatMap(instanceViews).filter(({ agent }) => agent.class !== "stonith");
   return view.nodes.map((node) => {
@@ -17,9 +18,13 @@ export function nodeRows(model: StatusModel): NodeRow[] {
       addresses: state.membership.nodes[name]?.addresses ?? [],
       state: nodeState(node),
       online,
+      unreachable: isUnreachable(node),
       dc: name === state.dc,
       votes: state.membership.nodes[name]?.votes ?? 0,
       resources: active.map(({ historyId }) => historyId),
+      holds: resources.flatMap(({ address, servingOn }) =>
+        address && servingOn.includes(name) ? address.split(" ") : [],
+      ),
       ...(links.length > 0 && { links: upCount(links.filter(({ up }) => up).length, links.length) }),
       ...(fencing && { fencing: { text: fencing.text.replace(/^fencing /, ""), tone: fencing.style } }),
     };

@@ -11,6 +11,7 @@ import { INFINITY } from "../../core/model/score.js";
 import { type ActiveView, type InstanceView, instanceFlags, instanceViews } from "../../core/scheduler/current.js";
 import type { PrimitiveSettings } from "../../core/scheduler/resolve/settings.js";
 import { OUTCOME_LABELS, operationName } from "../history.js";
+import { mayRunElsewhere } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { passiveResources } from "../passive-resources.js";
 import type { NodeLosses } from "./node-loss.js";
@@ -83,12 +84,13 @@ function stateOf(instances: readonly InstanceView[], settings: PrimitiveSettings
   return { text: `${text} (${[...flags].join(", ")})`, tone: tone === "good" || flagTone === "bad" ? flagTone : tone };
 }
 
-/** A resource that only lacks a ticket is in its intended state. */
+/** A resource that only lacks a ticket is in its intended state. Without quorum, it may run in another partition. */
 function passiveState(id: string, state: Label, model: StatusModel): Label {
   const { stopped, unpromoted } = passiveResources(model);
   const isPassive =
     state.text === "Stopped" ? stopped.has(id) : /^Unpromoted (\d+)\/\1$/.test(state.text) && unpromoted.has(id);
-  return isPassive ? { text: `${state.text} (no ticket)`, tone: "quiet" } : state;
+  if (isPassive) return { text: `${state.text} (no ticket)`, tone: "quiet" };
+  return state.text === "Stopped" && mayRunElsewhere(model) ? { ...state, text: "Stopped here" } : state;
 }
 
 function plainState(instances: readonly InstanceView[], settings: PrimitiveSettings | undefined): Label {

@@ -52,9 +52,11 @@ const NODE_ROW = z.object({
   addresses: STRINGS,
   state: LABEL.describe("For example `online`, `standby`, `UNCLEAN (offline)` or `OFFLINE (fenced)`."),
   online: z.boolean(),
+  unreachable: z.boolean().describe("The node has neither left nor been fenced, so it may run more than `resources`."),
   dc: z.boolean(),
   votes: z.number(),
   resources: STRINGS.describe("The primitives that are or may be active on the node, without fence devices."),
+  holds: STRINGS.describe("The service addresses that the node answers for."),
   links: LABEL.optional().describe("The links from `self`, for example `1/2 up`. Absent for that node itself."),
   fencing: LABEL.optional().describe("Absent if the cluster has no fence device."),
 });

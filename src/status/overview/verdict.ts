@@ -5,6 +5,7 @@ import { extractSchedulerInput } from "../../core/client/scheduler-input.js";
 import { findServices, type Service, type ServicePart } from "../../core/scheduler/services.js";
 import { nodeBackends } from "../backends.js";
 import { findProblems, type HealthProblem } from "../health.js";
+import { isUnreachable } from "../membership.js";
 import type { StatusModel } from "../model.js";
 import { passiveResources } from "../passive-resources.js";
 import { keyRotationWarnings } from "../text/key-rotation.js";
@@ -118,7 +119,8 @@ function redundancyVerdict(
   losses: NodeLosses,
 ): Verdict["redundancy"] {
   const serving = new Set(wanted.filter((row) => row.serving).map(({ id }) => id));
-  if (serving.size === 0) return { survives: false, tone: "quiet", text: "Nothing is running" };
+  const where = model.view.nodes.some(isUnreachable) ? " on the reachable nodes" : "";
+  if (serving.size === 0) return { survives: false, tone: "quiet", text: `Nothing is running${where}` };
   const fatal = [...losses].flatMap(([node, takeovers]) =>
     [...takeovers].flatMap(([id, takeover]) =>
       serving.has(id) && "reason" in takeover ? { node, id, ...takeover } : [],

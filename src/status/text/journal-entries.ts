@@ -1,5 +1,6 @@
 /** Describes journal entries in one line each, for `crm history` and the live screen. */
 
+import { failureAttributeResource } from "../../core/cib/failure-attributes.js";
 import { formatVersion } from "../../core/cib/revision.js";
 import { describeSchedulerError, type FencingRecord } from "../../core/cib/status.js";
 import type { EntryId, JournalEntry } from "../../core/journal/entry.js";
@@ -256,4 +257,11 @@ function repairText({
 function elapsedSinceCause({ time, cause }: JournalEntry, findEntry: FindEntry): string {
   const causeEntry = cause && findEntry(cause);
   return causeEntry ? ` after ${formatElapsed(time - causeEntry.time)}` : "";
+}
+
+/** Agents update transient attributes all the time, and a join is listed when the node appears. */
+export function isBookkeeping({ request, names }: CommandSummary): boolean {
+  const isAdministrative = (name: string) =>
+    name === "standby" || name === "maintenance" || failureAttributeResource(name) !== undefined;
+  return request === "redeem-token" || (request === "set-status-attributes" && !names.some(isAdministrative));
 }

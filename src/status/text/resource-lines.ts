@@ -20,6 +20,7 @@ import {
 } from "../../core/scheduler/current.js";
 import type { DisplayOptions } from "../display-options.js";
 import { filterResources } from "../filter.js";
+import { isUnreachable } from "../membership.js";
 import type { BaseStatusModel } from "../model.js";
 import { displayRole } from "../resources.js";
 import { heading, item, type Line, pluralize, type Span, type Style, styled } from "./lines.js";
@@ -201,14 +202,21 @@ function stoppedLines(
   stopped: readonly (InstanceView | GroupView)[],
   clone: CloneView,
   depth: number,
-  { view }: BaseStatusModel,
+  { view, state }: BaseStatusModel,
   options: DisplayOptions,
 ): Line[] {
   const occupied = new Set(instanceViews(clone).flatMap((instance) => instance.on.map((location) => location.node)));
-  const nodes = view.nodes.map((node) => node.name).filter((node) => !occupied.has(node));
+  const nodes = view.nodes.filter((node) => !occupied.has(node.name));
   const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
-  if (nodes.length > 0) return [item(depth, styled(label, "warning"), ": ", ...bracketedNodeList(nodes))];
-  return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
+  if (nodes.length === 0) return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
+  // A CIB file is displayed as Pacemaker does it.
+  const unknown = state && !state.status.imported ? nodes.filter(isUnreachable) : [];
+  const lists = { [label]: nodes.filter((node) => !unknown.includes(node)), Unknown: unknown };
+  return Object.entries(lists)
+    .filter(([, list]) => list.length > 0)
+    .map(([title, list]) =>
+      item(depth, styled(title, "warning"), ": ", ...bracketedNodeList(list.map(({ name }) => name))),
+    );
 }
 
 interface InstanceLineOptions {

@@ -94,3 +94,13 @@ export function useDocument<T>(path: string, version: string | undefined): Answe
   }, [path, version]);
   return answer;
 }
+
+/** Changes every `intervalMs` while the page is visible, so that a hidden tab causes no requests. */
+export function useTick(intervalMs: number): string {
+  const [count, setCount] = useState(0);
+  useEffect(() => {
+    const timer = window.setInterval(() => document.hidden || setCount((last) => last + 1), intervalMs);
+    return () => clearInterval(timer);
+  }, [intervalMs]);
+  return String(count);
+}

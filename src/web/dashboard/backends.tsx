@@ -1,10 +1,17 @@
 /** The proxies' backends and, for HAProxy, their servers. */
 import { Fragment } from "preact";
+import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { BackendRow, Overview, ServerRow } from "../../status/overview/schema.js";
+import { serverSessions } from "../../status/traffic.js";
 import { type SectionProps, serverId } from "./selection.js";
 import { Cell, DetailsButton, Section, Status, Table } from "./widgets.js";
 
-export function Backends({ overview, select, isStale }: SectionProps) {
+export function Backends({
+  overview,
+  select,
+  isStale,
+  traffic,
+}: SectionProps & { traffic: readonly CurrentTraffic[] }) {
   const backends = groupByBackend(overview);
   if (backends.length === 0) return null;
   return (
@@ -34,7 +41,7 @@ export function Backends({ overview, select, isStale }: SectionProps) {
                   <Status {...server.status} />
                 </Cell>
                 <Cell column="Weight">{server.weight}</Cell>
-                <Cell column="Sessions">{server.sessions}</Cell>
+                <Cell column="Sessions">{serverSessions(server, traffic)}</Cell>
                 <td />
               </tr>
             ))}

@@ -2,8 +2,12 @@
 
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { TRAFFIC_POLL_MS } from "../../core/protocol/traffic.js";
+import type { Availability } from "../../status/outages.js";
 import type { Overview } from "../../status/overview/schema.js";
-import { type Stream, useStream } from "./api.js";
+import type { TrafficDocument } from "../traffic.js";
+import { Activity } from "./activity.js";
+import { type Stream, useDocument, useStream, useTick } from "./api.js";
 import { Backends } from "./backends.js";
 import { Details } from "./details.js";
 import { Files } from "./files.js";
@@ -25,6 +29,11 @@ function App() {
     document.title = title;
   }, [title]);
   const isStale = outage !== undefined;
+  const tick = useTick(TRAFFIC_POLL_MS);
+  const version = overview && !isStale ? tick : undefined;
+  const traffic = useDocument<TrafficDocument>("traffic", version).data;
+  const availability = useDocument<Availability[]>("availability", version).data ?? [];
+  const proxies = traffic?.proxies ?? [];
   return (
     <>
       <Header stream={stream} />
@@ -33,13 +42,14 @@ function App() {
         {overview && (
           <div class={isStale ? "columns stale" : "columns"}>
             <div class="column">
-              <Nodes overview={overview} select={select} isStale={isStale} />
+              <Nodes traffic={proxies} overview={overview} select={select} isStale={isStale} />
               <Resources overview={overview} select={select} isStale={isStale} />
               <Tickets overview={overview} isStale={isStale} />
-              <Backends overview={overview} select={select} isStale={isStale} />
+              <Backends traffic={proxies} overview={overview} select={select} isStale={isStale} />
               <Files overview={overview} select={select} isStale={isStale} />
             </div>
             <div class="column">
+              <Activity traffic={traffic} incidents={incidents} availability={availability} isStale={isStale} />
               <Incidents incidents={incidents} isStale={isStale} />
               <Links overview={overview} isStale={isStale} />
             </div>

@@ -1,12 +1,15 @@
 /** The nodes, and the links to them. */
+
+import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { NodeRow, Overview } from "../../status/overview/schema.js";
+import { describeTraffic } from "../../status/traffic.js";
 import { formatShortTime } from "./format.js";
 import type { SectionProps } from "./selection.js";
 import { Cell, Section, Status, Table } from "./widgets.js";
 
 const MAX_NAMED_RESOURCES = 4;
 
-export function Nodes({ overview, select, isStale }: SectionProps) {
+export function Nodes({ overview, select, isStale, traffic }: SectionProps & { traffic: readonly CurrentTraffic[] }) {
   return (
     <Section title="Nodes" isStale={isStale}>
       <ul class="nodes">
@@ -19,9 +22,14 @@ export function Nodes({ overview, select, isStale }: SectionProps) {
                   DC
                 </abbr>
               )}
+              {node.holds.length > 0 && (
+                <abbr class="tag holder" title="This node answers for a service address">
+                  Holder
+                </abbr>
+              )}
               <Status {...node.state} />
             </div>
-            <NodeFacts node={node} />
+            <NodeFacts node={node} traffic={describeTraffic(traffic.filter((each) => each.node === node.name))} />
             <button
               type="button"
               class="link"
@@ -37,14 +45,28 @@ export function Nodes({ overview, select, isStale }: SectionProps) {
   );
 }
 
-export function NodeFacts({ node: { addresses, resources, fencing } }: { node: NodeRow }) {
+export function NodeFacts({
+  node: { addresses, holds, resources, fencing, unreachable },
+  traffic,
+}: {
+  node: NodeRow;
+  traffic?: string | undefined;
+}) {
   return (
     <dl>
       <dt>Address</dt>
       <dd>{addresses.join(", ")}</dd>
+      {holds.length > 0 && <dt>Holds</dt>}
+      {holds.length > 0 && (
+        <dd>{holds.length > MAX_NAMED_RESOURCES ? `${holds.length} addresses` : holds.join(", ")}</dd>
+      )}
+      {traffic && <dt>Traffic</dt>}
+      {traffic && <dd>{traffic}</dd>}
       <dt>Runs</dt>
       <dd>
-        {resources.length > MAX_NAMED_RESOURCES ? `${resources.length} resources` : resources.join(", ") || "nothing"}
+        {resources.length > MAX_NAMED_RESOURCES
+          ? `${resources.length} resources`
+          : resources.join(", ") || (unreachable ? "unknown" : "nothing")}
       </dd>
       {fencing && <dt>Fencing</dt>}
       {fencing && (

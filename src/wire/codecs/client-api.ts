@@ -3,6 +3,7 @@
 import * as enums from "#enums";
 import type { Edit } from "../../core/cib/editing/edits.js";
 import type { Request, RequestAttempt, RequestBody, Response } from "../../core/protocol/client-api.js";
+import type { Traffic, TrafficSample } from "../../core/protocol/traffic.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {
   count,
@@ -88,6 +89,7 @@ const requestBody = union<RequestBody>({
   "switch-ticket": { ticket: text, site: text, force: flag },
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
+  "get-traffic": { resource: text, node: text, since: number },
   "check-readiness": {},
   "check-resource": { node: text, operation: operationSpec },
   "change-credentials": { change: credentialChange, comment: text },
@@ -121,7 +123,16 @@ export const request = strict<Request>({
   },
 });
 
+const trafficSample = record<TrafficSample>({ time: number, rate: number, sessions: number });
+
+const traffic = record<Traffic>({
+  current: trafficSample,
+  history: list(trafficSample),
+  servers: list(record<Traffic["servers"][number]>({ name: text, sessions: number })),
+});
+
 export const response = union<Response>({
+  traffic: { traffic },
   done: { message: text },
   state: { state: clusterState },
   history: { revisions: list(revision) },

@@ -1,11 +1,15 @@
-/** Checks the metrics and the shipped alert rules with promtool. The rules are tested on real output of the exporter. */
+/** Checks the metrics, the alert rules and the Grafana dashboard with Prometheus, on real output of the exporter. */
 
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { parse, stringify } from "yaml";
 import { PUBLIC_PROJECTION, projectState } from "../../../src/core/access/projection.js";
 import type { NodeConditions } from "../../../src/core/cib/conditions.js";
@@ -128,4 +132,62 @@ test("each alert fires in its situation, and none in a healthy cluster", { skip 
   context.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, "test.yml"), stringify({ rule_files: [RULES], tests }));
   promtool(["test", "rules", join(directory, "test.yml")]);
+});
+
+/** Starts a Prometheus that scrapes `metrics` under the job `web`. Resolves to a function that evaluates a query. */
+async function startPrometheus(context: TestContext, metrics: string) {
+  const exporter = createServer((_, response) => response.end(metrics)).listen(0, "127.0.0.1");
+  await once(exporter, "listening");
+  const directory = mkdtempSync(join(tmpdir(), "quorate-prometheus-"));
+  const targets = [`127.0.0.1:${(exporter.address() as AddressInfo).port}`];
+  const job = { job_name: "web", scrape_interval: "200ms", static_configs: [{ targets }] };
+  writeFileSync(join(directory, "prometheus.yml"), stringify({ scrape_configs: [job] }));
+  const options = ["--config.file=prometheus.yml", "--storage.tsdb.path=data", "--web.listen-address=127.0.0.1:0"];
+  const server = spawn("prometheus", options, { cwd: directory });
+  const exited = once(server, "exit");
+  context.after(async () => {
+    server.kill("SIGKILL");
+    await exited;
+    exporter.close();
+    rmSync(directory, { recursive: true });
+  });
+  let log = "";
+  server.stderr.on("data", (chunk) => (log += chunk));
+  return async (query: string): Promise<readonly number[]> => {
+    for (; ; await delay(100)) {
+      assert.equal(server.exitCode, null, log);
+      const [, port] = /Listening on.*127\.0\.0\.1:([1-9]\d*)/.exec(log) ?? [];
+      if (!port || !log.includes("ready to receive")) continue;
+      const response = await fetch(`http://127.0.0.1:${port}/api/v1/query?${new URLSearchParams({ query })}`);
+      const { data, error } = (await response.json()) as { data: { result: { value: string[] }[] }; error?: string };
+      assert.equal(error, undefined, query);
+      return data.result.map(({ value }) => Number(value[1]));
+    }
+  };
+}
+
+test("every query of the Grafana dashboard returns data from a real Prometheus", { skip }, async (context) => {
+  const attributes = { "servers-up.haproxy.app": "2", "servers-down.haproxy.app": "1", "fail-count-vip#start_0": "3" };
+  const readiness = { vip: { state: "unready", since: 1, reason: "no carrier" } } as const;
+  const view = { id: { epoch: 2, node: "lb1", incarnation: 1 }, members: [] };
+  const state = site({ attributes, readiness }, DAY_MS, { links: [LINK], view });
+  const quorum = { view: view.id, quorate: true, votes: 3, expected: 3, requiredVotes: 2, note: publicText`3 of 3` };
+  const query = await startPrometheus(context, await scrape({ ...state, status: { ...state.status, quorum } }));
+  while ((await query("quorate_up")).length === 0) await delay(200);
+  const { panels } = JSON.parse(readFileSync(resolve("deploy/grafana/quorate-dashboard.json"), "utf8"));
+  const maxima = new Map<string, number>();
+  for (const { title, targets } of panels) {
+    const values = await query(targets[0].expr.replaceAll("$job", "web"));
+    assert.ok(values.length > 0, `${title} has no data`);
+    maxima.set(title, Math.max(...values));
+  }
+  const expected = {
+    Health: 1,
+    Quorum: 1,
+    "Spare votes": 1,
+    "Readiness problems": 1,
+    "Servers up": 2,
+    "Fail counts": 3,
+  };
+  for (const [title, value] of Object.entries(expected)) assert.equal(maxima.get(title), value, title);
 });

@@ -504,6 +504,7 @@ const requestBody = oneOf<Request>({
   "read-node-file": fc.record({ node: text, path: text }),
   "get-file": withOptional({ path: text }, { previous: fc.boolean() }),
   "get-join-tokens": fc.record({}),
+  "get-traffic": fc.record({ resource: text, node: text, since: number }),
   "check-readiness": fc.record({}),
   "check-resource": fc.record({ node: text, operation: operationSpec }),
   "change-credentials": fc.record({ change: credentialChange, comment: text }),
@@ -671,7 +672,16 @@ const journalEntry: fc.Arbitrary<JournalEntry> = withOptional(
 );
 const journalSpan = fc.record({ view: viewId, first: count, last: count });
 
+const trafficSample = fc.record({ time: number, rate: number, sessions: number });
+
 const response = oneOf<Response>({
+  traffic: fc.record({
+    traffic: fc.record({
+      current: trafficSample,
+      history: fc.array(trafficSample, few),
+      servers: fc.array(fc.record({ name: text, sessions: number }), few),
+    }),
+  }),
   done: fc.record({ message: text }),
   state: fc.record({ state: clusterState }),
   history: fc.record({ revisions: fc.array(revision, few) }),
@@ -769,8 +779,8 @@ export const peerMessage = oneOf<SentMessage>({
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "read-file": fc.record({ view: viewId, node: name, id: count, path: text }),
-  "file-read": fc.record({ view: viewId, node: name, id: count, response }),
-  "resource-checked": fc.record({ view: viewId, node: name, id: count, response }),
+  "read-traffic": fc.record({ view: viewId, node: name, id: count, resource: text, since: number }),
+  "relayed-response": fc.record({ view: viewId, node: name, id: count, response }),
   "file-report": withOptional({ view: viewId }, { report: fileReport }),
   reload: fc.record({ view: viewId, id: count, resource: name }),
   reloaded: fc.record({ view: viewId, id: count, error: text }),

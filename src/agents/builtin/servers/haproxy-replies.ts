@@ -1,5 +1,6 @@
 /** Interprets HAProxy's replies (Management Guide, "CSV format" and "show servers state"). */
 import { isServerName, type ServerOverrides } from "../../../core/cib/server-states.js";
+import type { TrafficCounters } from "./traffic-log.js";
 
 /** A server in the reply to `show stat`. */
 export interface ServerStatistics {
@@ -23,6 +24,7 @@ export interface ServerState {
   readonly weight: string;
 }
 
+const TYPE_FRONTEND = "0";
 const TYPE_SERVER = "2";
 /** Bits of srv_admin_state: forced, inherited, and caused by name resolution. */
 const MAINTENANCE = 0x01 | 0x02 | 0x20 | 0x40;
@@ -38,6 +40,17 @@ export function parseStatistics(reply: string): ServerStatistics[] {
     const [status = ""] = (fields[17] ?? "").split(" ");
     return { backend, server, status, check: fields[36] ?? "", sessions: Number(queued) + Number(current) };
   });
+}
+
+/** Sums `req_tot` and `scur` over the frontends. A TCP frontend has no requests, so its connections (`stot`) count. */
+export function countTraffic(reply: string, servers: readonly ServerStatistics[]): TrafficCounters {
+  const lines = reply.split("\n").filter((line) => line.includes(",FRONTEND,"));
+  const frontends = lines.map((line) => line.split(",", 49)).filter((fields) => fields[32] === TYPE_FRONTEND);
+  return {
+    requests: frontends.reduce((sum, fields) => sum + (Number(fields[48]) || Number(fields[7]) || 0), 0),
+    sessions: frontends.reduce((sum, fields) => sum + (Number(fields[4]) || 0), 0),
+    servers: servers.map(({ backend, server, sessions }) => ({ name: `${backend}/${server}`, sessions })),
+  };
 }
 
 export function parseServerTable(reply: string): ServerState[] {

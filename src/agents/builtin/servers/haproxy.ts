@@ -6,6 +6,7 @@ import type { AgentCall } from "../agent.js";
 import { readOrEmpty } from "./configuration.js";
 import {
   countAttributes,
+  countTraffic,
   isBackendKnownUp,
   parseServerTable,
   parseStatistics,
@@ -17,12 +18,15 @@ import type { ServerProcess } from "./processes.js";
 import { type NoReply, querySocket } from "./requests.js";
 import { failure, type Inspection, type ServerHealth, type ServerKind, waitUntil } from "./server-agent.js";
 import type { Settings } from "./settings.js";
+import { TrafficLog } from "./traffic-log.js";
 
 const SHOW_SERVERS = "show stat -1 4 -1";
+const SHOW_FRONTENDS_AND_SERVERS = "show stat -1 5 -1";
 /** The master drops its connections when it executes itself again, shortly after every start and reload. */
 const MASTER_WAIT_MS: Millis = 500;
 
 export class Haproxy implements ServerKind {
+  readonly traffic = new TrafficLog();
   private configured = { configuration: "", socket: "" };
   /** The overrides and the servers' settings at the time when the script last found that they agree. */
   private enforced = "";
@@ -43,7 +47,7 @@ export class Haproxy implements ServerKind {
     const { call, level } = inspection;
     const socket = this.statsSocket(inspection);
     // Asked first, so that a worker that hangs costs only one time limit.
-    const servers = socket && level >= 10 ? await checkSocket(inspection, socket) : undefined;
+    const servers = socket && level >= 10 ? await checkSocket(inspection, socket, this.traffic) : undefined;
     if (call.action === "monitor") {
       const table = await this.enforceStates(inspection);
       const current = table.hasChanged && servers ? await readServers(call, socket) : servers;
@@ -102,8 +106,8 @@ function storedStates(call: AgentCall, settings: Settings): string {
 }
 
 /** Undefined, with a warning, if the socket is lost. */
-async function checkSocket({ call, main, warnings }: Inspection, socket: string) {
-  const servers = await readServers(call, socket);
+async function checkSocket({ call, main, warnings }: Inspection, socket: string, traffic: TrafficLog) {
+  const servers = await readServers(call, socket, traffic);
   if (typeof servers === "object") return servers;
   if (servers !== "refused" || !(await hasListener(call, socket)))
     throw failure(`haproxy (pid ${main.pid}) is running, but its stats socket ${socket} did not respond within 1 s`);
@@ -121,10 +125,17 @@ async function hasListener(call: AgentCall, socket: string): Promise<boolean> {
   return lines.some((line) => line.includes(ACCEPTS_CONNECTIONS) && line.includes(` ${socket}`));
 }
 
-async function readServers(call: AgentCall, socket: string): Promise<ServerStatistics[] | NoReply> {
-  const reply = await querySocket(socket, SHOW_SERVERS, call.signal);
+async function readServers(
+  call: AgentCall,
+  socket: string,
+  traffic?: TrafficLog,
+): Promise<ServerStatistics[] | NoReply> {
+  const reply = await querySocket(socket, SHOW_FRONTENDS_AND_SERVERS, call.signal);
   if (typeof reply === "string") return reply;
-  return /^#/m.test(reply.text) ? parseStatistics(reply.text) : "invalid";
+  if (!/^#/m.test(reply.text)) return "invalid";
+  const servers = parseStatistics(reply.text);
+  traffic?.record(countTraffic(reply.text, servers), Date.now());
+  return servers;
 }
 
 /** Empty if the master CLI does not answer. */

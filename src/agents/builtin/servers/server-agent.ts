@@ -15,6 +15,7 @@ import { ServerConfiguration } from "./configuration.js";
 import { isGroupAlive, listChildren, readPidFile, readProcess, type ServerProcess, sendSignal } from "./processes.js";
 import { type NoReply, requestUrl } from "./requests.js";
 import { readSettings, type Settings } from "./settings.js";
+import type { TrafficLog } from "./traffic-log.js";
 
 const POLL_MS: Millis = 20;
 /** Some workers exit by themselves shortly after their main process. */
@@ -64,6 +65,7 @@ export interface ServerKind {
   check?(inspection: Inspection): Promise<ServerHealth>;
   /** Publishes node attributes after a change of parameters. */
   report?(inspection: Inspection): Promise<void>;
+  readonly traffic?: TrafficLog;
 }
 
 export class ServerAgent implements BuiltInAgent {
@@ -95,6 +97,10 @@ export class ServerAgent implements BuiltInAgent {
       default:
         throw new AgentFailure(OcfRc.unimplemented, `the action ${call.action} is not built in`);
     }
+  }
+
+  readTraffic(since: number) {
+    return this.kind.traffic?.read(since);
   }
 
   close(): void {

@@ -13,7 +13,7 @@ import { requireNode } from "../../operations/object-names.js";
 import { type CommandOption, type Commands, type Invocation, wantsJson } from "../command.js";
 import { concernsNode, concernsResource, isNotable } from "./filters.js";
 import { formatIsoTime, formatJson } from "./format.js";
-import { readJournal, showEntries } from "./journal.js";
+import { readJournal, showChanges, showEntries } from "./journal.js";
 import { listTransitionNames, listTransitions, showLatestTransition, transitionCommand } from "./transitions.js";
 
 const OUTPUT_FORMAT: CommandOption = { flags: "--output-as <format>", summary: "Output format: text or json." };
@@ -89,9 +89,9 @@ export const HISTORY: Commands = {
   },
   events: {
     arguments: "",
-    summary: "Show notable events: membership, quorum, fencing, failures, configuration changes and stalls.",
+    summary: "Show one line for each change: failures with their outcome, joins, and commands.",
     options: TIME_RANGE,
-    run: (call) => showEntries(call, isNotable),
+    run: (call) => (wantsJson(call.options) ? showEntries(call, isNotable) : showChanges(call)),
   },
   resource: {
     arguments: "<rsc...>",

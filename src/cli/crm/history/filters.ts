@@ -1,13 +1,12 @@
 /** Predicates that select journal entries: notable ones, and those that concern a resource or a node. */
-import { failureAttributeResource } from "../../../core/cib/failure-attributes.js";
 import type { JournalEntry } from "../../../core/journal/entry.js";
-import type { CommandSummary } from "../../../core/journal/event.js";
 import { primitiveId } from "../../../core/model/names.js";
-import { isFailure } from "../../../status/text/journal-entries.js";
+import { isBookkeeping, isFailure } from "../../../status/text/journal-entries.js";
 
 export function isNotable({ event }: JournalEntry): boolean {
   switch (event.kind) {
     case "ordered":
+    case "serving":
       return false;
     case "operation":
       return isFailure(event);
@@ -16,17 +15,10 @@ export function isNotable({ event }: JournalEntry): boolean {
     case "transition-ended":
       return event.how === "failed";
     case "command":
-      return event.refused !== undefined || !isAgentUpdate(event.command);
+      return event.refused !== undefined || !isBookkeeping(event.command);
     default:
       return true;
   }
-}
-
-/** Agents update transient attributes all the time. If that moves a resource, the transition is listed. */
-function isAgentUpdate({ request, names }: CommandSummary): boolean {
-  const isAdministrative = (name: string) =>
-    name === "standby" || name === "maintenance" || failureAttributeResource(name) !== undefined;
-  return request === "set-status-attributes" && !names.some(isAdministrative);
 }
 
 /** A clone instance such as `api:0` also matches `api`. */

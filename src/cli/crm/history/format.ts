@@ -1,18 +1,20 @@
 /** Formats journal entries as text or JSON. */
 
 import { formatEntryId, type JournalEntry } from "../../../core/journal/entry.js";
-import { describeEntry, type FindEntry } from "../../../status/text/journal-entries.js";
+import { describeEntry, type EntryDescription, type FindEntry } from "../../../status/text/journal-entries.js";
 import { type Line, line, plainText, styled } from "../../../status/text/lines.js";
 import { multiLine, type Output } from "../../common/output.js";
 import type { Session } from "../../operations/session.js";
 
 export function formatEntries(entries: readonly JournalEntry[], findEntry: FindEntry, detailed: boolean): Line[] {
-  return entries.flatMap((entry) => {
-    const { text, style, details } = describeEntry(entry, findEntry);
-    const prefix = `${formatTimestamp(entry.time)}  ${entry.node}  `;
-    const detailLines = detailed ? details.map((each) => line(" ".repeat(prefix.length), styled(each, "quiet"))) : [];
-    return [line(prefix, style ? styled(text, style) : text), ...detailLines];
-  });
+  return entries.flatMap((entry) =>
+    entryLines(`${formatTimestamp(entry.time)}  ${entry.node}  `, describeEntry(entry, findEntry), detailed),
+  );
+}
+
+export function entryLines(prefix: string, { text, style, details }: EntryDescription, detailed: boolean): Line[] {
+  const detailLines = detailed ? details.map((each) => line(" ".repeat(prefix.length), styled(each, "quiet"))) : [];
+  return [line(prefix, style ? styled(text, style) : text), ...detailLines];
 }
 
 export function printLines(session: Session, lines: readonly Line[]): void {

@@ -5,7 +5,7 @@ import type { FindEntry } from "../../../status/text/journal-entries.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Session } from "../../operations/session.js";
 import { type Invocation, wantsJson } from "../command.js";
-import { entryJson, formatEntries, formatJson, printLines } from "./format.js";
+import { entryJson, entryLines, formatEntries, formatJson, formatTimestamp, printLines } from "./format.js";
 import { parseTimeArgument } from "./time.js";
 
 const HOUR_MS = 3_600_000;
@@ -24,7 +24,7 @@ function withoutDuplicates(entries: readonly JournalEntry[]): readonly JournalEn
   });
 }
 
-export function inTimeRange<Entry extends JournalEntry>(
+export function inTimeRange<Entry extends { readonly time: number }>(
   entries: readonly Entry[],
   options: Invocation["options"],
   session: Session,
@@ -52,9 +52,22 @@ export async function showEntries(
   return ExitCode.ok;
 }
 
+export async function showChanges({ session, options }: Pick<Invocation, "session" | "options">): Promise<number> {
+  const [journal, { findChanges }] = await Promise.all([readJournal(session), import("../../../status/changes.js")]);
+  const now = session.report === undefined ? Date.now() : (journal.at(-1)?.time ?? 0);
+  const changes = inTimeRange(findChanges(journal, entryFinder(journal), now), options, session);
+  const detailed = options.detail === true || session.historyFilter.detail === true;
+  printLines(
+    session,
+    changes.flatMap((change) => entryLines(`${formatTimestamp(change.time)}  `, change, detailed)),
+  );
+  reportIfEmpty(changes, journal, session, options);
+  return ExitCode.ok;
+}
+
 /** If no entry was shown, tells the user which period the journal covers. */
 export function reportIfEmpty(
-  shown: readonly JournalEntry[],
+  shown: readonly unknown[],
   journal: readonly JournalEntry[],
   session: Session,
   options: Invocation["options"],

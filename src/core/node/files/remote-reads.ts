@@ -34,7 +34,7 @@ export function startFileRead(
       code: "try-again",
       message: `${context.self} is reading too many files`,
     } as const;
-    context.send([view.node], { kind: "file-read", view, node, id, response });
+    context.send([view.node], { kind: "relayed-response", view, node, id, response });
     return;
   }
   const correlationId = context.allocateCorrelationId();
@@ -52,5 +52,5 @@ export function finishFileRead(context: StepContext, correlationId: number, { er
     error === undefined
       ? { kind: "node-file", ...(content !== undefined && { content }) }
       : { kind: "refused", code: "failed", message: error };
-  context.send([read.view.node], { kind: "file-read", view: read.view, ...read.client, response });
+  context.send([read.view.node], { kind: "relayed-response", view: read.view, ...read.client, response });
 }

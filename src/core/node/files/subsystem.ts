@@ -1,6 +1,5 @@
 /** Installs managed files and reloads resources. The DC drives rollouts, and keeps resources off outdated nodes. */
 
-import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import type { NodeState } from "./context.js";
 import { handleFileTaskResult, inspectFilesNow, updateFiles } from "./member.js";
@@ -30,7 +29,6 @@ export const FILES = {
     reload: (context, { resource, view, id }) => queueReload(context, resource, { view, id }),
   },
   messagesToDc: {
-    "file-read": (context, { node, id, response }) => replyToClient(context, { node, id }, response),
     "file-report": (context, { report }, from) => handleFileReport(context, from.node, report),
     reloaded: (context, { id, error }, from) => handleReloaded(context, from.node, id, error),
   },

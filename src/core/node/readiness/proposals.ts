@@ -36,7 +36,7 @@ export function startResourceCheck(
   if (resourceChecks.length >= MAX_RUNNING) {
     const message = `${context.self} is running too many checks: try again later`;
     const response = { kind: "refused", code: "conflict", message } as const;
-    context.send([view.node], { kind: "resource-checked", view, node, id, response });
+    context.send([view.node], { kind: "relayed-response", view, node, id, response });
     return;
   }
   const correlationId = context.allocateCorrelationId();
@@ -53,5 +53,5 @@ export function finishResourceCheck(context: StepContext, correlationId: number,
   const { view, client } = check;
   const { kind, rc, exitReason: reason } = result;
   const response = { kind: "operation", timedOut: kind === "timed-out", rc, reason } as const;
-  context.send([view.node], { kind: "resource-checked", view, ...client, response });
+  context.send([view.node], { kind: "relayed-response", view, ...client, response });
 }

@@ -1,6 +1,5 @@
 /** Checks that this node could take over each resource. See docs/internals/readiness.md. */
 
-import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleNetworkChange, runDueChecks } from "./checks.js";
 import type { NodeState } from "./context.js";
@@ -28,7 +27,6 @@ export const READINESS = {
   },
   messagesToDc: {
     readiness: (context, message, from) => handleReadinessReport(context, from.node, message),
-    "resource-checked": (context, { node, id, response }) => replyToClient(context, { node, id }, response),
   },
   finish(context) {
     updatePlan(context);

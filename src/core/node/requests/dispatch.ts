@@ -28,6 +28,7 @@ import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import { changeTicket } from "./tickets.js";
+import { relayTrafficQuery } from "./traffic.js";
 import { setRequestsDcState } from "./writer.js";
 
 /** Handles a request from a client on any node, or queues it until the DC is ready for it. */
@@ -55,6 +56,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "check-readiness") checkReadiness(context, client);
   else if (request.kind === "check-resource") refuse(context, client, relayResourceCheck(context, client, request));
   else if (request.kind === "read-node-file") refuse(context, client, relayFileRead(context, client, request));
+  else if (request.kind === "get-traffic") refuse(context, client, relayTrafficQuery(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);
   else if (request.validateOnly) validateRequest(context, client, () => executeRequest(context, queued, request));
   else runJournaled(context, queued, () => executeRequest(context, queued, request));
@@ -103,7 +105,7 @@ function executeRequest(
   queued: QueuedRequest,
   request: Exclude<
     Request,
-    MoveRequest | ConfirmRequest | { kind: "check-readiness" | "check-resource" | "read-node-file" }
+    MoveRequest | ConfirmRequest | { kind: "check-readiness" | "check-resource" | "read-node-file" | "get-traffic" }
   >,
 ): Refusal | undefined {
   const client = requestClient(queued);

@@ -1,18 +1,25 @@
 /** Forwards the requests of clients to the DC, which executes them. */
 
+import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
 import type { NodeState } from "./context.js";
 import { handleDcRequest } from "./dispatch.js";
 import { relayResponse } from "./forwarding.js";
 import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE } from "./state.js";
+import { answerTrafficQuery } from "./traffic.js";
 
 export const REQUESTS = {
   name: "requests",
 
   initialState: () => INITIAL_REQUESTS_STATE,
   initialDcState: () => INITIAL_REQUESTS_DC_STATE,
-  messagesFromDc: { response: (context, { id, response }) => relayResponse(context, id, response) },
+  inputs: { "traffic-read": answerTrafficQuery },
+  messagesFromDc: {
+    response: (context, { id, response }) => relayResponse(context, id, response),
+    "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
+  },
   messagesToDc: {
+    "relayed-response": (context, { node, id, response }) => replyToClient(context, { node, id }, response),
     request: (context, { id, author, request }, from) =>
       handleDcRequest(context, { from: from.node, id, author, request }),
   },

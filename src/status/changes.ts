@@ -1,0 +1,36 @@
+/** The journal as one line for each change: an incident with its outcome, or a command that led to no incident. */
+import type { JournalEntry } from "../core/journal/entry.js";
+import { groupEntries } from "./incidents/grouping.js";
+import { describeOutcome } from "./incidents/outcome-text.js";
+import { findIncidents } from "./incidents.js";
+import { describeEntry, type EntryDescription, type FindEntry, isBookkeeping } from "./text/journal-entries.js";
+
+export interface Change extends EntryDescription {
+  /** Milliseconds since 1970. */
+  readonly time: number;
+}
+
+const STYLES = { info: undefined, warning: "warning", critical: "bad" } as const;
+
+/** Oldest first. `now` is in milliseconds since 1970. The details of an incident are its journal entries. */
+export function findChanges(entries: readonly JournalEntry[], findEntry: FindEntry, now: number): Change[] {
+  const incidents = findIncidents(entries).map((incident): Change => {
+    const { time, summary, severity, outcome, outage, events } = incident;
+    const text = outcome === "completed" && !outage ? summary : `${summary} (${describeOutcome(incident, now)})`;
+    const style = STYLES[severity];
+    return { time, text, ...(style && { style }), details: events.map((event) => event.text) };
+  });
+  const grouped = new Set(groupEntries(entries).flatMap((group) => group.entries));
+  const others = entries.filter((entry) => entry.event.kind === "retry" || (!grouped.has(entry) && isChange(entry)));
+  const changes = [
+    ...incidents.reverse(),
+    ...others.map((entry) => ({ ...describeEntry(entry, findEntry), time: entry.time })),
+  ];
+  return changes.sort((a, b) => a.time - b.time);
+}
+
+/** A revision repeats its command, or is the DC's own bookkeeping. */
+function isChange({ event }: JournalEntry): boolean {
+  if (event.kind === "revision") return event.orphaned;
+  return event.kind === "command" && (event.refused !== undefined || !isBookkeeping(event.command));
+}
