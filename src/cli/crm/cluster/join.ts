@@ -101,6 +101,9 @@ async function join(call: Invocation): Promise<number> {
   const { membership, revision } = await waitUntilMember(session);
   const nodeNames = Object.keys(membership.nodes);
   const quorumSettings = quorumForSize(membership, revision.configuration);
+  // The node has joined, so a refusal would leave a pair that cannot fail over. A script gets a warning instead.
+  if (!session.terminal.isTty) session.beginCommand({ ...session.options, yes: true });
+  session.noteCommitted();
   if (quorumSettings)
     await session.request(
       membershipChangeRequest({ kind: "quorum", set: quorumSettings, remove: [] }, HISTORY_COMMENT, false),
