@@ -11,7 +11,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
 import type { Timing } from "../model/timing.js";
 import { sameViewId, type ViewId } from "../model/view-id.js";
-import { claimExpiredAt, forgottenClaimsExpiredAt, leaseMs, lifetimeClaimMs } from "./timing.js";
+import { claimExpiredAt, forgottenClaimsExpiredAt, leaseExpiredAt, leaseMs, lifetimeClaimMs } from "./timing.js";
 
 export interface AckState {
   /** This node's recent heartbeats with their send times, oldest first. */
@@ -21,6 +21,8 @@ export interface AckState {
   readonly absences: Readonly<Record<NodeName, { readonly epoch: number; readonly since: Millis }>>;
   /** The epoch of the newest quorate view that, by the report of a peer, lacked this node. 0 if there is none. */
   readonly missedEpoch: number;
+  /** An earlier daemon on this node may have acknowledged an extended claim that is still running. */
+  readonly mayHaveForgottenExtension: boolean;
 }
 
 /** The content of a peer's latest heartbeat that matters for leases. */
@@ -29,6 +31,7 @@ export interface PeerAck {
   /** The highest heartbeat number received from the peer. */
   readonly number: number;
   readonly watchdogArmed: boolean;
+  readonly allowsExtension: boolean;
   /** The peer's active view, if it has one. */
   readonly view: ViewId | undefined;
   readonly quorate: boolean;
@@ -49,7 +52,7 @@ interface AckEnvironment {
   readonly startedAt: Millis;
 }
 
-export const NO_ACKS: AckState = { sent: [], peers: {}, absences: {}, missedEpoch: 0 };
+export const NO_ACKS: AckState = { sent: [], peers: {}, absences: {}, missedEpoch: 0, mayHaveForgottenExtension: true };
 
 /** How long the send time of a heartbeat is kept, in token timeouts. Longer than any lease lasts. */
 const SEND_TIME_RETENTION_TOKENS = 3;
@@ -83,6 +86,7 @@ export function recordReceived(
     incarnation,
     number,
     watchdogArmed: acks?.watchdogArmed ?? false,
+    allowsExtension: acks?.allowsExtension ?? false,
     view: heartbeat.inView ? heartbeat.view : undefined,
     quorate: acks?.quorate ?? false,
     quorateMs: acks?.quorateMs,
@@ -135,9 +139,10 @@ function isInViewWithoutSelf({ view, attempt }: MembershipState, heartbeat: Hear
   return attempt.kind === "none" || !sameViewId(heartbeat.view, attempt.view.id);
 }
 
-/** The time at which the peer's claim ends. An earlier daemon on this node may have acknowledged a long one. */
-export function peerClaimEnd({ peers }: AckState, peer: NodeName, { startedAt, timing }: AckEnvironment): Millis {
-  return peers[peer]?.claimEndsAt ?? forgottenClaimsExpiredAt(startedAt, timing.maxMs);
+/** The time at which the peer's claim ends. An earlier daemon on this node may have acknowledged one. */
+export function peerClaimEnd(state: AckState, peer: NodeName, { startedAt, timing }: AckEnvironment): Millis {
+  const expiredAt = state.mayHaveForgottenExtension ? forgottenClaimsExpiredAt : leaseExpiredAt;
+  return state.peers[peer]?.claimEndsAt ?? expiredAt(startedAt, timing.maxMs);
 }
 
 /** Counts the claims of the view's members from now. */

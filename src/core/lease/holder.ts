@@ -80,7 +80,7 @@ export interface HolderEnvironment {
   /** The DC is waiting for the leases of absent nodes to expire. */
   readonly awaitsOtherLeases: boolean;
   /** A member is about to restart its daemon, which may leave the others without quorum until it is back. */
-  isRestartAnnounced(): boolean;
+  mayExtendClaim(): boolean;
   /** The send time of the newest message that a quorum of votes has acknowledged, in whatever views. */
   acknowledgedByQuorum(): Millis;
   /** The send time of the newest heartbeat that every member has acknowledged in the active view. */
@@ -165,7 +165,7 @@ function updateGateAndClaim(before: HolderState, env: HolderEnvironment): Holder
   let state: HolderState = switchesGate ? { ...before, gate: { kind: enabled ? "starting" : "off" } } : before;
   if (state.mayHaveInherited && !state.leased.some((resource) => mayBeInherited(before, resource, env)))
     state = { ...state, mayHaveInherited: false };
-  state = updateClaim(state, env.timing.tokenMs, enabled && env.isRestartAnnounced(), env.now);
+  state = updateClaim(state, env.timing.tokenMs, enabled && env.mayExtendClaim(), env.now);
   return switchesGate ? result(state, { kind: "use-lease-gate", enabled }) : result(state);
 }
 

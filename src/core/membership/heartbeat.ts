@@ -75,6 +75,8 @@ export interface HeartbeatAcks {
   readonly quorateMs?: Millis;
   /** The sender's leased addresses are silent after this time, unless a later claim is acknowledged (lease/timing.ts). */
   readonly claimMs?: Millis;
+  /** The sender will allow for an extended claim even after a restart (leases/extension.ts). */
+  readonly allowsExtension?: boolean;
   /** The nodes that were missing from a quorate view of the sender, and may not know that yet. */
   readonly absences?: readonly Absence[];
 }

@@ -260,6 +260,8 @@ export type DiskRecord =
   | { readonly kind: "epoch"; readonly epoch: number }
   /** The next start's incarnation is greater than this one. */
   | { readonly kind: "incarnation"; readonly incarnation: number }
+  /** Whether this node may have acknowledged an extended claim that is still running (leases/extension.ts). */
+  | { readonly kind: "lease-extension"; readonly isPossible: boolean }
   /** This node has been resynchronised, so its storage health becomes `intact`. */
   | { readonly kind: "recovered" }
   /** Appended to the revision history. The newest revision there is the current one. */
@@ -272,6 +274,8 @@ export interface DiskState {
   readonly epoch: number;
   /** Defaults to `intact`. */
   readonly storageHealth?: StorageHealth;
+  /** The latest `lease-extension` record. Defaults to false. */
+  readonly isLeaseExtensionPossible?: boolean;
   /** Messages that describe the damaged or missing files found at this start. */
   readonly damage?: readonly string[];
   /** In any order. */

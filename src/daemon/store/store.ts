@@ -2,7 +2,8 @@
  * The durable state of a node.
  *
  *     STATE/lock         the daemon that uses this directory
- *     STATE/epoch        the highest epoch promised or used, the storage health, and the newest revision's version
+ *     STATE/epoch        the highest epoch promised or used, the storage health, the newest revision's version,
+ *                        and whether leases may be extended
  *     STATE/history      the revisions
  *     STATE/incarnation  the incarnation of the last start; the next one is greater even if the clock went back
  *     STATE/journal      the event journal (journal-file.ts), which has its own write queue
@@ -41,6 +42,7 @@ const epochRecordSchema = z.object({
   epoch: countSchema,
   storageHealth: z.enum(["intact", "empty", "damaged"]),
   newest: z.optional(revisionVersionSchema),
+  isLeaseExtensionPossible: z.optional(z.boolean()),
 });
 
 const incarnationRecordSchema = z.object({ incarnation: countSchema });
@@ -59,6 +61,7 @@ interface EpochRecord {
   readonly storageHealth: StorageHealth;
   /** The newest revision in the history. A history that ends earlier has lost data. */
   readonly newest?: RevisionVersion | undefined;
+  readonly isLeaseExtensionPossible?: boolean | undefined;
 }
 
 interface Files {
@@ -124,10 +127,11 @@ export class Store {
     const history = await loadedHistory.open();
     await incarnationFile.file.write({ incarnation, ...owner });
     const journal = await JournalFile.open(join(directory, "journal"), logger);
-    const { epoch, storageHealth } = assessment.epochRecord;
+    const { epoch, storageHealth, isLeaseExtensionPossible } = assessment.epochRecord;
     const disk = {
       epoch,
       storageHealth,
+      ...(isLeaseExtensionPossible && { isLeaseExtensionPossible }),
       damage: assessment.damage,
       revisions: loadedHistory.revisions,
       journal: journal.entries,
@@ -191,6 +195,8 @@ export class Store {
         return;
       case "epoch":
         return this.updateEpochRecord({ epoch: Math.max(...filterByKind(records, "epoch").map(({ epoch }) => epoch)) });
+      case "lease-extension":
+        return this.updateEpochRecord({ isLeaseExtensionPossible: filterByKind(records, first.kind).at(-1)?.isPossible });
       case "recovered":
         return this.updateEpochRecord({ storageHealth: "intact" });
       case "incarnation": {
@@ -273,6 +279,7 @@ function assessStorage(
           ? "damaged"
           : (recorded?.storageHealth ?? "damaged"),
       newest,
+      isLeaseExtensionPossible: recorded?.isLeaseExtensionPossible,
     },
     damage: [
       ...losses,

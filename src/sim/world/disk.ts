@@ -179,6 +179,9 @@ export class Disk {
       case "revision":
         this.#setState({ ...this.#state, revisions: [...revisions, record.revision] });
         return;
+      case "lease-extension":
+        this.#setState({ ...this.#state, isLeaseExtensionPossible: record.isPossible });
+        return;
       case "recovered":
         this.#setState({ ...undamaged, storageHealth: "intact" });
         return;

@@ -41,6 +41,7 @@ export const heartbeat = record<Heartbeat>({
       numbers: list(count),
       quorateMs: optional(number),
       claimMs: optional(number),
+      allowsExtension: optional(flag),
       absences: optionalItems(list(record<Absence>({ node: name, epoch: count }))),
     }),
   ),

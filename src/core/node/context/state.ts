@@ -89,6 +89,9 @@ export type WritePurpose =
   | { readonly kind: "journal" }
   /** The incarnation number for the daemon's next start. */
   | { readonly kind: "incarnation" }
+  /** The record that this node may acknowledge extended claims, and its removal. */
+  | { readonly kind: "lease-extension" }
+  | { readonly kind: "lease-extension-cleared" }
   /** An epoch reservation. Membership is waiting for the epochs in `awaited`. */
   | { readonly kind: "epoch"; readonly epoch: number; readonly awaited: readonly number[] }
   /** The mark that the state directory is intact again. `number` is the sequence number of the DC's broadcast. */

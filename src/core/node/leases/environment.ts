@@ -12,6 +12,7 @@ import { hasQuorum } from "../../quorum/quorum.js";
 import { currentMembershipConfig, isQuorate, newestRevision } from "../context/queries.js";
 import { isWitnessBeingReplaced } from "../quorum/witness-client.js";
 import type { StepContext } from "./context.js";
+import { mayExtendClaim } from "./extension.js";
 import { membershipLeaseStart, quorateUntil } from "./membership-lease.js";
 
 export function holderEnvironment(context: StepContext): HolderEnvironment {
@@ -28,9 +29,7 @@ export function holderEnvironment(context: StepContext): HolderEnvironment {
     view: view?.id,
     isQuorate: isQuorate(state),
     awaitsOtherLeases: status.leases?.expired === false,
-    isRestartAnnounced: () =>
-      !state.stopping &&
-      Object.values(status.nodes).some((node) => node.state === "member" && node.restartTimeoutMs !== undefined),
+    mayExtendClaim: () => mayExtendClaim(state),
     acknowledgedByQuorum: () => newestQuorumAck(context),
     acknowledgedByView: () => (view ? membershipLeaseStart(context, view) : Number.NEGATIVE_INFINITY),
     quorateUntil: () => quorateUntil(context),
@@ -52,7 +51,9 @@ function newestQuorumAck({ state, self, now }: StepContext): number {
   const config = currentMembershipConfig(state);
   const previousConfig = newestRevision(state).previousMembership;
   const { allSeen } = state.membership;
-  const isQuorum = (peers: readonly NodeName[], hasWitness: boolean) => {
+  const isExtended = mayExtendClaim(state);
+  const isQuorum = (acknowledging: readonly NodeName[], hasWitness: boolean) => {
+    const peers = acknowledging.filter((node) => !isExtended || state.leases.acks.peers[node]?.allowsExtension);
     const witnessVotes = hasWitness ? Number.POSITIVE_INFINITY : 0;
     return hasQuorum({ config, previousConfig, allSeen, members: [self, ...peers], witnessVotes });
   };

@@ -40,6 +40,7 @@ export function buildHeartbeatAcks(context: StepContext, number: number, watchdo
   const absences = unconfirmedAbsences(acks, state.membership.roster.others);
   return {
     watchdogArmed,
+    ...(state.leases.extensionRecord === "stored" && { allowsExtension: true }),
     ...(absences.length > 0 && { absences }),
     ...(holder.leased.length > 0 && { claimMs: currentClaimMs(holder, now.mono) }),
     quorate: isQuorate(state),
@@ -74,6 +75,7 @@ function onlyTimesDiffer(before: PeerAck | undefined, after: PeerAck | undefined
   return (
     before?.incarnation === after?.incarnation &&
     before?.watchdogArmed === after?.watchdogArmed &&
+    before?.allowsExtension === after?.allowsExtension &&
     before?.quorate === after?.quorate &&
     sameViewId(before?.view, after?.view)
   );

@@ -4,18 +4,28 @@ import type { Revision } from "../../cib/revision.js";
 import { type AckState, NO_ACKS } from "../../lease/acks.js";
 import { type HolderState, INITIAL_HOLDER } from "../../lease/state.js";
 import type { ClaimEnds } from "../../lease/takeover.js";
+import type { DiskState } from "../../protocol/host-io.js";
 
 export interface LeasesSlice {
   readonly holder: HolderState;
   /** The revision from which `holder` has its leased resources. */
   readonly revision: Revision | undefined;
   readonly acks: AckState;
+  /** The record on disk that lets this node acknowledge extended claims (extension.ts). */
+  readonly extensionRecord: "absent" | "writing" | "stored" | "failed";
 }
 
 export interface LeasesDcSlice {
   readonly claimEndsAt: ClaimEnds;
 }
 
-export const INITIAL_LEASES_STATE: LeasesSlice = { holder: INITIAL_HOLDER, revision: undefined, acks: NO_ACKS };
+export function initialLeasesState({ isLeaseExtensionPossible = false, storageHealth = "intact" }: DiskState): LeasesSlice {
+  return {
+    holder: INITIAL_HOLDER,
+    revision: undefined,
+    acks: { ...NO_ACKS, mayHaveForgottenExtension: isLeaseExtensionPossible || storageHealth !== "intact" },
+    extensionRecord: isLeaseExtensionPossible ? "stored" : "absent",
+  };
+}
 
 export const INITIAL_LEASES_DC_STATE: LeasesDcSlice = { claimEndsAt: {} };

@@ -4,20 +4,26 @@ import { holderDeadline } from "../../lease/holder.js";
 import type { Subsystem } from "../context/subsystem.js";
 import { handleAddressLost, handleGateReport, updateLeases } from "./addresses.js";
 import type { NodeState } from "./context.js";
+import { handleExtensionRecorded, updateExtensionRecord } from "./extension.js";
 import { trackAbsences } from "./membership-lease.js";
-import { INITIAL_LEASES_DC_STATE, INITIAL_LEASES_STATE } from "./state.js";
+import { INITIAL_LEASES_DC_STATE, initialLeasesState } from "./state.js";
 import { leaseExpiryDeadline, updateLeaseStatus } from "./takeover.js";
 
 export const LEASES = {
   name: "leases",
 
-  initialState: () => INITIAL_LEASES_STATE,
+  initialState: (_, disk) => initialLeasesState(disk),
   initialDcState: () => INITIAL_LEASES_DC_STATE,
   inputs: {
     "lease-gate": (context, { problem }) => handleGateReport(context, problem),
     "address-removed": (context, { resource, description }) => handleAddressLost(context, resource, description),
   },
+  writes: {
+    "lease-extension": (context, _, error) => handleExtensionRecorded(context, error),
+    "lease-extension-cleared"() {},
+  },
   reconcile(context) {
+    updateExtensionRecord(context);
     trackAbsences(context);
     if (context.state.dc?.phase === "ready") updateLeaseStatus(context);
   },

@@ -23,7 +23,7 @@ function createHolder(resource = "vip") {
       view: VIEW,
       isQuorate: true,
       awaitsOtherLeases: false,
-      isRestartAnnounced: () => false,
+      mayExtendClaim: () => false,
       acknowledgedByQuorum: () => now,
       acknowledgedByView: () => now,
       quorateUntil: () => Number.POSITIVE_INFINITY,
