@@ -196,7 +196,9 @@ export class Store {
       case "epoch":
         return this.updateEpochRecord({ epoch: Math.max(...filterByKind(records, "epoch").map(({ epoch }) => epoch)) });
       case "lease-extension":
-        return this.updateEpochRecord({ isLeaseExtensionPossible: filterByKind(records, first.kind).at(-1)?.isPossible });
+        return this.updateEpochRecord({
+          isLeaseExtensionPossible: filterByKind(records, first.kind).at(-1)?.isPossible,
+        });
       case "recovered":
         return this.updateEpochRecord({ storageHealth: "intact" });
       case "incarnation": {

@@ -19,7 +19,10 @@ export interface LeasesDcSlice {
   readonly claimEndsAt: ClaimEnds;
 }
 
-export function initialLeasesState({ isLeaseExtensionPossible = false, storageHealth = "intact" }: DiskState): LeasesSlice {
+export function initialLeasesState({
+  isLeaseExtensionPossible = false,
+  storageHealth = "intact",
+}: DiskState): LeasesSlice {
   return {
     holder: INITIAL_HOLDER,
     revision: undefined,

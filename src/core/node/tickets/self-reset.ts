@@ -22,7 +22,8 @@ export function resetIfStopFailed(context: StepContext, ticket: string): void {
   if (dc.view.members.length > 1 || !canReset(state)) return;
   const lease = findTicket(state.tickets.leases, ticket);
   const { waitMs = 0 } = findTicket(state.status.tickets, ticket)?.arbitration ?? {};
-  if (!lease || now.mono >= lease.until + waitMs) return;
+  // An earlier daemon may have held a lease until this one started.
+  if (now.mono >= (lease?.until ?? state.startedAt) + waitMs) return;
   const { failedStopOn, suspension } = currentExamination(context, ticket);
   if (suspension === undefined && failedStopOn.includes(self))
     reset(context, ticket, "a stop has failed, and no peer is left for fencing");
@@ -38,7 +39,9 @@ export function resetIfStopOverdue(context: StepContext): void {
     const { granted, grantId, arbitration } = findTicket(state.status.tickets, ticket) ?? {};
     const check = findTicket(state.tickets.stopChecks, ticket);
     // A member learns of a grant before it learns of its lease.
-    if (granted && arbitration && (!check || check.grantId !== grantId))
+    const isNewGrant = granted && arbitration && check?.grantId !== grantId;
+    // A restart proves no stop: an earlier daemon may have left dependents running under a grant.
+    if (isNewGrant || (!check && !isGrantedByHand(state, ticket)))
       storeCheck(context, ticket, { grantId, since: now.mono, dueAt: now.mono + state.settings.tokenMs });
   }
   for (const [ticket, check] of Object.entries(state.tickets.stopChecks)) {

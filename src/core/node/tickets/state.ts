@@ -8,7 +8,7 @@ import type { Arbitration } from "../../tickets/state.js";
 export interface TicketsSlice {
   /** On every node: the latest lease of each ticket that was granted here, from which the next DC continues. */
   readonly leases: Readonly<Record<string, TicketLease>>;
-  /** On every node, for each ticket that it has seen granted. */
+  /** On every node, for each automatic ticket. */
   readonly stopChecks: Readonly<Record<string, StopCheck>>;
   /** When this member next asks the DC for the leases. */
   readonly nextQueryAt: number;

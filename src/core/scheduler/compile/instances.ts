@@ -1,9 +1,10 @@
 /** Collects, for each instance, its policy and every preference that does not involve another instance. */
 import { addScores, INFINITY, parseScore, type Score } from "../../model/score.js";
+import { hasGlobalCallIds } from "../input.js";
 import type { Activity, FailureBan, ObservedInstance } from "../observe/observation.js";
 import { primitivesIn } from "../resolve/settings.js";
 import { type CompileContext, leadsGroup } from "./context.js";
-import { lastStartCallId } from "./history.js";
+import { lastCallId, lastStartCallId } from "./history.js";
 import { compileLocations, NO_LOCATIONS } from "./locations.js";
 import type { InstancePolicy } from "./model.js";
 import { belongsTo, findFixedReason, multipleActivePolicy } from "./policy.js";
@@ -35,6 +36,7 @@ export function compileInstances(context: CompileContext, tickets: TicketRestric
     const stickiness = current && moves.length === 0 ? effectiveStickiness(context, observed) : 0;
 
     const preferences = stateBans(context, observed).concat(
+      duplicateBans(context, observed, current),
       quorum.bans,
       restrictions.map(ticketBan),
       ownLocations.preferences,
@@ -62,7 +64,7 @@ function findRestartReason(context: CompileContext, instance: ObservedInstance):
   return requestedRestarts(context).has(instance) ? "requested" : undefined;
 }
 
-/** Picks one of several nodes: the target of a partial migration, or a healthy node where the cluster started it. */
+/** Picks one of several nodes: the target of a partial migration, or a healthy node where the cluster last started it. */
 function currentActivity(context: CompileContext, instance: ObservedInstance): Activity | undefined {
   const { active, migration } = instance;
   if (active.length < 2) return active[0];
@@ -70,13 +72,50 @@ function currentActivity(context: CompileContext, instance: ObservedInstance): A
   const staying = active.filter(({ pending }) => pending !== "stop");
   const usable = staying.filter(({ node }) => context.observation.nodes[node]?.available);
   const healthy = usable.filter(({ failure }) => !failure);
-  return (
-    healthy.find(({ node }) => lastStartCallId(context, instance, node) >= 0) ??
-    healthy[0] ??
-    usable[0] ??
-    staying[0] ??
-    active[0]
+  const started = healthy.filter(({ node }) => lastStartCallId(context, instance, node) >= 0);
+  // In availability mode both partitions have started it, so their call ids say nothing about the order.
+  if (hasGlobalCallIds(context.input) && !instance.resource.availability)
+    started.sort((a, b) => lastStartCallId(context, instance, b.node) - lastStartCallId(context, instance, a.node));
+  return started[0] ?? healthy[0] ?? usable[0] ?? staying[0] ?? active[0];
+}
+
+/**
+ * Quorate rule: if two holders are found, the one that the cluster started or promoted last serves the clients, so the
+ * other gives way whatever the constraints prefer. They apply again once it has stopped or been demoted.
+ */
+function duplicateBans(
+  context: CompileContext,
+  instance: ObservedInstance,
+  current: Activity | undefined,
+): Preference[] {
+  const { resource, active } = instance;
+  if (!current || resource.availability || !hasGlobalCallIds(context.input)) return [];
+  const source: Source = { kind: "multiple-active", policy: "stop_unexpected" };
+  if (isSupersededPromotion(context, instance, current)) return [promotionBan(source)];
+  if (multipleActivePolicy(context, instance) !== "stop_unexpected" || !context.settings.hasLeases) return [];
+  const startedAt = (node: number) => lastStartCallId(context, instance, node);
+  if (current.failure || !context.observation.nodes[current.node]?.available) return [];
+  const stale = active.map(({ node }) => node).filter((node) => startedAt(node) < startedAt(current.node));
+  return stale.length > 0 ? [ban(source, (node) => stale.includes(node))] : [];
+}
+
+/** Whether `promoted-max` healthy instances were promoted after this one. */
+function isSupersededPromotion(context: CompileContext, instance: ObservedInstance, own: Activity): boolean {
+  const { id, clone } = instance.resource;
+  if (own.role !== "Promoted" || !clone?.promotedMax) return false;
+  const promotedAt = (each: ObservedInstance, node: number) => lastCallId(context, each, node, ["promote"]);
+  const ownCallId = promotedAt(instance, own.node);
+  const later = (context.observation.instancesOf.get(id) ?? []).filter((other) =>
+    other.active.some(
+      ({ node, role, failure, pending }) =>
+        role === "Promoted" &&
+        !failure &&
+        !pending &&
+        context.observation.nodes[node]?.available &&
+        promotedAt(other, node) > ownCallId,
+    ),
   );
+  return later.length >= clone.promotedMax;
 }
 
 /** Quorate rule: negative stickiness counts as 0, because it would move the resource in every transition. */

@@ -5,7 +5,7 @@ import type { ResourceId } from "../../model/names.js";
 import { memoize } from "../../model/records.js";
 import { hasLeftCleanly } from "../input.js";
 import type { ObservedInstance, ObservedNode } from "../observe/observation.js";
-import { needsFencing, type PrimitiveSettings } from "../resolve/settings.js";
+import { needsFencing, type PrimitiveSettings, type Settings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
 import type { Source } from "./source.js";
 
@@ -66,7 +66,7 @@ function findNodeFixedReason({ input }: CompileContext, node: ObservedNode | und
 
 /** The instance's `multiple-active` setting, if it applies now. */
 export function multipleActivePolicy(
-  { observation }: CompileContext,
+  { observation, settings }: CompileContext,
   { resource, active, migration }: ObservedInstance,
 ): PrimitiveSettings["multipleActive"] | undefined {
   if (active.length <= (migration ? 2 : 1)) return undefined;
@@ -79,10 +79,17 @@ export function multipleActivePolicy(
       !departed && (observation.nodes[node]?.unclean ? awaitsFencing : pending !== "stop"),
   );
   if (counted.length <= 1) return undefined;
-  // Quorate rule: two instances are expected after a partition in availability mode, and one of them keeps serving.
-  return resource.availability && resource.multipleActive === "stop_start"
+  return survivesDuplicate(settings, resource) && resource.multipleActive === "stop_start"
     ? "stop_unexpected"
     : resource.multipleActive;
+}
+
+/**
+ * Quorate rule: an address or a proxy that is recovered without fencing is expected on two nodes when the old one
+ * returns. The second instance has done no harm, so the one that serves the clients is not restarted.
+ */
+export function survivesDuplicate({ hasLeases }: Settings, resource: PrimitiveSettings): boolean {
+  return resource.availability !== undefined || (hasLeases && !needsFencing(resource));
 }
 
 /** Whether `id` names the instance's primitive, group or clone. */

@@ -1,6 +1,7 @@
 /** Applies the order relations of the model to the planned steps (Pacemaker Explained, "Ordering Properties"). */
 import { at } from "../../model/collections.js";
 import type { InstanceOrder, Model, OrderSide } from "../compile/model.js";
+import { survivesDuplicate } from "../compile/policy.js";
 import { isAbandoned } from "./fencing.js";
 import {
   findSteps,
@@ -48,12 +49,14 @@ function constraintRules(model: Model, steps: StepsByInstance, order: InstanceOr
 
 /**
  * Dependents restart after `multiple-active=stop_unexpected` too (Pacemaker Explained, "Resource Meta-Attributes").
- * Quorate rule: not so in availability mode, where a second instance does no harm to the first.
+ * Quorate rule: not so where a second instance does no harm to the first.
  */
 export function unexpectedStops(model: Model, steps: StepsByInstance, { instances }: OrderSide): LifeCycleStep[] {
   return findSteps(steps, instances, "stop").filter(
     ({ cause, implied, instance }) =>
-      !implied && cause.kind === "multiple-active" && !instanceAt(model, instance).resource.availability,
+      !implied &&
+      cause.kind === "multiple-active" &&
+      !survivesDuplicate(model.settings, instanceAt(model, instance).resource),
   );
 }
 
