@@ -140,10 +140,9 @@ function without(configuration: Configuration, remove: readonly string[]): Confi
 export function expectedServices<State>(world: World<State>): readonly Service[] {
   return dcStates(world).flatMap(({ revision: { configuration }, status, membership }) => {
     const { settings } = scopeOf({ configuration, status, membership });
-    const waitsForDevice = settings.primitives.some(
-      ({ requires }) => requires === "fencing" || requires === "unfencing",
-    );
-    if (waitsForDevice && !settings.hasFenceDevice) return [];
+    const needsFencing = settings.primitives.some(({ requires }) => requires === "fencing" || requires === "unfencing");
+    const needsDevice = settings.options["stonith-enabled"] && (needsFencing || !settings.hasLeases);
+    if (needsDevice && !settings.hasFenceDevice) return [];
     return settings.primitives
       .filter(({ isFenceDevice }) => !isFenceDevice)
       .map(({ id, clone }) => ({ resource: id, isPromotable: clone?.promotable ?? false }));

@@ -133,7 +133,9 @@ export function drawPrimitive(
   suffix: string,
 ): { readonly primitive: DrawnPrimitive; readonly line: string } {
   const isCloned = parent === "clone" || parent === "promotable";
-  const isAddress = parent !== "promotable" && random.chance(isCloned ? 0.15 : fencing === "none" ? 0.6 : 0.35);
+  // Without a device, nothing starts unless an address is leased.
+  const needsLease = fencing === "none" && /^a1?$/.test(suffix);
+  const isAddress = parent !== "promotable" && random.chance(needsLease ? 0.9 : isCloned ? 0.15 : 0.35);
   const kind = parent === "promotable" ? "stateful" : isAddress ? "address" : "plain";
   const id = `${{ plain: "app", address: "vip", stateful: "db" }[kind]}-${suffix}`;
   const meta = [

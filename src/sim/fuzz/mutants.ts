@@ -4,10 +4,14 @@
  * Each mutant wraps the production core, which has no switches for this. A mutant that no seed exposes means that an
  * invariant is not really checked.
  */
+import { primitivesOf } from "../../core/cib/configuration.js";
+import { effectiveValues } from "../../core/cib/options/attribute-sets.js";
+import { isDown } from "../../core/cib/status.js";
 import type { Millis } from "../../core/model/duration.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import { mapValues } from "../../core/model/records.js";
 import type { Now } from "../../core/model/step.js";
+import { newestRevision } from "../../core/node/context/queries.js";
 import type { NodeState } from "../../core/node/node.js";
 import type { Response } from "../../core/protocol/client-api.js";
 import type { DiskState, NodeEffect, NodeInput, NodeSettings } from "../../core/protocol/host-io.js";
@@ -59,6 +63,16 @@ export const MUTANTS: readonly Mutant[] = [
   mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
     match: /n3 .*requires=lease.*broken=true.*fault (power-cut|frozen)/s,
     input: trustsGate,
+  }),
+  mutant("trust-clean-exit", "S1", "assumes that a node which left in maintenance runs nothing", {
+    match:
+      /n3 .*stonith:.*location home [^\n]*: (n\d).*maintenance-mode=true[^\n]*\n(run [^\n]*\n)?fault clean-stop node=\1/s,
+    after: forgetsLeftResources,
+  }),
+  mutant("end-lease-uncommitted", "S1", "ends a lease for a change that is not committed", {
+    match:
+      /n3 .*requires=lease.*\[\["n1"\]\][^\n]*\n(run for=\d+ms\n)?crm resource meta vip\S* set requires [^l]\S* via=n1/s,
+    after: endsLeaseBeforeCommit,
   }),
   mutant("skip-probes", "S1", "reports every probe as not running", {
     match: /stonith:.*(fault daemon-killed|resource refresh)/s,
@@ -228,6 +242,24 @@ function ignoresClaims(state: NodeState): NodeState {
 
 function trustsGate(input: NodeInput): NodeInput {
   return input.kind === "lease-gate" ? { kind: "lease-gate" } : input;
+}
+
+function forgetsLeftResources(step: Step): Step {
+  const { status } = step.state;
+  if (Object.values(status.nodes).every((node) => node.state !== "left" || isDown(node))) return step;
+  const nodes = mapValues(status.nodes, (node) => (node.state === "left" ? { ...node, operations: {} } : node));
+  return { ...step, state: { ...step.state, status: { ...status, nodes } } };
+}
+
+/** Makes an address permanent as soon as a pending change no longer leases it. */
+function endsLeaseBeforeCommit({ state, effects }: Step): Step {
+  const ended = (newestRevision(state).pending?.configuration.resources ?? [])
+    .flatMap(primitivesOf)
+    .filter(({ id, meta }) => state.leases.holder.leased.includes(id) && effectiveValues(meta).requires !== "lease")
+    .map(({ id }) => id);
+  const others = effects.filter((effect) => effect.kind !== "lease" || !ended.includes(effect.resource));
+  const permanent = ended.map((resource) => ({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY }) as const);
+  return { state, effects: [...others, ...permanent] };
 }
 
 function probesFindNothing({ state, effects }: Step, now: Now): Step {
