@@ -1,7 +1,7 @@
 /** Tells the user why a command waits while a node drains its connections. */
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { type Drain, describeDrain, listDrains } from "../../status/drains.js";
-import type { Session } from "./session.js";
+import type { SessionServices } from "./session-services.js";
 
 /** The drains on nodes where a stop is running, and so may be waiting for them. */
 export function awaitedDrains(state: ClusterState): Drain[] {
@@ -13,7 +13,7 @@ export function awaitedDrains(state: ClusterState): Drain[] {
 }
 
 /** Returns a function that prints each change of these drains. Call it with every state. */
-export function drainReporter(session: Pick<Session, "info">): (state: ClusterState) => void {
+export function drainReporter(session: Pick<SessionServices, "info">): (state: ClusterState) => void {
   const printed = new Map<string, string>();
   return (state) => {
     for (const drain of awaitedDrains(state)) {
@@ -27,7 +27,7 @@ export function drainReporter(session: Pick<Session, "info">): (state: ClusterSt
 }
 
 /** Reports drains until the daemon exits or the session is closed. Never rejects. */
-export async function followDrains(session: Session): Promise<void> {
+export async function followDrains(session: SessionServices): Promise<void> {
   const report = drainReporter(session);
   try {
     for await (const state of session.states()) report(state);

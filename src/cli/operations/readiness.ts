@@ -2,10 +2,10 @@
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
 import { CommandError } from "../common/command-error.js";
-import type { Session } from "./session.js";
+import type { SessionServices } from "./session-services.js";
 
 /** Has all nodes repeat their checks, and returns the state. If that fails, the state has the earlier results. */
-export async function stateWithFreshReadiness(session: Session): Promise<ClusterState> {
+export async function stateWithFreshReadiness(session: SessionServices): Promise<ClusterState> {
   const state = await session.liveState();
   if (state.dc === undefined) return state;
   try {

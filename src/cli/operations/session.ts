@@ -28,34 +28,13 @@ import type { Terminal } from "../common/terminal.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backends/backend.js";
 import { LiveCib } from "./backends/live.js";
 import { type Confirmation, PendingChanges } from "./pending-changes.js";
-
-export interface CommonOptions {
-  readonly force: boolean;
-  readonly yes: boolean;
-  readonly no: boolean;
-  /** Wait until the cluster is idle before returning. */
-  readonly wait: boolean;
-  readonly colour: boolean;
-  /** Replaces the command line as the comment in the configuration history. */
-  readonly comment?: string;
-  /** The shadow CIB to work on instead of the live configuration. */
-  readonly cib?: string;
-  /** The report whose journal is read instead of the daemon's. */
-  readonly history?: string;
-  /** Print each request to the daemon with its duration. */
-  readonly debug?: boolean;
-  /** Show the first change and its impact, and end the command instead of making it. */
-  readonly dryRun?: boolean;
-  /** The command only reads, so a change is a bug. */
-  readonly isQuery?: boolean;
-  /** The program is one of Pacemaker's tools, which warn of an impact, but neither ask nor refuse. */
-  readonly isTool?: boolean;
-}
+import type { CommonOptions, SessionServices } from "./session-services.js";
 
 /** A state that was read this recently is good enough for a prediction. */
 const MAX_STATE_AGE_MS = 500;
 
-export type { Environment };
+export { reportDeclined } from "./session-services.js";
+export type { CommonOptions, Environment };
 
 /** A session and the command line being run. The command line is recorded in the configuration history. */
 export interface CommandContext {
@@ -63,7 +42,7 @@ export interface CommandContext {
   readonly line: string;
 }
 
-export class Session {
+export class Session implements SessionServices {
   private client: ClusterClient | undefined;
   private changed = false;
   /** The version of the configuration that this session read last. */
@@ -433,10 +412,4 @@ export interface HistoryFilter {
   readonly detail?: boolean;
   /** Lines that match are hidden. */
   readonly exclude?: Pattern;
-}
-
-/** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
-export function reportDeclined(session: Session): number {
-  session.info("cancelled; nothing was changed");
-  return ExitCode.error;
 }

@@ -13,7 +13,7 @@ import { describeRequest } from "../../status/text/request-lines.js";
 import { CommandError } from "../common/command-error.js";
 import { ExitCode } from "../common/exit-codes.js";
 import { awaitedDrains, drainReporter } from "./drain-progress.js";
-import type { Session } from "./session.js";
+import type { SessionServices } from "./session-services.js";
 
 const QUIET_MS = 1000;
 const TIMEOUT_MS = 300_000;
@@ -39,7 +39,7 @@ function pendingOperation(state: ClusterState): string | undefined {
   return undefined;
 }
 
-export async function waitUntilIdle(session: Session, timeoutMs?: number): Promise<void> {
+export async function waitUntilIdle(session: SessionServices, timeoutMs?: number): Promise<void> {
   await waitUntilQuiet(session, describeActivity, timeoutMs);
 }
 
@@ -49,7 +49,7 @@ export async function waitUntilIdle(session: Session, timeoutMs?: number): Promi
  * A drain has its own deadline, so the default timeout starts only when that has passed.
  */
 export async function waitUntilQuiet(
-  session: Session,
+  session: SessionServices,
   describeWork: (state: ClusterState) => string | undefined,
   timeoutMs?: number,
 ): Promise<ClusterState> {

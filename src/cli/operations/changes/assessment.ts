@@ -14,14 +14,14 @@ import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { stateWithFreshReadiness } from "../readiness.js";
-import type { Session } from "../session.js";
+import type { SessionServices } from "../session-services.js";
 import { describeActivity, waitUntilQuiet } from "../wait-idle.js";
 import { emptiedBackends } from "./backends.js";
 
 const SETTLE_TIMEOUT_MS: Millis = 10_000;
 
 /** A prediction that fails is reported, but never stands in the way: the change may be the repair. */
-export async function assess(session: Session, changes: readonly Change[]): Promise<Impact> {
+export async function assess(session: SessionServices, changes: readonly Change[]): Promise<Impact> {
   if (changes.every(({ kind }) => kind === "local")) return [];
   const state = await session.recentState().catch(ignoreCommandError);
   // The request itself reports an unreachable daemon, and a user who may not read the status may still write.
@@ -38,7 +38,7 @@ export async function assess(session: Session, changes: readonly Change[]): Prom
   }
 }
 
-async function predict(session: Session, initial: ClusterState, changes: readonly Change[]): Promise<Impact> {
+async function predict(session: SessionServices, initial: ClusterState, changes: readonly Change[]): Promise<Impact> {
   const { force, dryRun, isTool } = session.options;
   let state = initial;
   let impact = predictImpact(state, changes, [], Date.now());
@@ -62,7 +62,7 @@ async function predict(session: Session, initial: ClusterState, changes: readonl
 }
 
 /** Each node runs its checks one after the other. A check that cannot run or does not finish proves nothing. */
-async function runChecks(session: Session, checks: readonly ProposedCheck[]): Promise<FailedCheck[]> {
+async function runChecks(session: SessionServices, checks: readonly ProposedCheck[]): Promise<FailedCheck[]> {
   const checkNode = async (name: string) => {
     const failures: FailedCheck[] = [];
     for (const { node, operation } of checks.filter((check) => check.node === name)) {

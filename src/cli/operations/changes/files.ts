@@ -7,7 +7,7 @@ import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { compareVersions, type FileVersion } from "../file-differences.js";
-import type { Session } from "../session.js";
+import type { SessionServices } from "../session-services.js";
 
 /** A node's copy of a file. */
 export type NodeCopy = { readonly node: NodeName } & (
@@ -17,7 +17,7 @@ export type NodeCopy = { readonly node: NodeName } & (
 );
 
 /** Throws CommandError if the user may not read files; only root may. */
-export function readCopies(session: Session, { membership }: ClusterState, path: string): Promise<NodeCopy[]> {
+export function readCopies(session: SessionServices, { membership }: ClusterState, path: string): Promise<NodeCopy[]> {
   const read = async (node: NodeName): Promise<NodeCopy> => {
     try {
       const content = await session.nodeFile(node, path);
@@ -32,7 +32,7 @@ export function readCopies(session: Session, { membership }: ClusterState, path:
 
 /** Prints one diff for each distinct content among `copies` that differs from `reference`. Returns their nodes. */
 export function printDifferences(
-  session: Session,
+  session: SessionServices,
   path: string,
   reference: FileVersion,
   copies: readonly NodeCopy[],
@@ -53,7 +53,11 @@ export function printDifferences(
  * A copy may be replaced if it has the new content already, or the content that the user knows: the cluster's version
  * of a managed file, or else this node's copy.
  */
-export async function overwrittenFiles(session: Session, state: ClusterState, update: FileUpdate): Promise<Impact> {
+export async function overwrittenFiles(
+  session: SessionServices,
+  state: ClusterState,
+  update: FileUpdate,
+): Promise<Impact> {
   const { path, data, settings, previous } = update;
   const files = state.revision.files ?? NO_FILES;
   const managed = findFile(files.current, path);

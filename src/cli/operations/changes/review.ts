@@ -9,7 +9,7 @@ import type { Request } from "../../../core/protocol/client-api.js";
 import { CommandEnded, CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { Confirmation } from "../pending-changes.js";
-import { reportDeclined, type Session } from "../session.js";
+import { reportDeclined, type SessionServices } from "../session-services.js";
 import { assess } from "./assessment.js";
 
 export interface Proposal {
@@ -22,7 +22,7 @@ export interface Proposal {
 }
 
 /** Returns the impact if the changes may be made. Otherwise throws CommandError, or CommandEnded after a dry run. */
-export async function review(session: Session, proposal: Proposal): Promise<Impact> {
+export async function review(session: SessionServices, proposal: Proposal): Promise<Impact> {
   const { changes, isLive, confirmation } = proposal;
   const { dryRun, force, yes, no, isTool } = session.options;
   // A prediction is wasted if the question cannot be answered with yes.
@@ -65,18 +65,18 @@ export async function review(session: Session, proposal: Proposal): Promise<Impa
   return impact;
 }
 
-async function ask(session: Session, { question, notice }: Confirmation): Promise<void> {
+async function ask(session: SessionServices, { question, notice }: Confirmation): Promise<void> {
   if (!(await session.confirm(question, notice))) throw new CommandEnded(reportDeclined(session));
 }
 
-async function validate(session: Session, changes: readonly Change[]): Promise<void> {
+async function validate(session: SessionServices, changes: readonly Change[]): Promise<void> {
   // A forced operation runs on the local node, so the DC cannot validate it.
   const isForDc = (change: Change): change is Request =>
     !["local", "stop-nodes", "force-operation"].includes(change.kind);
   for (const request of changes.filter(isForDc)) await session.validate(request);
 }
 
-async function printDryRun(session: Session, { changes, isLive }: Proposal, impact: Impact): Promise<void> {
+async function printDryRun(session: SessionServices, { changes, isLive }: Proposal, impact: Impact): Promise<void> {
   const section = (title: string, lines: readonly string[]) =>
     lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`), ""] : [];
   const steps = changes.flatMap((change) => (change.kind === "local" ? change.description : []));
@@ -91,7 +91,7 @@ async function printDryRun(session: Session, { changes, isLive }: Proposal, impa
   ]);
 }
 
-async function configurationChanges(session: Session, changes: readonly Change[], isLive: boolean) {
+async function configurationChanges(session: SessionServices, changes: readonly Change[], isLive: boolean) {
   // The differences of a secret would show its value.
   const edits = changes.filter(({ kind }) => kind === "edit" || kind === "replace-configuration");
   if (edits.length === 0) return [];

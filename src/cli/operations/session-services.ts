@@ -1,0 +1,55 @@
+/** The part of a `Session` that the code below it uses: the review of changes, and waiting. `Session` documents it. */
+import type { ManagedFile } from "../../core/cib/managed-files.js";
+import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
+import { ExitCode } from "../common/exit-codes.js";
+import type { Output } from "../common/output.js";
+import type { Terminal } from "../common/terminal.js";
+
+export interface CommonOptions {
+  readonly force: boolean;
+  readonly yes: boolean;
+  readonly no: boolean;
+  /** Wait until the cluster is idle before returning. */
+  readonly wait: boolean;
+  readonly colour: boolean;
+  /** Replaces the command line as the comment in the configuration history. */
+  readonly comment?: string;
+  /** The shadow CIB to work on instead of the live configuration. */
+  readonly cib?: string;
+  /** The report whose journal is read instead of the daemon's. */
+  readonly history?: string;
+  /** Print each request to the daemon with its duration. */
+  readonly debug?: boolean;
+  /** Show the first change and its impact, and end the command instead of making it. */
+  readonly dryRun?: boolean;
+  /** The command only reads, so a change is a bug. */
+  readonly isQuery?: boolean;
+  /** The program is one of Pacemaker's tools, which warn of an impact, but neither ask nor refuse. */
+  readonly isTool?: boolean;
+}
+
+export interface SessionServices {
+  readonly terminal: Terminal;
+  readonly options: CommonOptions;
+  print(lines: readonly Output[]): void;
+  info(text: string): void;
+  warn(text: string): void;
+  confirm(question: string, notice?: readonly string[]): Promise<boolean>;
+  state(): Promise<ClusterState>;
+  liveState(): Promise<ClusterState>;
+  recentState(): Promise<ClusterState>;
+  states(): AsyncIterable<ClusterState>;
+  validate(request: Request): Promise<void>;
+  requestLive(request: Request): Promise<string>;
+  runForcedOperation(
+    request: Extract<Request, { kind: "check-resource" }>,
+  ): Promise<Extract<Response, { kind: "operation" }>>;
+  managedFile(path: string): Promise<ManagedFile>;
+  nodeFile(node: string, path: string): Promise<Buffer | undefined>;
+}
+
+/** Reports that the user declined a confirmation prompt, and returns the exit code for that. */
+export function reportDeclined(session: SessionServices): number {
+  session.info("cancelled; nothing was changed");
+  return ExitCode.error;
+}
