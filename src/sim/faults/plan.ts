@@ -3,6 +3,7 @@
 import { formatDuration, type Millis } from "../../core/model/duration.js";
 import type { NodeName } from "../../core/model/names.js";
 import type { Random, Weighted } from "../random.js";
+import { MAX_SLEW } from "../world/clock.js";
 import { ETCD_LINK_CONDITIONS } from "../world/etcd.js";
 import type { Link } from "../world/network.js";
 import type { DeathDetection, DiskDamage, Fault } from "./fault.js";
@@ -73,6 +74,13 @@ export function faultGenerators({
 
 const GENERATORS: readonly Weighted<FaultGenerator>[] = [
   [5, powerCut],
+  [
+    3,
+    ({ random, node, tokenMs }) => ({
+      durationMs: random.between(0.2, 12) * tokenMs,
+      fault: { kind: "vm-pause", node },
+    }),
+  ],
   [3, ({ random, node }) => ({ durationMs: random.between(10, 10_000), fault: { kind: "daemon-killed", node } })],
   [
     3,
@@ -155,7 +163,7 @@ const WITNESS_GENERATORS: readonly Weighted<FaultGenerator>[] = [
   ],
   [2, ({ random, node, tokenMs }) => withRandomDuration(random, 20_000, slowWitness(node, tokenMs, random))],
   [5, ({ random }) => withRandomDuration(random, 20_000, { kind: "witness-down", silently: random.chance(0.5) })],
-  [1, ({ random }) => withRandomDuration(random, 60_000, { kind: "witness-drift", rate: random.between(0.99, 1.01) })],
+  [1, ({ random }) => withRandomDuration(random, 60_000, { kind: "witness-drift", rate: slewedRate(random) })],
 ];
 
 const ETCD_GENERATORS: readonly Weighted<FaultGenerator>[] = [
@@ -304,7 +312,12 @@ function badDisk(node: NodeName, random: Random): Fault {
 }
 
 function clockDrift({ random, node }: DrawContext): TimedFault {
-  return withRandomDuration(random, 60_000, { kind: "clock-drift", node, rate: random.between(0.99, 1.01) });
+  return withRandomDuration(random, 60_000, { kind: "clock-drift", node, rate: slewedRate(random) });
+}
+
+/** Usually at the limit, where chrony corrects a large offset. */
+function slewedRate(random: Random): number {
+  return 1 + random.pick([-1, 1]) * MAX_SLEW * (random.chance(0.8) ? 1 : random.next());
 }
 
 /** Steps the wall clock by up to an hour back or a day forward, as NTP might. */

@@ -74,6 +74,10 @@ export const MUTANTS: readonly Mutant[] = [
       /n3 .*requires=lease.*\[\["n1"\]\][^\n]*\n(run for=\d+ms\n)?crm resource meta vip\S* set requires [^l]\S* via=n1/s,
     after: endsLeaseBeforeCommit,
   }),
+  mutant("renew-after-pause", "S1", "renews a lease although a later view lacked its node", {
+    match: /n3 .*requires=lease.*(check resumed-node|fault vm-pause)/s,
+    input: withoutAbsences,
+  }),
   mutant("skip-probes", "S1", "reports every probe as not running", {
     match: /stonith:.*(fault daemon-killed|resource refresh)/s,
     after: probesFindNothing,
@@ -260,6 +264,12 @@ function endsLeaseBeforeCommit({ state, effects }: Step): Step {
   const others = effects.filter((effect) => effect.kind !== "lease" || !ended.includes(effect.resource));
   const permanent = ended.map((resource) => ({ kind: "lease", resource, seconds: Number.POSITIVE_INFINITY }) as const);
   return { state, effects: [...others, ...permanent] };
+}
+
+function withoutAbsences(input: NodeInput): NodeInput {
+  if (input.kind !== "heartbeat" || !input.heartbeat.acks) return input;
+  const { absences: _, ...acks } = input.heartbeat.acks;
+  return { ...input, heartbeat: { ...input.heartbeat, acks } };
 }
 
 function probesFindNothing({ state, effects }: Step, now: Now): Step {

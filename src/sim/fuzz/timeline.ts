@@ -28,7 +28,13 @@ const STARTUP_MS: Millis = 4000;
 /** The probability that an event concerns the node of the focus, and likewise its resource. */
 const FOCUS = 0.7;
 /** Faults that change the view, and so interrupt the writes in progress. */
-const VIEW_CHANGING_FAULTS: readonly Fault["kind"][] = ["power-cut", "daemon-killed", "frozen", "partition"];
+const VIEW_CHANGING_FAULTS: readonly Fault["kind"][] = [
+  "power-cut",
+  "daemon-killed",
+  "frozen",
+  "vm-pause",
+  "partition",
+];
 
 /** The node and the resource that most events of a seed concern. */
 interface Focus {
