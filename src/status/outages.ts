@@ -19,7 +19,7 @@ export interface Outage {
   readonly cause: OutageCause;
 }
 
-export type OutageCause =
+type OutageCause =
   | ({ readonly kind: "reported" } & Omit<ServingEnd, "time">)
   | { readonly kind: "node-lost" }
   /** No node witnessed the end of the service, as after a power failure of all nodes. It lies between `after` and `start`. */
