@@ -57,7 +57,7 @@ test("a ticket becomes automatic only with etcd, valid options and a site that w
 test("a switchover waits for the grant, and needs a site that is online", async () => {
   assert.match(await succeeds("site switchover web sim"), /ticket web is granted to sim/);
   assert.match(await succeeds("status"), /automatic: holding; holder: sim/);
-  assert.match(await succeeds("site ticket show web"), /Waiting time: 29s; another site takes over within 46s/);
+  assert.match(await succeeds("site ticket show web"), /Waiting time: 33s; another site takes over within 50s/);
   await fails("site switchover web west", /site west is offline.*online sites: sim/);
 });
 

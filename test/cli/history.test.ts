@@ -274,17 +274,14 @@ Commands: 2
   );
 });
 
-test("events shows only notable entries", async () => {
+test("events shows one line for each change", async () => {
   assert.equal(
     await runHistory("events", FROM_OPTION),
     `
-2020-11-21 09:20:30.000  lb2  view 7@lb2: lb2 lb3; DC lb2; lost lb1
-2020-11-21 09:20:30.010  lb2  transition 7@lb2#1: fence lb1; move vip from lb1 to lb2
-2020-11-21 09:20:30.011  lb2  reboot of lb1 requested by quorated@lb2: lb1 is unclean: it left the cluster unexpectedly
-2020-11-21 09:20:30.900  lb3  quorated on lb3 stalled for 700 ms: consider raising the token timeout from 1000 ms (crm cluster timing 3500ms)
-2020-11-21 09:20:31.300  lb2  reboot of lb1 by lb3 with fence-lb1 succeeded after 1.3 s
-2020-11-21 09:21:30.000  lb2  monitor (every 10 s) vip on lb2: not running (the address is gone) after 40 ms
-2020-11-21 09:21:31.000  lb3  the configuration on disk cannot be written
+2020-11-21 09:20:30.000  lb1 lost; fenced; vip started on lb2 (recovered in 1.4 s)
+2020-11-21 09:20:30.900  quorated on lb3 stalled for 700 ms: consider raising the token timeout from 1000 ms (crm cluster timing 3500ms)
+2020-11-21 09:21:30.000  vip monitor failed on lb2 (the address is gone) (unresolved)
+2020-11-21 09:21:31.000  lb3: the configuration on disk cannot be written (unresolved)
 `,
   );
 });

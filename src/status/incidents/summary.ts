@@ -48,6 +48,9 @@ function findTitle({ kind, first, entries }: EntryGroup, findEntry: FindEntry): 
       return `Fencing of ${event.record.target} requested by ${event.record.origin}`;
     case "decided":
       return event.why ? `Rescheduled: ${event.why}` : "Rescheduled";
+    case "disk":
+    case "repair":
+      return `${node}: ${describeEntry(first, findEntry).text}`;
     case "stopping":
       return `${node} ${entries.some((entry) => entry.event.kind === "view") ? "shut down" : "is shutting down"}`;
     default:
