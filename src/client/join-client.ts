@@ -23,7 +23,7 @@ const CONNECT_TIMEOUT_MS = 3000;
 /** The timeout is long because the member responds only after all members have stored the new node. */
 const RESPONSE_LIMITS = { maxBytes: 1024 * 1024, timeoutMs: 30_000 };
 
-export type JoinResponse = Exclude<JoinFrame, { kind: "request" }>;
+export type JoinResponse = Extract<JoinFrame, { kind: "welcome" | "refused" }>;
 
 /** No connection to the member that issued the token could be established. */
 export class MemberUnreachable extends Error {}
@@ -65,7 +65,7 @@ async function findSourceAddress(address: string, port: number): Promise<string>
   }
 }
 
-function connectToMember(token: JoinToken, host: string, localAddress: string): Promise<TLSSocket> {
+export function connectToMember(token: JoinToken, host: string, localAddress: string): Promise<TLSSocket> {
   const options = {
     ...pskClientAs(token.cluster, JOINING_NODE_NAME, token.secret),
     host,
@@ -82,18 +82,31 @@ function connectToMember(token: JoinToken, host: string, localAddress: string): 
     socket.on("error", (error: NodeJS.ErrnoException) => {
       clearTimeout(timeout);
       const rejectionMessage = `the token is unknown, expired or revoked (${NEW_TOKEN_HINT})`;
-      reject(error.code?.startsWith("ERR_SSL_") ? new Error(rejectionMessage) : error);
+      reject(
+        error.code?.startsWith("ERR_SSL_")
+          ? new Error(rejectionMessage)
+          : new Error(
+              `${error.message}; check that quorated runs there, and that the firewalls allow TCP port ${token.port}`,
+            ),
+      );
     });
   });
 }
 
+/** Sends one frame and returns the answer. Rejects if none arrives or it is malformed. */
+export async function exchangeFrames(socket: TLSSocket, request: JoinFrame): Promise<JoinFrame> {
+  socket.write(frame(joinFrameCodec.encode(request)));
+  const response = joinFrameCodec.decode(await readFirstFrame(socket, RESPONSE_LIMITS));
+  if (!response.ok) throw new Error(response.reason);
+  return response.value;
+}
+
 async function sendJoinRequest(socket: TLSSocket, joiningNode: JoiningNode): Promise<JoinResponse> {
   try {
-    socket.write(frame(joinFrameCodec.encode({ kind: "request", ...PROTOCOL, ...joiningNode })));
-    const response = joinFrameCodec.decode(await readFirstFrame(socket, RESPONSE_LIMITS));
-    if (!response.ok) throw new Error(response.reason);
-    if (response.value.kind === "request") throw new Error("unexpected request frame");
-    return response.value;
+    const response = await exchangeFrames(socket, { kind: "request", ...PROTOCOL, ...joiningNode });
+    if (response.kind !== "welcome" && response.kind !== "refused")
+      throw new Error(`unexpected ${response.kind} frame`);
+    return response;
   } catch (error) {
     const message = `the member at ${socket.remoteAddress} did not respond: ${(error as Error).message}`;
     return { kind: "refused", code: "outcome-unknown", message };

@@ -160,6 +160,7 @@ export class Daemon {
       membership: () => loop.state().membership,
       credentials: () => loop.credentials(),
       keyring: () => loop.keyring(),
+      heartbeats: links.heartbeats,
       request: (author: string, request: Request) => ipc.request(author, request),
     };
     this.joinServer = new JoinServer({ ...config, self }, joinHost, this.logger);

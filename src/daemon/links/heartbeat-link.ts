@@ -11,12 +11,12 @@ import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { Heartbeat } from "../../core/membership/heartbeat.js";
 import type { NodeName } from "../../core/model/names.js";
+import { isProbe } from "../../wire/probe-datagram.js";
 import type { LinkKeys } from "../config/cluster-key.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { FailureBudget } from "./failure-budget.js";
 import type { HeartbeatReader } from "./heartbeat-reader.js";
 import { type DropReason, HeartbeatOpener, HeartbeatSealer, type SealSettings } from "./heartbeat-seal.js";
-import { isProbe } from "./probe.js";
 import { takePort } from "./take-port.js";
 
 /** After this many bad datagrams, only those from a peer's address and port are examined for the rest of the second. */

@@ -71,6 +71,11 @@ export class HeartbeatLinks {
     }
   }
 
+  /** A failure to send counts as packet loss. */
+  sendProbe(link: number, address: string, probe: Uint8Array): void {
+    this.bindings?.at(link)?.listener?.send(probe, this.settings.port, address, () => undefined);
+  }
+
   /** See `Bindings.prepare`. Resolves with undefined after `close`. */
   async prepare(address: string, link: number): Promise<Socket | undefined> {
     return this.bindings?.prepare(address, link);

@@ -3,7 +3,8 @@
  *
  * The joining node connects to the message port, with the secret of a join token as the TLS pre-shared key, and sends
  * its name and addresses. The DC decides (core/node/config/credentials.ts). The joining node receives the cluster key
- * only after the use of the token is on every member's disk.
+ * only after the use of the token is on every member's disk. Before that, it asks for a test of each link
+ * (join-path-test.ts).
  */
 import { randomBytes } from "node:crypto";
 import type { TLSSocket } from "node:tls";
@@ -20,9 +21,11 @@ import { checkProtocolVersion, type ProtocolVersion } from "../../wire/frames.js
 import { frame } from "../../wire/framing.js";
 import { formatJoinToken } from "../../wire/join-token.js";
 import { joinFrameCodec } from "../../wire/message-codecs.js";
+import { isProbe } from "../../wire/probe-datagram.js";
 import { keyId, type PskIdentity } from "../../wire/psk.js";
 import { type Logger, RateLimitedLog } from "../log.js";
 import { FailureBudget } from "./failure-budget.js";
+import { type ProbeLinks, testJoinPath } from "./join-path-test.js";
 import type { ListenerHost } from "./psk-listener.js";
 
 const REQUEST_LIMITS = { maxBytes: 1024, timeoutMs: 10_000 };
@@ -39,10 +42,11 @@ export interface JoinServerHost {
   readonly membership: () => MembershipConfig;
   readonly credentials: () => Credentials;
   readonly keyring: () => Keyring;
+  readonly heartbeats: ProbeLinks;
   readonly request: (author: string, request: Request) => Promise<Response>;
 }
 
-type JoinResponse = Exclude<JoinFrame, { kind: "request" }>;
+type JoinResponse = Exclude<JoinFrame, { kind: "request" | "test" }>;
 
 /** A random token that points to this node. It is valid only after the cluster has recorded it. */
 export function newToken(
@@ -79,6 +83,7 @@ export class JoinServer implements ListenerHost {
       if (quota.connections > MAX_CONNECTIONS_PER_TOKEN) throw new Error(`too many connections with join token ${id}`);
       const request = joinFrameCodec.decode(await readFirstFrame(socket, REQUEST_LIMITS));
       if (!request.ok) throw new Error(request.reason);
+      if (request.value.kind === "test") return await this.test(socket, request.value);
       if (request.value.kind !== "request") throw new Error(`unexpected ${request.value.kind} frame`);
       const answer: JoinResponse = quota.refusals.isExhausted
         ? { kind: "refused", code: "failed", message: "too many failed attempts with this token: wait a minute" }
@@ -97,6 +102,24 @@ export class JoinServer implements ListenerHost {
     } finally {
       quota.connections -= 1;
     }
+  }
+
+  /** Resolves when the connection has closed, so that the quota of connections also limits the probes. */
+  private async test(socket: TLSSocket, request: Extract<JoinFrame, { kind: "test" }>): Promise<void> {
+    if (!isProbe(request.probe)) throw new Error("invalid probe");
+    const closed = new Promise((resolve) => socket.once("close", resolve));
+    const timeout = setTimeout(() => socket.destroy(), REQUEST_LIMITS.timeoutMs).unref();
+    const versionError = checkProtocolVersion(request);
+    const answer: JoinResponse =
+      versionError === undefined
+        ? {
+            kind: "tested",
+            ...(await testJoinPath(this.host.heartbeats, socket, { ...request, port: this.settings.port })),
+          }
+        : { kind: "refused", code: "invalid", message: versionError };
+    socket.resume().write(frame(joinFrameCodec.encode(answer)));
+    await closed;
+    clearTimeout(timeout);
   }
 
   private quotaFor(id: string) {

@@ -4,7 +4,7 @@ import type { MembershipConfig } from "../../core/cib/membership-config.js";
 import type { JoiningNode } from "../../core/joining/admission.js";
 import type { Millis } from "../../core/model/duration.js";
 import type { RefusalCode } from "../../core/model/refusal.js";
-import { bytes, count, enumeration, list, name, number, record, text, union } from "../codec.js";
+import { bytes, count, enumeration, flag, list, name, number, record, text, union } from "../codec.js";
 import type { ProtocolVersion } from "../frames.js";
 import { refusalCode } from "./common.js";
 import { membershipConfig } from "./membership-config.js";
@@ -19,8 +19,20 @@ export interface JoinToken {
 
 export type JoinFrame =
   | ({ readonly kind: "request" } & ProtocolVersion & JoiningNode)
+  | ({ readonly kind: "test"; readonly link: number; readonly probe: Uint8Array } & ProtocolVersion)
+  | ({ readonly kind: "tested" } & PathTestResult)
   | ({ readonly kind: "welcome" } & JoinWelcome)
   | { readonly kind: "refused"; readonly code: RefusalCode; readonly message: string };
+
+/** The member's findings: the joining machine's probe has arrived, and that machine has accepted a connection. */
+export interface PathTestResult {
+  readonly isUdpOpen: boolean;
+  readonly isTcpOpen: boolean;
+}
+
+/** How often each end of a path test sends its probe, and how long it waits for the other's. */
+export const PATH_TEST_INTERVAL_MS: Millis = 25;
+export const PATH_TEST_TIMEOUT_MS: Millis = 4000;
 
 /** The settings that a new node needs to start its daemon. */
 export interface JoinWelcome {
@@ -45,6 +57,8 @@ export const joinToken = record<JoinToken>({
 
 export const joinFrame = union<JoinFrame>({
   request: { major: count, minor: count, node: name, addresses: list(name) },
+  test: { major: count, minor: count, link: count, probe: bytes },
+  tested: { isUdpOpen: flag, isTcpOpen: flag },
   welcome: {
     cluster: name,
     key: bytes,

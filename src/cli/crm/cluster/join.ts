@@ -1,6 +1,7 @@
 /**
  * `crm cluster join TOKEN`: makes this machine a node of the cluster that issued the token.
  *
+ * The network is tested first (client/join-path-test.ts).
  * Nothing is written locally until a member has accepted the request (client/join-client.ts). The member accepts
  * repeated requests until the node has first come online, so an interrupted join can be run again. The two-node
  * quorum options are set once the second node has joined (core/joining/admission.ts).
@@ -13,11 +14,13 @@ import {
   parseJoinToken,
   requestJoin,
 } from "../../../client/join-client.js";
+import { findBlockedPorts } from "../../../client/join-path-test.js";
 import { usesWatchdogFencing } from "../../../core/cib/options/registry.js";
 import { type JoiningNode, quorumForSize } from "../../../core/joining/admission.js";
 import { NEW_TOKEN_HINT } from "../../../core/joining/tokens.js";
 import type { Millis } from "../../../core/model/duration.js";
 import type { RefusalCode } from "../../../core/model/refusal.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { printQuorateYaml } from "../../../formats/node-config/quorate-yaml-printer.js";
 import { CommandError, notSupported, RequestError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -92,13 +95,18 @@ async function join(call: Invocation): Promise<number> {
   };
   const description = `ask ${token.addresses[0]} to add ${joiner.node} (${addresses.join(", ")}) to the cluster ${token.cluster}`;
   const steps = [
+    {
+      description: `test UDP and TCP port ${token.port} in both directions with ${token.addresses.join(", ")}`,
+      isDone: isDaemonReachable,
+      run: () => testNetwork(session, token, addresses),
+    },
     { description, isDone: () => hasJoined(session), run: requestAdmission },
     keyStep(() => receivedWelcome().key),
     configStep(() => printQuorateYaml({ ...receivedWelcome(), membership: receivedWelcome().membership, ...watchdog })),
     startStep(),
   ];
   await runSteps(session, log, steps);
-  const { membership, revision } = await waitUntilMember(session);
+  const { membership, revision } = await waitUntilJoined(session, token.port);
   const nodeNames = Object.keys(membership.nodes);
   const quorumSettings = quorumForSize(membership, revision.configuration);
   // The node has joined, so a refusal would leave a pair that cannot fail over. A script gets a warning instead.
@@ -117,6 +125,31 @@ async function join(call: Invocation): Promise<number> {
   if ((await session.state()).revision.configuration.resources.length === 0)
     log(`when all machines have joined, ${SETUP_HINT}`);
   return ExitCode.ok;
+}
+
+async function testNetwork(session: Session, token: JoinToken, addresses: readonly string[]): Promise<void> {
+  const blocked = (await findBlockedPorts(token, addresses).catch(rethrowAsCommandError)).join("; ");
+  if (blocked === "") return;
+  if (session.options.force) return session.warn(blocked);
+  throw new CommandError(
+    ExitCode.disconnected,
+    `cannot join ${token.cluster}: ${blocked}. Nothing was changed; allow UDP and TCP port ${token.port} in the firewalls of both machines, and run this command again`,
+  );
+}
+
+/** The test covers only the member that issued the token, so a timeout names the others that do not answer. */
+async function waitUntilJoined(session: Session, port: number): Promise<ClusterState> {
+  try {
+    return await waitUntilMember(session);
+  } catch (error) {
+    if (!(error instanceof CommandError) || error.exitCode !== ExitCode.timeout) throw error;
+    const silent = new Set((await session.liveState()).links.flatMap(({ peer, up }) => (up ? [] : peer)));
+    const cause = silent.size > 0 ? `, and receives no heartbeats from ${[...silent].join(" ")}` : "";
+    throw new CommandError(
+      ExitCode.timeout,
+      `${error.message}${cause}; check that every node allows UDP and TCP port ${port}`,
+    );
+  }
 }
 
 /** Creates a token on `host`, which is an ssh destination such as `root@lb1`. */

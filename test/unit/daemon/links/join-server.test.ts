@@ -5,8 +5,10 @@ import { once } from "node:events";
 import { type TestContext, test } from "node:test";
 import { connect } from "node:tls";
 import { parseJoinToken, requestJoin } from "../../../../src/client/join-client.js";
+import { findBlockedPorts } from "../../../../src/client/join-path-test.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../../../src/core/cib/membership-config.js";
 import type { Request, Response } from "../../../../src/core/protocol/client-api.js";
+import { HeartbeatLinks } from "../../../../src/daemon/links/heartbeat-links.js";
 import { JoinServer, type JoinServerHost, newToken } from "../../../../src/daemon/links/join-server.js";
 import { PeerLinks } from "../../../../src/daemon/links/peer-links.js";
 import { PROTOCOL } from "../../../../src/wire/frames.js";
@@ -42,7 +44,12 @@ async function startMember(context: TestContext, response: Response = { kind: "d
     pending: [],
   };
   const requests: Request[] = [];
+  const { logger, lines } = logLines();
+  const heartbeatSettings = { ...settings, clusterKey: KEY, incarnation: 1, nodes: membership.nodes };
+  const heartbeats = await HeartbeatLinks.open(heartbeatSettings, logger, () => assert.fail("a heartbeat"));
+  context.after(() => heartbeats.close());
   const host: JoinServerHost = {
+    heartbeats,
     membership: () => membership,
     credentials: () => ({ tokens: [record], rotationRequested: false, excluded: [] }),
     keyring: () => ({ current: KEY.toString("hex") }),
@@ -51,7 +58,6 @@ async function startMember(context: TestContext, response: Response = { kind: "d
       return response;
     },
   };
-  const { logger, lines } = logLines();
   const joinServer = new JoinServer(settings, host, logger);
   const linkSettings = {
     ...settings,
@@ -70,7 +76,7 @@ async function startMember(context: TestContext, response: Response = { kind: "d
   context.after(() => links.close());
   const dial = (name: string) =>
     connect({ ...pskClientAs("web", name, token.secret), host: "127.0.0.1", port: token.port });
-  return { token, record, requests, lines, dial };
+  return { token, record, requests, lines, dial, heartbeats };
 }
 
 test("a machine gets the key when the DC has redeemed its token", async (context) => {
@@ -82,6 +88,26 @@ test("a machine gets the key when the DC has redeemed its token", async (context
     requests.map((request) => "change" in request && request.change),
     [{ kind: "redeem-token", id: record.id, ...lb2 }],
   );
+});
+
+test("the path test passes on an open network, and leaves the ports free and the token unused", async (context) => {
+  const { token, requests, heartbeats } = await startMember(context);
+  const sendProbe = context.mock.method(heartbeats, "sendProbe");
+  assert.deepEqual(await findBlockedPorts(token, lb2.addresses), []);
+  const sent = sendProbe.mock.callCount();
+  assert.deepEqual(await findBlockedPorts(token, lb2.addresses), []);
+  assert.ok(sent > 0 && sendProbe.mock.callCount() > sent);
+  assert.deepEqual(requests, []);
+});
+
+test("the path test names each direction in which UDP is blocked", async (context) => {
+  const [deaf, mute] = [await startMember(context), await startMember(context)];
+  context.mock.method(deaf.heartbeats.probeListeners, "add", () => deaf.heartbeats.probeListeners);
+  context.mock.method(mute.heartbeats, "sendProbe", () => undefined);
+  assert.deepEqual(await Promise.all([deaf, mute].map(({ token }) => findBlockedPorts(token, lb2.addresses))), [
+    [`UDP port ${deaf.token.port} from 127.0.0.2 to 127.0.0.1 is blocked`],
+    [`UDP port ${mute.token.port} from 127.0.0.1 to 127.0.0.2 is blocked`],
+  ]);
 });
 
 test("refusals are passed on, but repeated attempts stop reaching the DC", async (context) => {
