@@ -45,9 +45,7 @@ function withRuleInputs(context: ExplainContext, text: PublicText, source: Sourc
   const constraint = context.constraint(source);
   if (constraint?.kind !== "location-rule") return { text };
   const { attributes } = at(context.model.settings.nodes, node);
-  const names = [...new Set(constraint.rules.flatMap(attributesIn))].filter(
-    (name) => name !== "#uname" && !name.includes("%"),
-  );
+  const names = ruleAttributes(context, source);
   const references = constraint.rules.flatMap(attributeConditions).flatMap(describeValueSource);
   const comparison = references.length > 0 ? [publicText`compared with ${formatList(references)}`] : [];
   if (names.length + comparison.length === 0) return { text };
@@ -80,6 +78,15 @@ function describeValueSource({ value, valueSource }: AttributeCondition): Public
 function attributesIn(rule: Rule): Name[] {
   const tested = attributeConditions(rule).map(({ attribute }) => attribute);
   return rule.scoreAttribute === undefined ? tested : [...tested, rule.scoreAttribute];
+}
+
+/** The attributes that the rules of a location constraint read. Empty for other sources. */
+export function ruleAttributes(context: ExplainContext, source: Source): readonly Name[] {
+  const constraint = context.constraint(source);
+  if (constraint?.kind !== "location-rule") return [];
+  return [...new Set(constraint.rules.flatMap(attributesIn))].filter(
+    (name) => name !== "#uname" && !name.includes("%"),
+  );
 }
 
 /** Describes a term of an assignment. `subject.promoted` says that the term applies to the promotion only. */

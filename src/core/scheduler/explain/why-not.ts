@@ -10,7 +10,9 @@ import { publicText } from "../../model/public-text.js";
 import { INFINITY } from "../../model/score.js";
 import { causeCode } from "../../model/trace.js";
 import type { Source } from "../compile/model.js";
+import type { Term } from "../compile/source.js";
 import type { Limit } from "../solve/problem.js";
+import { describeSetter } from "./attribute-setters.js";
 import {
   type Assignment,
   type ExplainContext,
@@ -22,7 +24,7 @@ import {
 } from "./context.js";
 import { describeColocation, describeDependency, describeLimit, describeViolation, selectorName } from "./relations.js";
 import { scoreDifferences, scoreLost, scoreTerms } from "./scores.js";
-import { describeRestriction, describeTerm } from "./sources.js";
+import { describeRestriction, describeTerm, ruleAttributes } from "./sources.js";
 import { explainTradeOff } from "./trade-off.js";
 import { type Arrival, type DependencyRelation, Trial, tryAssignment } from "./trial.js";
 
@@ -175,7 +177,19 @@ function describeBans(context: ExplainContext, candidate: Assignment): Explanati
   const direct = negative.filter(
     ({ score, source }) => score <= -INFINITY && source.kind !== "promotion-score" && source.kind !== "negative-score",
   );
-  return (direct.length > 0 ? direct : negative).map((term) => describeTerm(context, term.subject, term));
+  return (direct.length > 0 ? direct : negative).map((term) => describeBan(context, term.subject, term));
+}
+
+/** Continues with the resources that set the attributes of a rule, since the rule itself is rarely at fault. */
+function describeBan(context: ExplainContext, subject: Assignment, term: Term): ExplanationPoint {
+  const point = describeTerm(context, subject, term);
+  if (!context.detailed) return point;
+  const { instance, node } = subject;
+  const whyNotThere = (setter: number) => whyNot(context, { instance: setter, node, promoted: false });
+  const setters = ruleAttributes(context, term.source).flatMap(
+    (name) => describeSetter(context, name, node, whyNotThere) ?? [],
+  );
+  return setters.length === 0 ? point : { ...point, next: { instance, node, points: () => setters } };
 }
 
 /** Why a dependent could not come along: its bans, or the other primaries that it would lose. */
