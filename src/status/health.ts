@@ -12,8 +12,10 @@ import { isDegraded } from "../core/cib/operation-result.js";
 import { currentFencing } from "../core/fencing/summary.js";
 import { type NodeName, primitiveId } from "../core/model/names.js";
 import { printable } from "../core/model/printable.js";
+import { describeMissingVotes } from "../core/quorum/missing-votes.js";
 import { type InstanceView, instanceViews, type ResourceView } from "../core/scheduler/current.js";
 import { nodeBackends } from "./backends.js";
+import { clockSkews } from "./clocks.js";
 import { activeCliConstraints } from "./constraints.js";
 import { DEFAULT_DISPLAY } from "./display-options.js";
 import { etcdProblems } from "./etcd.js";
@@ -69,7 +71,7 @@ function criticalProblems(model: StatusModel): HealthProblem[] {
   return [
     ...(state.quorate || usesAvailabilityMode(model)
       ? []
-      : [{ critical: true, text: `no quorum (${state.quorumNote})` }]),
+      : [{ critical: true, text: `no quorum (${describeMissingVotes(state)})` }]),
     ...(schedulerError === undefined ? [] : [{ critical: true, text: `scheduler failed: ${schedulerError}` }]),
     ...unclean.map(({ name }) => nodeProblem(`unclean node: ${name}`, name, true)),
     ...leftRunningProblems(model).filter(({ critical }) => critical),
@@ -89,7 +91,9 @@ function findWarnings(model: StatusModel): HealthProblem[] {
   const { state, view } = model;
   const offline = view.nodes.filter((node) => !node.online && node.unclean === undefined);
   return [
-    ...(!state.quorate && usesAvailabilityMode(model) ? [clusterWarning(`no quorum (${state.quorumNote})`)] : []),
+    ...(!state.quorate && usesAvailabilityMode(model)
+      ? [clusterWarning(`no quorum (${describeMissingVotes(state)})`)]
+      : []),
     ...(state.dc === undefined ? [clusterWarning("No DC")] : []),
     ...offline.map(({ name, pending }) => {
       const cause = currentFencing(state.status, name)?.cause;
@@ -98,6 +102,7 @@ function findWarnings(model: StatusModel): HealthProblem[] {
     ...leftRunningProblems(model).filter(({ critical }) => !critical),
     ...(state.mismatches ?? []).map(({ node, message }) => nodeProblem(message, node)),
     ...(state.faults ?? []).map(({ node, message }) => nodeProblem(message, node)),
+    ...clockSkews(state).map(({ node, text }) => nodeProblem(text, node)),
     ...etcdProblems(state).map(clusterWarning),
     ...failedLinks(state).map(({ link, peer }) => nodeProblem(`failed link: ${link} to ${peer}`, peer)),
     ...stoppedResources(model).filter(({ critical }) => !critical),

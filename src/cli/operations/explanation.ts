@@ -1,6 +1,7 @@
 /** Explains the placement of resources by running the scheduler on the local copy of the cluster state. */
 
 import type { ClusterState } from "../../core/protocol/client-api.js";
+import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
 import { fullText } from "../../core/scheduler/explain/context.js";
 import type { Paragraph } from "../../core/scheduler/explain/explain.js";
 import type { SchedulerRun } from "../../core/scheduler/pipeline.js";
@@ -20,6 +21,11 @@ export async function explainResources(state: ClusterState, id?: string, nodeNam
     return { lines, xml: textElement("reason", lines.join("\n"), { resource }) };
   });
   return { lines: explanations.flatMap(({ lines }) => lines), xml: explanations.map(({ xml }) => xml) };
+}
+
+/** The line that follows an explanation on a node without quorum. */
+export function missingVotesLines(state: ClusterState): readonly string[] {
+  return state.quorate ? [] : [`No quorum: ${describeMissingVotes(state)}`];
 }
 
 /** Runs the scheduler on the current state. It is loaded on demand, so that other commands start faster. */

@@ -1,6 +1,8 @@
 /** The "Cluster Summary" section: DC, quorum, timestamps, counts and cluster-wide warnings. */
 
 import { describeSchedulerError } from "../../core/cib/status.js";
+import { describeMissingVotes } from "../../core/quorum/missing-votes.js";
+import { clockSkews } from "../clocks.js";
 import type { DisplayOptions, Section } from "../display-options.js";
 import { etcdProblems } from "../etcd.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../fencing-readiness.js";
@@ -85,7 +87,7 @@ function warningLines(model: StatusModel): Line[] {
     ? assessClusterFencing(model)
     : (assessClusterFencing(model) ?? NO_DEVICE_WARNING);
   return [
-    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${state.quorumNote}`, "bad"))]),
+    ...(state.quorate ? [] : [item(1, "Quorum: ", styled(`no, ${describeMissingVotes(state)}`, "bad"))]),
     ...(schedulerError === undefined ? [] : [item(1, styled(describeSchedulerError(schedulerError), "bad"))]),
     ...(fencing === undefined ? [] : [item(1, "Fencing: ", styled(fencing.text, fencing.style))]),
     ...twoNodeWarnings(model).map((warning) => item(1, styled(warning, "warning"))),
@@ -94,6 +96,7 @@ function warningLines(model: StatusModel): Line[] {
       item(1, styled(describeLeftRunning(each), each.isWaiting ? "bad" : "warning")),
     ),
     ...stallLines(model),
+    ...clockSkews(state).map(({ text }) => item(1, styled(text, "warning"))),
     ...keyRotationWarnings(model.state).map((warning) => item(1, styled(warning, "warning"))),
     ...etcdProblems(state).map((problem) => item(1, styled(problem, "bad"))),
     ...(state.mismatches ?? []).map(({ message }) => item(1, styled(message, "bad"))),

@@ -5,6 +5,7 @@
 
 import type { Change } from "../../../core/impact/change.js";
 import type { Millis } from "../../../core/model/duration.js";
+import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
 import { clusterName } from "../../../status/cluster-name.js";
 import { usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -44,7 +45,7 @@ export const DAEMON_COMMANDS: Commands = {
       const cluster = clusterName(state);
       const membership =
         status.nodes[self]?.state === "member" ? `a member of ${cluster}` : `not yet a member of ${cluster}`;
-      const quorum = `${quorate ? "quorum" : "no quorum"}: ${quorumNote}`;
+      const quorum = quorate ? `quorum: ${quorumNote}` : `no quorum: ${describeMissingVotes(state)}`;
       session.print([`quorated is running; ${self} is ${membership}; DC: ${dc ?? "none"}; ${quorum}`]);
       return ExitCode.ok;
     },

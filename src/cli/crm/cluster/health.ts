@@ -6,10 +6,12 @@
  */
 
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
-import { formatDuration, formatRoundedDuration } from "../../../core/model/duration.js";
+import { formatDuration } from "../../../core/model/duration.js";
 import { sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState, Mismatch } from "../../../core/protocol/client-api.js";
+import { describeMissingVotes } from "../../../core/quorum/missing-votes.js";
 import { DEFAULT_TOKEN_MS, type QuorateConfig } from "../../../formats/node-config/quorate-config.js";
+import { clockSkews } from "../../../status/clocks.js";
 import { etcdProblems } from "../../../status/etcd.js";
 import { assessClusterFencing, NO_DEVICE_MESSAGE } from "../../../status/fencing-readiness.js";
 import { fileProblems } from "../../../status/files.js";
@@ -46,7 +48,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
       problems: [...checkNodes(state), ...describeMismatches(state, "cluster", "protocol", "address")],
       okText: `${sortedKeys(state.membership.nodes).join(" ")} online, with quorum`,
     },
-    { subject: "links", problems: checkLinks(state), okText: "all up in both directions" },
+    { subject: "links", problems: checkLinks(state), okText: describeWorkingLinks(state) },
     { subject: "clocks", problems: checkClocks(state, local), okText: "less than a second apart" },
     { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
@@ -86,7 +88,7 @@ function checkToken(state: ClusterState): HealthCheck {
 }
 
 function checkNodes(state: ClusterState): readonly string[] {
-  const { membership, status, quorate, quorumNote, faults = [], mismatches = [] } = state;
+  const { membership, status, quorate, faults = [], mismatches = [] } = state;
   const absent = sortedKeys(membership.nodes).filter(
     (node) => node !== state.self && status.nodes[node]?.state !== "member",
   );
@@ -97,29 +99,36 @@ function checkNodes(state: ClusterState): readonly string[] {
   const offline = absent.filter((node) => !running.includes(node));
   const remedy = `start them with \`crm cluster start ${offline.join(" ")}\`, or remove them with \`crm cluster remove ${offline.join(" ")}\``;
   return [
-    ...(quorate ? [] : [`no quorum: ${quorumNote}`]),
+    ...(quorate ? [] : [`no quorum: ${describeMissingVotes(state)}`]),
     ...faults.map(({ message }) => message),
     ...(running.length > 0 ? [`running with other settings than ${state.self}: ${running.join(" ")}`] : []),
     ...(offline.length > 0 ? [`offline: ${offline.join(" ")}; ${remedy}`] : []),
   ];
 }
 
+/** A node that has left cleanly, or was fenced, explains its own silence. */
 function checkLinks({ links, status }: ClusterState): readonly string[] {
-  const downLinks = links.filter(({ peer, up }) => !up && status.nodes[peer]?.state === "member");
-  return downLinks.map(
-    ({ peer, link, address }) => `link ${link} to ${peer} (${address}) is down; check the cable, switch and firewall`,
+  const downLinks = links.filter(
+    ({ peer, up }) => !up && !["left", "fenced"].includes(status.nodes[peer]?.state ?? ""),
   );
+  return downLinks.map(({ peer, link, address }) => {
+    const name = `link ${link} to ${peer} (${address})`;
+    return status.nodes[peer]?.state === "member"
+      ? `${name} is down; check the cable, switch and firewall`
+      : `${name} carries no heartbeats; if ${peer} is running, check that the firewalls allow UDP between the nodes`;
+  });
 }
 
-function checkClocks({ peers, self }: ClusterState, { clockSynchronized }: LocalHealth): readonly string[] {
-  const skewed = peers.filter(({ clockAheadMs }) => clockAheadMs !== 0);
-  const problems = skewed.map(({ node, clockAheadMs }) => {
-    const offset = `${formatRoundedDuration(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? "ahead of" : "behind"}`;
-    return `${node} is ${offset} ${self}; run a time service such as chrony on both`;
-  });
+function describeWorkingLinks({ links }: ClusterState): string {
+  const offline = [...new Set(links.flatMap(({ peer, up }) => (up ? [] : peer)))];
+  if (offline.length > 0) return `not checked to ${offline.join(" ")} (offline); no other link is down`;
+  return links.length > 0 ? "all up in both directions" : "none, because there is no other node";
+}
+
+function checkClocks(state: ClusterState, { clockSynchronized }: LocalHealth): readonly string[] {
   return [
-    ...problems,
-    ...(clockSynchronized === false ? [`the clock of ${self} is not synchronized; install chrony`] : []),
+    ...clockSkews(state).map(({ text }) => text),
+    ...(clockSynchronized === false ? [`the clock of ${state.self} is not synchronized; install chrony`] : []),
   ];
 }
 

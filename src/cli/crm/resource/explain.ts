@@ -5,7 +5,7 @@
  */
 
 import { ExitCode } from "../../common/exit-codes.js";
-import { explanationLines, scheduleCurrentState } from "../../operations/explanation.js";
+import { explanationLines, missingVotesLines, scheduleCurrentState } from "../../operations/explanation.js";
 import { requireNode, requireResourceOrHistory } from "../../operations/object-names.js";
 import type { Command, Invocation } from "../command.js";
 
@@ -28,6 +28,7 @@ async function explainCommand({ args, session }: Invocation): Promise<number> {
   const { explainNode, explainPlacement } = await import("../../../core/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
   session.print(explanationLines(node ? explainNode(run, resource, node) : explainPlacement(run, resource)));
+  session.print(missingVotesLines(state));
   return ExitCode.ok;
 }
 
@@ -37,5 +38,6 @@ async function whyCommand({ args, session }: Invocation): Promise<number> {
   const { explainProtection, explainState } = await import("../../../core/scheduler/explain/explain.js");
   const run = await scheduleCurrentState(state);
   session.print(explanationLines([...explainState(run, resource), ...explainProtection(run, resource)]));
+  session.print(missingVotesLines(state));
   return ExitCode.ok;
 }

@@ -25,13 +25,15 @@ import { isError, validateChange } from "../../cib/validation/validate.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { memberNames } from "../../membership/view.js";
 import { type NodeName, sortedKeys } from "../../model/names.js";
+import { publicText } from "../../model/public-text.js";
 import type { Refusal } from "../../model/refusal.js";
 import type { Timing } from "../../model/timing.js";
 import { cause, traceCause } from "../../model/trace.js";
 import type { RequestOrigin } from "../../protocol/client-api.js";
+import { describeMissingVotes } from "../../quorum/missing-votes.js";
 import { evaluateQuorum } from "../../quorum/quorum.js";
 import type { Continuation } from "../context/continuation.js";
-import { currentMembershipConfig, isQuorate } from "../context/queries.js";
+import { currentMembershipConfig, currentQuorum, isQuorate } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
 import { abortTransition } from "../controller/abort.js";
 import { clearOperationBackoff } from "../controller/backoff.js";
@@ -88,16 +90,20 @@ export function isWriting(context: StepContext): boolean {
  */
 function findQuorumObstacle(context: StepContext): string | undefined {
   const { membershipConfig } = context.state;
+  if (!isQuorate(context.state)) {
+    const { status } = context.state;
+    const quorumNote = currentQuorum(context.state)?.note ?? publicText`not evaluated yet`;
+    return `this partition has no quorum (${describeMissingVotes({ membership: membershipConfig, view: context.dc.view, status, quorumNote })})`;
+  }
   const { configuration, previousMembership } = context.dc.replication.revision;
   // In this mode nothing fences the peer, so the obstacle lasts until an administrator acts.
   const needsHint = isAvailabilityMode(configuration, membershipConfig);
-  const hint = (command: string) => (needsHint ? ` (if the other node is off, run: ${command})` : "");
-  if (!isQuorate(context.state)) return `this partition has no quorum${hint("crm cluster quorum cancel-wait")}`;
   if (!membershipConfig.quorum.twoNode && !previousMembership?.quorum.twoNode) return undefined;
   const { nodes } = context.state.status;
   const unconfirmedNode = sortedKeys(nodes).find((node) => ["lost", "unseen"].includes(nodes[node]?.state ?? ""));
   if (unconfirmedNode === undefined) return undefined;
-  return `${unconfirmedNode} is not confirmed down yet${hint(`crm node clearstate ${unconfirmedNode}`)}`;
+  const hint = needsHint ? ` (if the other node is off, run: crm node clearstate ${unconfirmedNode})` : "";
+  return `${unconfirmedNode} is not confirmed down yet${hint}`;
 }
 
 /** Refuses a change that introduces a validation error. `membership` is the one after the change. */

@@ -1,0 +1,37 @@
+/** The advice that a partition without quorum gives. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DEFAULT_QUORUM, type QuorumOptions } from "../../../../src/core/cib/membership-config.js";
+import { describeMissingVotes } from "../../../../src/core/quorum/missing-votes.js";
+import { evaluateQuorum } from "../../../../src/core/quorum/quorum.js";
+
+/** The text on `a`, which is alone. */
+function adviceOnA(names: readonly string[], options: Partial<QuorumOptions> = {}): string {
+  const nodes = Object.fromEntries(names.map((name, index) => [name, { id: index + 1, addresses: [], votes: 1 }]));
+  const config = { nodes, quorum: { ...DEFAULT_QUORUM, ...options } };
+  const view = { id: { epoch: 1, node: "a", incarnation: 1 }, members: [{ node: "a", incarnation: 1 }] };
+  const result = evaluateQuorum({ members: ["a"], config, allSeen: false, witnessVotes: 0 });
+  const status = { quorum: { ...result, view: view.id } };
+  return describeMissingVotes({ membership: config, view, status, quorumNote: result.note });
+}
+
+test("names the absent nodes and the command that starts them", () => {
+  assert.equal(
+    adviceOnA(["a", "b", "c"]),
+    "1 of 3 votes; missing: b, c; run `crm cluster start b c` or repair the network",
+  );
+});
+
+test("names a witness that does not vote", () => {
+  const witness = { address: "198.18.9.9", port: 5403, algorithm: "ffsplit", tieBreaker: { kind: "lowest" } } as const;
+  assert.match(adviceOnA(["a", "b"], { witness }), /missing: b, the witness; .*status qdevice/);
+});
+
+test("offers cancel-wait only if it would give quorum", () => {
+  assert.match(adviceOnA(["a", "b"], { twoNode: true, waitForAll: true }), /cancel-wait/);
+  assert.doesNotMatch(adviceOnA(["a", "b", "c"], { waitForAll: true }), /cancel-wait/);
+});
+
+test("points to expected_votes if no node is absent", () => {
+  assert.match(adviceOnA(["a"], { expectedVotes: 3 }), /check expected_votes/);
+});
