@@ -11,8 +11,7 @@ import type { NodeState, StepContext } from "./subsystems.js";
 export function journalLocalChanges(context: StepContext, before: NodeState): void {
   const { state } = context;
   if (before.membership.eligible !== state.membership.eligible) journalEpochWrites(context, state.membership.eligible);
-  if (before.replication.unwrittenVersions !== state.replication.unwrittenVersions)
-    journalRevisionWrites(context, before);
+  if (before.replication.refusedVersions !== state.replication.refusedVersions) journalRevisionWrites(context, before);
   if (before.peers.links.statuses !== state.peers.links.statuses)
     journalLinkChanges(context, before.peers.links.statuses, state.peers.links.statuses);
   if (before.revisions !== state.revisions && state.dc) journalOrphans(context, before);
@@ -23,8 +22,8 @@ function journalEpochWrites(context: StepContext, isWritable: boolean): void {
 }
 
 function journalRevisionWrites(context: StepContext, before: NodeState): void {
-  const isWritable = context.state.replication.unwrittenVersions.length === 0;
-  if (isWritable === (before.replication.unwrittenVersions.length === 0)) return;
+  const isWritable = context.state.replication.refusedVersions.length === 0;
+  if (isWritable === (before.replication.refusedVersions.length === 0)) return;
   recordLocalEvent(context, {
     kind: "disk",
     what: "configuration",

@@ -47,8 +47,8 @@ export function isOnDisk(state: RevisionState, version: RevisionVersion): boolea
 /** Adds a revision to the history after its write has succeeded or failed. */
 export function recordRevisionWrite(context: StepContext, revision: Revision, error: string | undefined): void {
   const { revisions: before } = context.state;
-  const { unwrittenVersions } = context.state.replication;
-  const failedBefore = includesVersion(unwrittenVersions, revision.version);
+  const { unwrittenVersions, refusedVersions } = context.state.replication;
+  const failedBefore = includesVersion(refusedVersions, revision.version);
   if (error !== undefined) {
     context.trace(
       failedBefore ? "debug" : "error",
@@ -57,10 +57,14 @@ export function recordRevisionWrite(context: StepContext, revision: Revision, er
       `cannot write the configuration to disk: ${error}`,
     );
   }
-  const others = unwrittenVersions.filter((version) => !isSameVersion(version, revision.version));
+  const update = (versions: readonly RevisionVersion[]) => {
+    const others = versions.filter((version) => !isSameVersion(version, revision.version));
+    return truncateHistory(error === undefined ? others : [...others, revision.version]);
+  };
   setSharedState(context, { revisions: withRevision(before, revision) });
   setReplicationState(context, {
-    unwrittenVersions: truncateHistory(error === undefined ? others : [...others, revision.version]),
+    unwrittenVersions: update(unwrittenVersions),
+    refusedVersions: update(refusedVersions),
   });
   if (!findRevision(before, revision.version)) logRevision(context, revision);
 }

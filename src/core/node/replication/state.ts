@@ -16,6 +16,8 @@ export interface ReplicationSlice {
   readonly supersededResults: Readonly<Record<string, OperationRecord>>;
   /** The versions in `revisions` that are not on this node's disk. */
   readonly unwrittenVersions: readonly RevisionVersion[];
+  /** Those of them whose write has failed. The others are still being written. */
+  readonly refusedVersions: readonly RevisionVersion[];
   readonly storageHealth: StorageHealth;
   /** Descriptions of the damage found in the state directory at startup. */
   readonly storageDamage: readonly string[];
@@ -50,6 +52,7 @@ export function initialReplicationState(disk: DiskState): ReplicationSlice {
     statusSequence: 0,
     supersededResults: {},
     unwrittenVersions: [],
+    refusedVersions: [],
     storageHealth: disk.storageHealth ?? "intact",
     storageDamage: disk.damage ?? [],
   };
