@@ -5,7 +5,7 @@
  * this node *sent* the acknowledged heartbeat, on its own clock, so a delayed acknowledgement cannot extend it.
  */
 import type { Absence, Heartbeat } from "../membership/heartbeat.js";
-import type { MembershipState } from "../membership/state.js";
+import { type MembershipState, silenceMs } from "../membership/state.js";
 import { memberNames, type View } from "../membership/view.js";
 import type { Millis } from "../model/duration.js";
 import type { NodeName } from "../model/names.js";
@@ -143,6 +143,14 @@ function isInViewWithoutSelf({ view, attempt }: MembershipState, heartbeat: Hear
 export function peerClaimEnd(state: AckState, peer: NodeName, { startedAt, timing }: AckEnvironment): Millis {
   const expiredAt = state.mayHaveForgottenExtension ? forgottenClaimsExpiredAt : leaseExpiredAt;
   return state.peers[peer]?.claimEndsAt ?? expiredAt(startedAt, timing.maxMs);
+}
+
+/** The reachable peers whose latest heartbeat, when it arrived, acknowledged one that was more than a token old. */
+export function peersWithLateAcks({ peers }: AckState, membership: MembershipState, now: Millis): readonly NodeName[] {
+  return membership.reachable.flatMap(({ node }) => {
+    const ageMs = now - (peers[node]?.acknowledgedSentAt ?? now) - silenceMs(membership, node, now);
+    return Number.isFinite(ageMs) && ageMs > membership.settings.tokenMs ? node : [];
+  });
 }
 
 /** Counts the claims of the view's members from now. */

@@ -5,16 +5,30 @@
  * In: the last heartbeat of each peer. Out: the candidate view and its coordinator.
  * Never: two nodes with the same information choose different coordinators.
  *
- * Among sets of equal size, the one that keeps most of the last view together wins, then the one with its DC. That DC
- * remains coordinator. If it is gone, the member of its view with the lowest id succeeds it, so that a returning node
- * with outdated state does not take over from the nodes that kept running.
+ * Among sets of equal size, the one with the sound majority wins, then the one that keeps most of the last view
+ * together, then the one with its DC. That DC remains coordinator. If it is gone or outside the sound majority, the
+ * member of its view with the lowest id succeeds it, so that a returning node with outdated state does not take over
+ * from the nodes that kept running.
+ *
+ * The sound majority is a majority of all nodes whose paths to each other are unimpaired (path-quality.ts). It decides
+ * by itself: no other node can split it, coordinate it or interrupt it with a proposal.
  */
 import { compareNames, type NodeName } from "../model/names.js";
 import { compareViewIds, sameViewId, type ViewId } from "../model/view-id.js";
 import { type CliquePreference, partitionIntoCliques } from "./clique.js";
-import { addRank, differenceSize, emptySet, hasRank, intersection, type NodeSet, setFromRanks } from "./node-set.js";
+import {
+  addRank,
+  differenceSize,
+  emptySet,
+  hasRank,
+  intersection,
+  type NodeSet,
+  setFromRanks,
+  withRank,
+} from "./node-set.js";
+import { impairedPathsTo, isUnreliable } from "./path-quality.js";
 import { type MembershipState, sameMember } from "./state.js";
-import type { Member, View } from "./view.js";
+import { type Member, memberNames, type View } from "./view.js";
 
 const EMPTY: readonly never[] = [];
 
@@ -41,15 +55,61 @@ export function findCandidateView(
   if (fullyConnected && indirect.length === 0) return selfAndReachable;
   const allCandidates = [...selfAndReachable, ...indirect];
   const links = bidirectionalLinks(withIndirectNodes(state, reachability, indirect));
-  const ownClique = cliqueContaining(
-    rankOf(state, self),
-    rankSet(state, allCandidates),
-    links,
-    buildPreference(state, allCandidates),
-  );
+  const sound = findSoundMajority(state, reachable, { indirect, proposal }).map((node) => rankOf(state, node));
+  const ownClique = cliqueContaining(rankOf(state, self), rankSet(state, allCandidates), links, {
+    ...buildPreference(state, allCandidates),
+    sound: setFromRanks(sound, links.length),
+  });
   const clique = selfAndReachable.filter(({ node }) => node === self || hasRank(ownClique, rankOf(state, node)));
   const view = membersIfConnected(state, reachable, reachability);
   return view && view.length >= clique.length ? view : clique;
+}
+
+/** The largest set whose paths to each other are unimpaired. Empty if it is no majority, or if no path is impaired. */
+export function findSoundMajority(
+  state: MembershipState,
+  reachable: readonly Member[],
+  { indirect, proposal }: IndirectEvidence,
+): readonly NodeName[] {
+  const { self, incarnation } = state.settings;
+  const observers = [...reachable, { node: self, incarnation }];
+  if (observers.every(({ node }) => impairedPathsTo(state, node).length === 0)) return EMPTY;
+  const reachability = [...withIndirectNodes(state, reachabilityByRank(state, reachable, proposal), indirect)];
+  for (const observer of observers) {
+    const rank = rankOf(state, observer.node);
+    for (const { node } of impairedPathsTo(state, observer.node))
+      reachability[rank] = withRank(reachability[rank] ?? EMPTY, rankOf(state, node), false);
+  }
+  const nodes = [...observers, ...indirect];
+  const links = bidirectionalLinks(reachability.slice(0, state.roster.nodes.length));
+  const [largest = EMPTY] = partitionIntoCliques(rankSet(state, nodes), links, buildPreference(state, nodes));
+  const sound = state.roster.nodes.filter((_, rank) => hasRank(largest, rank));
+  return 2 * sound.length > state.roster.nodes.length ? sound : soundWithWitness(state, reachable);
+}
+
+/**
+ * Half of the nodes are a majority together with the witness. Between views, this node parts only with unreliable peers: a
+ * single lapse does not justify a split, after which one side is fenced.
+ */
+function soundWithWitness(state: MembershipState, reachable: readonly Member[]): readonly NodeName[] {
+  if (!state.exclusions.countsOnWitness) return EMPTY;
+  const { self } = state.settings;
+  const isSound = (node: NodeName) =>
+    !state.exclusions.slow.includes(node) &&
+    (state.acting ? memberNames(state.view).includes(node) : !isUnreliable(state, self, node));
+  const sound = [self, ...reachable.map(({ node }) => node).filter(isSound)];
+  return 2 * sound.length === state.roster.nodes.length ? sound : EMPTY;
+}
+
+/**
+ * Whether the sound majority, with this node in it, leaves `node` out of its proposals. A view works only once every
+ * member has answered, so an unreliable or lagging node is not admitted. A working member is removed only if it is slow.
+ */
+export function isKeptOut(state: MembershipState, node: NodeName, isWorkingMember: boolean): boolean {
+  const { sound, settings, exclusions } = state;
+  if (!sound.includes(settings.self) || sound.includes(node)) return false;
+  if (isWorkingMember) return exclusions.slow.includes(node);
+  return exclusions.lagging.includes(node) || sound.some((member) => isUnreliable(state, member, node));
 }
 
 /**
@@ -149,7 +209,13 @@ function buildPreference(state: MembershipState, members: readonly Member[]): Cl
   return { kept, first: commonView && rankOf(state, commonView.node) };
 }
 
-export function chooseCoordinator(state: MembershipState, clique: readonly Member[]): NodeName {
+export function chooseCoordinator(
+  state: MembershipState,
+  candidate: readonly Member[],
+  sound: readonly NodeName[],
+): NodeName {
+  const soundMembers = candidate.filter(({ node }) => sound.includes(node));
+  const clique = soundMembers.length > 0 ? soundMembers : candidate;
   const commonView = mostCommonLastView(state, clique);
   if (commonView && clique.some(({ node }) => node === commonView.node)) return commonView.node;
   const followers = membersLastIn(state, commonView, clique);

@@ -22,8 +22,12 @@ import {
   withRank,
 } from "./node-set.js";
 
-/** Tie-breakers between cliques of equal size: more nodes of `kept`, then containing `first`, then the lowest ranks. */
+/**
+ * Tie-breakers between cliques of equal size: more nodes of `sound`, more nodes of `kept`, containing `first`, and then
+ * the lowest ranks.
+ */
 export interface CliquePreference {
+  readonly sound?: NodeSet;
   readonly kept: NodeSet;
   readonly first: number | undefined;
 }
@@ -85,9 +89,11 @@ function mostIsolated(nodes: NodeSet, links: readonly NodeSet[]): number | undef
 }
 
 /** Compares two cliques of equal size. */
-function isBetter(a: NodeSet, b: NodeSet, { kept, first }: CliquePreference): boolean {
-  const keptDifference = sizeOf(intersection(a, kept)) - sizeOf(intersection(b, kept));
-  if (keptDifference !== 0) return keptDifference > 0;
+function isBetter(a: NodeSet, b: NodeSet, { sound = [], kept, first }: CliquePreference): boolean {
+  for (const preferred of [sound, kept]) {
+    const difference = sizeOf(intersection(a, preferred)) - sizeOf(intersection(b, preferred));
+    if (difference !== 0) return difference > 0;
+  }
   if (first !== undefined && hasRank(a, first) !== hasRank(b, first)) return hasRank(a, first);
   return compareSets(a, b) < 0;
 }

@@ -8,13 +8,15 @@
  * until that clears. Second, a peer gets another half token while other nodes report a recent heartbeat from it,
  * since the fault is then in the path. No node reports a dead peer, so a real failure is still detected within a token.
  *
- * A heartbeat with unchanged content only updates a timestamp.
+ * A heartbeat with unchanged content only updates a timestamp and the loss count.
  */
+import { deepEqual } from "../model/deep-equal.js";
 import type { NodeName } from "../model/names.js";
 import { sameViewId } from "../model/view-id.js";
-import { chooseCoordinator, findCandidateView } from "./candidate-view.js";
+import { chooseCoordinator, findCandidateView, findSoundMajority } from "./candidate-view.js";
 import type { Heartbeat, OverduePeer } from "./heartbeat.js";
 import { hasRank, type NodeSet, setFromRanks, withRank } from "./node-set.js";
+import { findPacketLoss, gradePaths, measureLoss } from "./path-quality.js";
 import {
   buildRoster,
   HEARTBEATS_PER_TOKEN,
@@ -61,14 +63,16 @@ export function recordHeartbeat(
   const wasOverdue = now - (state.lastHeartbeatAt[rank] ?? NEVER) >= overdueAfterMs(state);
   const lastHeartbeatAt = [...state.lastHeartbeatAt];
   lastHeartbeatAt[rank] = now;
+  const paths = measureLoss(state, from, heartbeat);
   if (previous && isUnchanged(state, previous, heartbeat)) {
-    return { state: updateState(state, { lastHeartbeatAt }), review: wasOverdue ? "soon" : "none" };
+    return { state: updateState(state, { lastHeartbeatAt, paths }), review: wasOverdue ? "soon" : "none" };
   }
   const peer = buildPeer(state, previous, heartbeat, now);
   const restarted = previous?.incarnation !== peer.incarnation;
   const peers = restarted ? applyPeerRestart(state, from, peer.incarnation) : state.peers;
   const next: MembershipState = updateState(state, {
     lastHeartbeatAt,
+    paths,
     peers: { ...peers, [from]: peer },
     highestEpoch: Math.max(state.highestEpoch, heartbeat.epoch, heartbeat.view?.epoch ?? 0),
     candidateStale: state.candidateStale || restarted || affectsCandidateView(peer, previous),
@@ -81,7 +85,10 @@ export function recordHeartbeat(
 
 function affectsCandidateView(peer: Peer, previous: Peer): boolean {
   return (
-    peer.reachable !== previous.reachable || peer.acting !== previous.acting || !sameViewId(peer.view, previous.view)
+    peer.reachable !== previous.reachable ||
+    !deepEqual(peer.impaired, previous.impaired) ||
+    peer.acting !== previous.acting ||
+    !sameViewId(peer.view, previous.view)
   );
 }
 
@@ -111,13 +118,14 @@ function isUnchanged(state: MembershipState, previous: Peer, heartbeat: Heartbea
     sameViewId(previous.view, heartbeat.view) &&
     sameMembers(previous.reachable, heartbeat.reachable) &&
     sameMembers(previous.unreachable, heartbeat.unreachable) &&
+    deepEqual(previous.impaired, heartbeat.impaired ?? EMPTY) &&
     previous.overdue.length === 0 &&
     heartbeat.overdue.length === 0
   );
 }
 
 function buildPeer(state: MembershipState, previous: Peer | undefined, heartbeat: Heartbeat, now: number): Peer {
-  const { incarnation, view, inView: acting, eligible, overdue } = heartbeat;
+  const { incarnation, view, inView: acting, eligible, overdue, impaired = EMPTY } = heartbeat;
   const sameIncarnation = previous?.incarnation === incarnation ? previous : undefined;
   const reachable =
     sameIncarnation && sameMembers(sameIncarnation.reachable, heartbeat.reachable)
@@ -131,6 +139,7 @@ function buildPeer(state: MembershipState, previous: Peer | undefined, heartbeat
         ? sameIncarnation.reachableRanks
         : knownIncarnationRanks(state, reachable),
     overdue,
+    impaired,
     unreachable:
       sameIncarnation && sameMembers(sameIncarnation.unreachable, heartbeat.unreachable)
         ? sameIncarnation.unreachable
@@ -190,6 +199,7 @@ export function updateRoster(state: MembershipState, nodeIds: Readonly<Record<No
     settings,
     roster,
     lastHeartbeatAt,
+    paths: Object.fromEntries(Object.entries(state.paths).filter(([node]) => Object.hasOwn(nodeIds, node))),
     allSeen,
     peers: Object.fromEntries(remainingPeers),
   });
@@ -205,24 +215,30 @@ export function updateRoster(state: MembershipState, nodeIds: Readonly<Record<No
 /** Applies the timeouts to all peers, and recomputes the candidate view if necessary. */
 export function detectFailures(before: MembershipState, now: number): MembershipStep {
   const reachable = reachablePeers(before, now);
-  const state: MembershipState = updateState(before, {
+  const timedOut: MembershipState = updateState(before, {
     reachable,
     unreachable: reachable === before.reachable ? before.unreachable : unreachablePeers(before, reachable),
     urgent: urgentPeers(before, reachable, now),
     nextTimeoutAt: nextTimeout(before, reachable, now),
     candidateStale: before.candidateStale || reachable !== before.reachable,
   });
+  const state = gradePaths(timedOut, now);
   const effects = reachable === before.reachable ? EMPTY : traceReachability(before, reachable);
   return { state: state.candidateStale ? updateCandidateView(state, now) : state, effects };
 }
 
 function updateCandidateView(state: MembershipState, now: number): MembershipState {
-  const candidate = candidateWithoutDecliners(state, state.reachable, indirectlyReachable(state, now));
+  const indirect = indirectlyReachable(state, now);
+  const candidate = candidateWithoutDecliners(state, state.reachable, indirect);
+  const sound = findSoundMajority(state, state.reachable, { indirect });
+  const packetLoss = findPacketLoss(state, now);
   const isSame = sameMembers(candidate, state.candidate);
   return updateState(state, {
     candidate: isSame ? state.candidate : candidate,
     candidateSince: isSame ? state.candidateSince : now,
-    coordinator: chooseCoordinator(state, candidate),
+    coordinator: chooseCoordinator(state, candidate, sound),
+    sound,
+    packetLoss: deepEqual(packetLoss, state.packetLoss) ? state.packetLoss : packetLoss,
     candidateStale: false,
   });
 }

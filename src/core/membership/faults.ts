@@ -3,19 +3,29 @@
 import type { ClusterStatus } from "../cib/status.js";
 import type { Name, NodeName } from "../model/names.js";
 import { OcfRc } from "../model/ocf.js";
-import { type PublicText, publicText } from "../model/public-text.js";
+import { joinPublic, type PublicText, publicText } from "../model/public-text.js";
 
 /**
  * A fault that a node announces in its heartbeats.
  * - `connection`: no data arrives over TCP from the peer `subject`
  * - `unresponsive`: the peer `subject` did not answer this node, its DC
+ * - `slow`: the peer `subject` keeps acknowledging heartbeats more than a token late
  * - `disk`, `executor`: a write or an agent run does not complete; `subject` is empty
  * - `storage`: the newest revision is not on the node's disk, which may be full; `subject` is empty
  * - `lease`: the lease of the resource `subject` has expired, and its address is down
  */
 export interface NodeFault {
-  readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease" | "storage";
+  readonly kind: "connection" | "unresponsive" | "disk" | "executor" | "lease" | "storage" | "slow";
   readonly subject: Name;
+}
+
+/** Packet loss between a node and its peers, for the status. */
+export interface PacketLoss {
+  readonly node: NodeName;
+  readonly peers: readonly NodeName[];
+  /** The highest loss of the packets that `node` sends to these peers, and of those that they send to it. */
+  readonly outboundPercent: number;
+  readonly inboundPercent: number;
 }
 
 /** A fault as status shows it. */
@@ -54,6 +64,8 @@ export function describeFault(
       return publicText`${node} cannot reach ${subject}: heartbeats arrive but ${diagnosis}`;
     case "unresponsive":
       return publicText`${subject} is connected but does not answer its DC ${node}; check the logs of both daemons`;
+    case "slow":
+      return publicText`a round trip from ${node} to ${subject} takes longer than the token; check the latency of the network and the load of both`;
     case "disk":
       return publicText`writes to the state directory of ${node} do not complete; check its disk`;
     case "executor":
@@ -63,6 +75,18 @@ export function describeFault(
     case "lease":
       return publicText`a leased address on ${node} is down because its lease was not renewed; check quorum, latency and the token`;
   }
+}
+
+/** A single lossy path does not show which end is at fault. */
+export function packetLossReport({ node, peers, outboundPercent, inboundPercent }: PacketLoss): FaultReport {
+  const others = joinPublic(peers, ", ");
+  const directions = [
+    ...(outboundPercent > 0 ? [publicText`${outboundPercent} % to ${others}`] : []),
+    ...(inboundPercent > 0 ? [publicText`${inboundPercent} % from ${others}`] : []),
+  ];
+  const suspect = peers.length > 1 ? publicText`its` : publicText`each node's`;
+  const message = publicText`${node} has packet loss of about ${joinPublic(directions, " and ")}; check ${suspect} cable, network card and switch port`;
+  return { node, message, publicMessage: message };
 }
 
 /** The status without the successful operations of resources whose lease has expired, so that they show as stopped. */

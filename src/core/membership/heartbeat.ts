@@ -12,10 +12,14 @@ export interface Heartbeat {
   readonly incarnation: number;
   /** The sequence number within the incarnation, the same on every link. Reordered heartbeats are ignored. */
   readonly number: number;
+  /** Counts the heartbeats that go to all peers, so a gap is a loss. Absent from those that go to only some. */
+  readonly broadcastNumber?: number;
   /** The peers from which the sender has received a heartbeat within the last token timeout. */
   readonly reachable: readonly Member[];
   /** The reachable peers whose heartbeats are late at the time of sending. Normally empty. */
   readonly overdue: readonly OverduePeer[];
+  /** The peers that were recently late, or whose heartbeats get lost (path-quality.ts). Absent if none. */
+  readonly impaired?: readonly ImpairedPath[];
   /** Known peers whose heartbeats no longer arrive. Lets a node detect a stale incarnation (own-incarnation.ts). */
   readonly unreachable: readonly Member[];
   /** The last view that the sender installed. */
@@ -97,6 +101,14 @@ export interface Stall {
 export interface DownLinks {
   readonly node: NodeName;
   readonly links: readonly number[];
+}
+
+export interface ImpairedPath {
+  readonly node: NodeName;
+  /** The share of the peer's heartbeats that do not arrive, 0 to 100. */
+  readonly lossPercent: number;
+  /** The peer was recently slow, or its connection was broken. */
+  readonly hadFault: boolean;
 }
 
 export interface OverduePeer {

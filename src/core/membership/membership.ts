@@ -16,6 +16,7 @@
 import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { Timing } from "../model/timing.js";
+import { isKeptOut } from "./candidate-view.js";
 import { detectFailures, overduePeers, recordHeartbeat, updateRoster } from "./failure-detector.js";
 import { admissionTime, countOutOfViewMembers, updateProbation } from "./flap-damping.js";
 import type { Heartbeat } from "./heartbeat.js";
@@ -94,12 +95,15 @@ export function createMembership(settings: MembershipSettings, epoch: number, no
     roster,
     peers: {},
     lastHeartbeatAt: roster.nodes.map(() => NEVER),
+    paths: {},
+    impaired: [],
+    packetLoss: [],
     promised: epoch,
     highestEpoch: epoch,
     view: undefined,
     acting: false,
     eligible: true,
-    exclusions: { unreachable: [], unconnected: [], withdrawal: "none" },
+    exclusions: { unreachable: [], unconnected: [], lagging: [], slow: [], countsOnWitness: false, withdrawal: "none" },
     installedAt: now,
     allSeen: Object.keys(settings.nodeIds).length === 1,
     attempt: { kind: "none" },
@@ -113,6 +117,7 @@ export function createMembership(settings: MembershipSettings, epoch: number, no
     candidate: [],
     candidateSince: now,
     coordinator: settings.self,
+    sound: [],
     candidateStale: true,
     graceUntil: now + settings.tokenMs,
     idleSince: now,
@@ -179,13 +184,18 @@ export function membershipDeadline(state: MembershipState): number {
  */
 export function buildHeartbeat(
   state: MembershipState,
-  extra: Pick<Heartbeat, "number" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults" | "fenced">,
+  extra: Pick<
+    Heartbeat,
+    "number" | "broadcastNumber" | "revision" | "downLinks" | "stall" | "acks" | "peerInfo" | "faults" | "fenced"
+  >,
 ): Heartbeat {
   return {
     incarnation: state.settings.incarnation,
     number: extra.number,
+    broadcastNumber: extra.broadcastNumber,
     reachable: state.reachable,
     overdue: overduePeers(state, state.reviewedAt),
+    impaired: state.impaired.length > 0 ? state.impaired : undefined,
     unreachable: state.unreachable,
     view: state.view?.id,
     inView: state.acting,
@@ -241,7 +251,7 @@ function handleMessage(
     case "promise":
       return handlePromise(state, from, message.view, message.allSeen, now);
     case "refuse":
-      return handleRejection(state, from, message.view, message.promised, now);
+      return handleRejection(state, from, message, now);
     case "install":
       return handleInstall(state, message.view, message.allSeen, now);
     case "leave":
@@ -265,7 +275,7 @@ function applyTiming(state: MembershipState, { tokenMs, minMs }: Timing, now: nu
 }
 
 function applyExclusions(state: MembershipState, exclusions: Exclusions, now: number): MembershipStep {
-  const next = updateState(state, { exclusions });
+  const next = updateState(state, { exclusions, candidateStale: true });
   if (exclusions.withdrawal === "none" || state.exclusions.withdrawal !== "none") return review(next, now);
   const reason = {
     name: "membership.withdrawn",
@@ -354,7 +364,8 @@ function outOfViewMembers(state: MembershipState, now: number): readonly NodeNam
 
 /**
  * Selects the members to propose from the candidate view. Omits nodes that missed a recent proposal, joining nodes that
- * are overdue or not connected, and nodes on probation unless they are needed for a majority.
+ * are overdue or not connected, nodes that the sound majority keeps out, and nodes on probation unless they are needed
+ * for a majority.
  */
 function selectMembers(
   state: MembershipState,
@@ -363,15 +374,18 @@ function selectMembers(
   const { self } = state.settings;
   const members = memberNames(state.view);
   const unconnected = state.view ? state.exclusions.unconnected : [];
+  const outOfView = outOfViewMembers(state, now);
   const isAvailable = (node: NodeName) =>
-    members.includes(node) || (silenceMs(state, node, now) < overdueAfterMs(state) && !unconnected.includes(node));
+    !isKeptOut(state, node, state.acting && members.includes(node) && !outOfView.includes(node)) &&
+    (members.includes(node) || (silenceMs(state, node, now) < overdueAfterMs(state) && !unconnected.includes(node)));
   const responsive = state.candidate.filter(
     ({ node }) => node === self || ((state.skippedUntil[node] ?? NEVER) <= now && isAvailable(node)),
   );
   // Nodes whose probation ends at about the same time join together.
   const admitBefore = now + JOIN_BATCH_TOKENS * state.settings.tokenMs;
   const stable = responsive.filter(({ node }) => admissionTime(state, node) <= admitBefore);
-  if (2 * stable.length <= state.roster.nodes.length) return { proposed: responsive, state };
+  const witnessCount = state.exclusions.countsOnWitness ? 1 : 0;
+  if (2 * stable.length + witnessCount <= state.roster.nodes.length) return { proposed: responsive, state };
   const nextAdmissionAt = Math.min(
     ...responsive.map(({ node }) => admissionTime(state, node)).filter((time) => time > admitBefore),
   );
@@ -422,8 +436,12 @@ function suspectsResolvedAt(
   const waitedMs = Math.max(...silent.map(({ node }) => silenceMs(state, node, now))) - tokenMs;
   const suspectSilences = proposed
     .map(({ node }) => (node === state.settings.self ? 0 : silenceMs(state, node, now)))
-    .filter((silence) => silence >= SUSPECT_TOKENS * tokenMs && silence < tokenMs);
-  const remainingMs = Math.max(0, ...suspectSilences.map((silence) => tokenMs - silence));
+    .filter((silence) => silence >= SUSPECT_TOKENS * tokenMs);
+  // A suspect that is past its token has an extension, until the others report that they have lost it too.
+  const remainingMs = Math.max(
+    0,
+    ...suspectSilences.map((silence) => (silence < tokenMs ? tokenMs - silence : tokenMs)),
+  );
   return now + Math.min(remainingMs, Math.max(0, (1 - SUSPECT_TOKENS) * tokenMs - waitedMs));
 }
 

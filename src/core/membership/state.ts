@@ -10,7 +10,8 @@ import type { Step } from "../model/step.js";
 import type { Timing } from "../model/timing.js";
 import type { TraceEvent, TraceFields, TraceLevel, TraceName } from "../model/trace.js";
 import type { ViewId } from "../model/view-id.js";
-import type { Heartbeat, OverduePeer } from "./heartbeat.js";
+import type { PacketLoss } from "./faults.js";
+import type { Heartbeat, ImpairedPath, OverduePeer } from "./heartbeat.js";
 import type { MembershipMessage } from "./messages.js";
 import type { NodeSet } from "./node-set.js";
 import type { Member, View } from "./view.js";
@@ -39,6 +40,7 @@ export interface Peer {
   /** `reachable` as a bit set, limited to the incarnations that this node knows. */
   readonly reachableRanks: NodeSet;
   readonly overdue: readonly OverduePeer[];
+  readonly impaired: readonly ImpairedPath[];
   readonly unreachable: readonly Member[];
   readonly view?: ViewId;
   readonly acting: boolean;
@@ -49,6 +51,18 @@ export interface Peer {
   readonly outOfViewSince: number;
   /** This incarnation left cleanly or was fenced, so its heartbeats are ignored. */
   readonly gone: boolean;
+}
+
+/** The history of the path from one peer (path-quality.ts). */
+export interface PathRecord {
+  /** When the peer was last late, and when it was last slow or excluded (`Exclusions`). */
+  readonly lateAt: number;
+  readonly faultAt: number;
+  /** The `broadcastNumber` of its newest heartbeat, and how many heartbeats with one have arrived. */
+  readonly lastNumber?: number;
+  readonly received: number;
+  /** The recent runs of missing heartbeats. `before` is the value of `received` when the run ended. */
+  readonly gaps: readonly { readonly before: number; readonly missed: number }[];
 }
 
 /**
@@ -83,6 +97,12 @@ export interface Exclusions {
   readonly unreachable: readonly NodeName[];
   /** Peers whose daemon has never connected. A working view is not interrupted to admit them. */
   readonly unconnected: readonly NodeName[];
+  /** Peers whose connection has missed a keepalive, or whose last acknowledgement was late. Their paths are impaired. */
+  readonly lagging: readonly NodeName[];
+  /** Peers whose acknowledgements have been late for a token. As members, they would starve everyone's watchdog. */
+  readonly slow: readonly NodeName[];
+  /** This node has the witness's votes, or expects them for its next view. */
+  readonly countsOnWitness: boolean;
   /** Whether this node is stuck and keeps away from its peers: `alone` in a view of its own, or `passive` in none. */
   readonly withdrawal: "none" | "alone" | "passive";
 }
@@ -92,8 +112,12 @@ export interface MembershipState {
   readonly settings: MembershipSettings;
   readonly roster: Roster;
   readonly peers: Readonly<Record<NodeName, Peer>>;
-  /** When each node's last heartbeat arrived, by rank. An unchanged heartbeat updates only this array. */
+  /** When each node's last heartbeat arrived, by rank. */
   readonly lastHeartbeatAt: readonly number[];
+  readonly paths: Readonly<Record<NodeName, PathRecord>>;
+  /** The impaired paths from peers, sorted by name. */
+  readonly impaired: readonly ImpairedPath[];
+  readonly packetLoss: readonly PacketLoss[];
   /** The highest epoch that this node has promised or proposed. It is on disk or being written. */
   readonly promised: number;
   /** The highest epoch seen from any node. The next proposal uses a higher one. */
@@ -123,6 +147,8 @@ export interface MembershipState {
   readonly candidate: readonly Member[];
   readonly candidateSince: number;
   readonly coordinator: NodeName;
+  /** The majority whose paths to each other are unimpaired. Empty if there is none, or if no path is impaired. */
+  readonly sound: readonly NodeName[];
   /** The candidate view must be recomputed. */
   readonly candidateStale: boolean;
   /** No view is proposed before this time, because other nodes may be starting too. */
@@ -161,6 +187,9 @@ export function updateState(state: MembershipState, changes: Partial<MembershipS
     roster: state.roster,
     peers: state.peers,
     lastHeartbeatAt: state.lastHeartbeatAt,
+    paths: state.paths,
+    impaired: state.impaired,
+    packetLoss: state.packetLoss,
     promised: state.promised,
     highestEpoch: state.highestEpoch,
     view: state.view,
@@ -180,6 +209,7 @@ export function updateState(state: MembershipState, changes: Partial<MembershipS
     candidate: state.candidate,
     candidateSince: state.candidateSince,
     coordinator: state.coordinator,
+    sound: state.sound,
     candidateStale: state.candidateStale,
     graceUntil: state.graceUntil,
     idleSince: state.idleSince,

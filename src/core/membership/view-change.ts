@@ -10,10 +10,11 @@ import { assertNever } from "../model/invariant.js";
 import type { NodeName } from "../model/names.js";
 import type { TraceFields } from "../model/trace.js";
 import { formatViewId, sameViewId, type ViewId } from "../model/view-id.js";
-import { findCandidateView, intactView } from "./candidate-view.js";
+import { findCandidateView, findSoundMajority, intactView } from "./candidate-view.js";
 import { reachableWithin } from "./failure-detector.js";
 import { countFailedJoins, countFlaps, traceFlapping } from "./flap-damping.js";
 import type { MembershipMessage } from "./messages.js";
+import { markLate } from "./path-quality.js";
 import {
   chainStep,
   formatMembers,
@@ -109,12 +110,11 @@ function installIfAgreed(state: MembershipState, now: number): MembershipStep {
   return { state: installed.state, effects: [{ kind: "send", to: others, message }, ...installed.effects] };
 }
 
-/** On the coordinator: drops the proposal and backs off. `promised` is the highest epoch that `from` has promised. */
+/** On the coordinator: drops the proposal and backs off. */
 export function handleRejection(
   state: MembershipState,
   from: NodeName,
-  id: ViewId,
-  promised: number,
+  { view: id, promised, isImpaired }: Extract<MembershipMessage, { kind: "refuse" }>,
   now: number,
 ): MembershipStep {
   const attempt = state.attempt;
@@ -129,7 +129,7 @@ export function handleRejection(
     highestEpoch: Math.max(state.highestEpoch, promised),
     failures: state.failures + 1,
     notBefore: retryAt,
-    ...(promised < id.epoch ? recordDecline(state, from, attempt.view) : {}),
+    ...(promised < id.epoch && !isImpaired ? recordDecline(state, from, attempt.view) : {}),
   });
   const traceStep: MembershipStep = {
     state: scheduleReview(next, retryAt),
@@ -141,7 +141,7 @@ export function handleRejection(
     : traceStep;
 }
 
-/** Records a rejection that was not caused by the epoch: the peer prefers its current view. */
+/** Records a rejection that was caused by neither the epoch nor a bad path: the peer prefers its current view. */
 function recordDecline(state: MembershipState, node: NodeName, view: View): Partial<MembershipState> {
   const declined = { view: state.peers[node]?.view, size: view.members.length };
   return { declined: { ...state.declined, [node]: declined }, candidateStale: true };
@@ -154,13 +154,20 @@ function selfMember({ settings }: MembershipState): Member {
 /** On a member: refuses the proposal, or stops acting and persists its epoch. The promise is sent after the write. */
 export function handleProposal(state: MembershipState, from: NodeName, view: View, now: number): MembershipStep {
   const next = updateState(state, { highestEpoch: Math.max(state.highestEpoch, view.id.epoch) });
+  const isImpaired = isImpairedProposer(state, view);
   if (
+    isImpaired ||
     view.id.epoch <= state.promised ||
     !includesSelf(view, state.settings) ||
     isExcluded(state, from) ||
     wouldAbandonPeers(state, view, now)
   ) {
-    const message: MembershipMessage = { kind: "refuse", view: view.id, promised: state.promised };
+    const message: MembershipMessage = {
+      kind: "refuse",
+      view: view.id,
+      promised: state.promised,
+      ...(isImpaired && { isImpaired }),
+    };
     return { state: next, effects: [{ kind: "send", to: [from], message }] };
   }
   const text = `accepting proposed view ${formatViewId(view.id)}: ${formatMembers(view.members)}`;
@@ -172,6 +179,13 @@ export function handleProposal(state: MembershipState, from: NodeName, view: Vie
     }),
     effects: [{ kind: "persist-epoch", epoch: view.id.epoch }],
   }));
+}
+
+/** A promise would leave this node without a view for as long as the proposer's messages take. */
+function isImpairedProposer(state: MembershipState, proposal: View): boolean {
+  const proposer = proposal.id.node;
+  const sound = findSoundMajority(state, state.reachable, { indirect: [], proposal });
+  return sound.includes(state.settings.self) && !sound.includes(proposer);
 }
 
 function includesSelf(view: View, { self, incarnation }: MembershipSettings): boolean {
@@ -327,7 +341,7 @@ export function dropStaleAttempt(state: MembershipState, now: number): Membershi
       const fields = { view: formatViewId(attempt.view.id), cause: isProposerGone ? "proposer-gone" : "timeout" };
       const text = `abandoning proposed view ${formatViewId(attempt.view.id)}: ${isProposerGone ? `${proposer} is gone` : "it was not installed in time"}`;
       return {
-        state: updateState(state, { attempt: { kind: "none" }, idleSince: now }),
+        state: updateState(markLate(state, proposer, now), { attempt: { kind: "none" }, idleSince: now }),
         effects: [trace("info", "membership.promise-expired", fields, text)],
       };
     }

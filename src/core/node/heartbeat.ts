@@ -15,11 +15,12 @@ import type { NodeState, StepContext } from "./subsystems.js";
 export function sendHeartbeat(context: StepContext, to: readonly NodeName[]): void {
   if (to.length === 0) return;
   const { state } = context;
-  const { number, downLinks } = advanceHeartbeat(context);
+  const { number, broadcastNumber, downLinks } = advanceHeartbeat(context, to);
   const faults = state.peers.progress.faults[context.self];
   const { gate } = state.leases.holder;
   const heartbeat = buildHeartbeat(state.membership, {
     number,
+    broadcastNumber,
     downLinks,
     revision: newestRevision(state).version,
     stall: worstStall(state, context.now.mono),

@@ -1,7 +1,7 @@
 /** The cluster state that this node shows to its clients. */
 
 import { withoutCredentials } from "../cib/revision.js";
-import { withoutExpiredLeases } from "../membership/faults.js";
+import { packetLossReport, withoutExpiredLeases } from "../membership/faults.js";
 import { actingView } from "../membership/membership.js";
 import { publicText } from "../model/public-text.js";
 import type { ClusterState } from "../protocol/client-api.js";
@@ -24,7 +24,7 @@ export function clusterState(state: NodeState): ClusterState {
   const quorum = currentQuorum(state);
   const witness = witnessStatus(state);
   const etcd = etcdStatus(state);
-  const faults = [...faultReports(state), ...gateFaultReports(state)];
+  const faults = [...membership.packetLoss.map(packetLossReport), ...faultReports(state), ...gateFaultReports(state)];
   const mismatches = mismatchReports(state);
   return {
     cluster: settings.cluster,

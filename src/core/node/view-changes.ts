@@ -1,6 +1,7 @@
 /** Drives the membership state machine, and notifies the subsystems when a view begins or ends. */
 
 import { includesVersion } from "../cib/revision.js";
+import { peersWithLateAcks } from "../lease/acks.js";
 import { expiredAddresses } from "../lease/state.js";
 import type { MembershipEffect, MembershipInput } from "../membership/state.js";
 import type { View } from "../membership/view.js";
@@ -18,6 +19,7 @@ import { fetchJournal, openJournal } from "./journal/replication.js";
 import { ensureEpochReserved } from "./peers/epoch-reservation.js";
 import { applyMembershipInput } from "./peers/membership.js";
 import { checkProgress } from "./peers/progress.js";
+import { countsOnWitness } from "./quorum/witness-client.js";
 import { addInFlightRevisions } from "./replication/revision-store.js";
 import { handleQueuedRequests } from "./requests/dispatch.js";
 import { failForwardedRequests } from "./requests/forwarding.js";
@@ -35,8 +37,10 @@ export function updateExclusions(context: StepContext): void {
   const { state, now } = context;
   const exclusions = checkProgress(context, {
     expiredLeases: expiredAddresses(state.leases.holder),
-    isUnwritten: includesVersion(state.replication.unwrittenVersions, newestRevision(state).version),
+    isUnwritten: includesVersion(state.replication.refusedVersions, newestRevision(state).version),
     isUrgent: isEvacuating(state, now.mono),
+    lateAcks: peersWithLateAcks(state.leases.acks, state.membership, now.mono),
+    countsOnWitness: countsOnWitness(state),
     broadcasts: state.dc?.replication.pendingBroadcasts ?? {},
   });
   if (exclusions) driveMembership(context, { kind: "exclusions", exclusions });

@@ -41,7 +41,7 @@ import { type Cause, cause, type TraceEvent } from "../model/trace.js";
 import { formatViewId, sameViewId } from "../model/view-id.js";
 import { type Claims, claimsOutsideView, pruneClaims, recordClaim } from "./claims.js";
 import type { WitnessRequest, WitnessResponse } from "./messages.js";
-import { isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
+import { countLate, isBetter, isEligible, type PartitionCriteria } from "./partition-choice.js";
 
 export interface ArbiterState {
   readonly startedAt: Millis;
@@ -55,7 +55,7 @@ export type MinRevisions = Readonly<Record<string, RevisionVersion>>;
 
 /** The witness's state for one cluster. */
 export interface ClusterRecord {
-  /** The nodes that have sent requests. Disconnected and long-silent nodes are removed. */
+  /** The nodes that have sent requests. Long-silent nodes are removed. */
   readonly nodes: Readonly<Record<NodeName, NodeRecord>>;
   /** The unexpired leases, in the order they were granted. The last one is current. */
   readonly leases: readonly Lease[];
@@ -65,6 +65,10 @@ export interface ClusterRecord {
 interface NodeRecord {
   readonly lastRequestAt: Millis;
   readonly tokenMs: Millis;
+  readonly incarnation?: number;
+  readonly isDisconnected?: boolean;
+  /** When a request last arrived after a time in which the same daemon did not count as alive. */
+  readonly lateAt?: Millis;
   /** The view that the node is requesting votes for, and since when. */
   readonly candidate?: { readonly view: View; readonly since: Millis };
 }
@@ -89,6 +93,10 @@ export type ArbiterEffect =
 const LIVENESS_TOKENS = 0.6;
 /** How long a request is deferred, in token timeouts, in case a preferred partition also asks. */
 const RIVAL_WAIT_TOKENS = 0.5;
+/** The same for a partition with late nodes. Its rival may lose fewer heartbeats, and so notice the split later. */
+const LATE_RIVAL_WAIT_TOKENS = 4;
+/** How long a node counts as late. */
+const LATE_MEMORY_TOKENS = 10;
 /** An upper bound on stored leases, far above the number of views that can follow each other within one lease. */
 const MAX_LEASES = 64;
 /** Silent nodes are removed after this long, which bounds the state that a client with the key can leave behind. */
@@ -106,7 +114,11 @@ export function stepArbiter(state: ArbiterState, input: ArbiterInput, now: Milli
     case "request":
       return handleRequest(state, record, input, now);
     case "disconnected": {
-      const { [input.node]: _gone, ...nodes } = record.nodes;
+      const { [input.node]: gone, ...others } = record.nodes;
+      // A node reconnects after a timeout, and must then still count as late.
+      const nodes = gone
+        ? { ...others, [input.node]: { ...gone, isDisconnected: true, candidate: undefined } }
+        : others;
       return { state: withRecord(state, input.cluster, { ...record, nodes }), effects: [] };
     }
     default:
@@ -251,12 +263,16 @@ export function staleRevisionCause(
 function recordRequest(
   record: ClusterRecord,
   node: NodeName,
-  { view, tokenMs }: WitnessRequest,
+  { view, tokenMs, incarnation }: WitnessRequest,
   now: Millis,
 ): ClusterRecord {
   const previous = record.nodes[node]?.candidate;
   const since = previous && view && sameViewId(previous.view.id, view.id) ? previous.since : now;
+  const sameDaemon = record.nodes[node]?.incarnation === incarnation ? record.nodes[node] : undefined;
+  const lateAt = sameDaemon && !isAlive(record, node, now) ? now : sameDaemon?.lateAt;
   const nodeRecord: NodeRecord = {
+    incarnation,
+    lateAt,
     lastRequestAt: now,
     tokenMs,
     ...(view ? { candidate: { view, since } } : {}),
@@ -360,8 +376,10 @@ export function findRivalWait(
   view: View,
   now: Millis,
 ): { readonly cause: Cause; readonly until: Millis } | undefined {
-  const until = rivalDeadline(record, view, request, now);
-  if (until <= now || !hasPossibleRival(record, view, buildCriteria(record, request, now), now)) return undefined;
+  const criteria = buildCriteria(record, request, now);
+  const waitTokens = countLate(memberNames(view), criteria) > 0 ? LATE_RIVAL_WAIT_TOKENS : RIVAL_WAIT_TOKENS;
+  const until = (record.nodes[view.id.node]?.candidate?.since ?? now) + waitTokens * request.tokenMs;
+  if (until <= now || !hasPossibleRival(record, view, criteria, now)) return undefined;
   const text = "waiting for a request from another partition that may be preferred";
   return { cause: cause("awaiting-rival", [], text), until };
 }
@@ -385,7 +403,7 @@ function requestingViews(record: ClusterRecord): readonly { readonly node: NodeN
 
 function isAlive(record: ClusterRecord, node: NodeName, now: Millis): boolean {
   const entry = record.nodes[node];
-  return entry !== undefined && now - entry.lastRequestAt < LIVENESS_TOKENS * entry.tokenMs;
+  return entry !== undefined && !entry.isDisconnected && now - entry.lastRequestAt < LIVENESS_TOKENS * entry.tokenMs;
 }
 
 function buildCriteria(
@@ -394,7 +412,10 @@ function buildCriteria(
   now: Millis,
 ): PartitionCriteria {
   const seen = sortedKeys(record.nodes).filter((node) => isAlive(record, node, now));
-  return { algorithm, tieBreaker, nodeIds, seen: new Set(seen) };
+  const late = Object.entries(record.nodes).flatMap(([node, { lateAt, tokenMs }]) =>
+    lateAt !== undefined && now - lateAt < LATE_MEMORY_TOKENS * tokenMs ? node : [],
+  );
+  return { algorithm, tieBreaker, nodeIds, seen: new Set(seen), late: new Set(late) };
 }
 
 /** The other views that hold a lease or are requesting one. */
@@ -421,10 +442,6 @@ function isPreferred(record: ClusterRecord, rival: View, view: View, criteria: P
   if (rivalMembers.length === viewMembers.length && sameViewId(holder, view.id)) return false;
   if (rivalMembers.length === viewMembers.length && sameViewId(holder, rival.id)) return true;
   return isBetter(rivalMembers, viewMembers, criteria);
-}
-
-function rivalDeadline(record: ClusterRecord, view: View, { tokenMs }: WitnessRequest, now: Millis): Millis {
-  return (record.nodes[view.id.node]?.candidate?.since ?? now) + RIVAL_WAIT_TOKENS * tokenMs;
 }
 
 /** True if live nodes outside `view`, some not yet in any requesting view, could form a preferred partition. */

@@ -1,6 +1,7 @@
 /**
  * Chooses the partition that gets the witness's votes: the larger one, then the one with more nodes that the witness
- * sees, then by the tie-breaker. With `ffsplit`, a partition with less than half of the nodes is ineligible, because
+ * sees, then the one with fewer late nodes (Quorate rule), then by the tie-breaker.
+ * With `ffsplit`, a partition with less than half of the nodes is ineligible, because
  * one vote would not make it quorate.
  *
  * Rules: corosync-qdevice(8), `ffsplit`, `lms`, `tie_breaker`.
@@ -15,6 +16,8 @@ export interface PartitionCriteria {
   readonly tieBreaker: TieBreaker;
   readonly nodeIds: Readonly<Record<NodeName, number>>;
   readonly seen: ReadonlySet<NodeName>;
+  /** The nodes whose requests were recently late. They would probably fail to renew the votes. */
+  readonly late: ReadonlySet<NodeName>;
 }
 
 export type Partition = readonly NodeName[];
@@ -28,7 +31,12 @@ export function isBetter(a: Partition, b: Partition, criteria: PartitionCriteria
   if (a.length !== b.length) return a.length > b.length;
   const countSeen = (partition: Partition) => partition.filter((node) => criteria.seen.has(node)).length;
   if (countSeen(a) !== countSeen(b)) return countSeen(a) > countSeen(b);
+  if (countLate(a, criteria) !== countLate(b, criteria)) return countLate(a, criteria) < countLate(b, criteria);
   return winsTie(a, b, criteria);
+}
+
+export function countLate(partition: Partition, { late }: PartitionCriteria): number {
+  return partition.filter((node) => late.has(node)).length;
 }
 
 function winsTie(a: Partition, b: Partition, { tieBreaker, nodeIds }: PartitionCriteria): boolean {

@@ -6,6 +6,7 @@ import type {
   DownLinks,
   Heartbeat,
   HeartbeatAcks,
+  ImpairedPath,
   OverduePeer,
   PeerInfo,
   Stall,
@@ -16,15 +17,17 @@ import { member, revisionVersion, timing, viewId } from "./common.js";
 const stall = record<Stall>({ lateMs: number, time: number });
 
 const nodeFault = record<NodeFault>({
-  kind: enumeration(enums.FaultKind, ["connection", "unresponsive", "disk", "executor", "lease", "storage"]),
+  kind: enumeration(enums.FaultKind, ["connection", "unresponsive", "disk", "executor", "lease", "storage", "slow"]),
   subject: text,
 });
 
 export const heartbeat = record<Heartbeat>({
   incarnation: count,
   number: count,
+  broadcastNumber: optional(count),
   reachable: list(member),
   overdue: list(record<OverduePeer>({ node: name, silentMs: count })),
+  impaired: optionalItems(list(record<ImpairedPath>({ node: name, lossPercent: count, hadFault: flag }))),
   unreachable: list(member),
   view: optional(viewId),
   inView: flag,

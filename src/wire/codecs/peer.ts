@@ -110,7 +110,7 @@ export type SentMessage = Exclude<PeerMessage, { kind: "unreadable-revision" | "
 const sentMessage = union<SentMessage>({
   propose: { view: viewId, members: list(member) },
   promise: { view: viewId, allSeen: flag },
-  refuse: { view: viewId, promised: count },
+  refuse: { view: viewId, promised: count, isImpaired: optional(flag) },
   install: { view: viewId, members: list(member), allSeen: flag },
   leave: {},
   "notify-revision": { revision },

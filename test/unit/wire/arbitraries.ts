@@ -724,6 +724,8 @@ export const heartbeat: fc.Arbitrary<Heartbeat> = withOptional(
   },
   {
     view: viewId,
+    broadcastNumber: count,
+    impaired: fc.array(fc.record({ node: name, lossPercent: fc.nat(100), hadFault: fc.boolean() }), few),
     stall: fc.record({ lateMs: number, time: number }),
     acks: withOptional(
       { watchdogArmed: fc.boolean(), quorate: fc.boolean(), numbers: fc.array(count, few) },
@@ -908,6 +910,8 @@ export const witnessFrame = oneOf<WitnessFrame>({
 
 export const joinFrame = oneOf<JoinFrame>({
   request: fc.record({ major: fc.nat(), minor: fc.nat(), node: name, addresses: fc.array(name, few) }),
+  test: fc.record({ major: fc.nat(), minor: fc.nat(), link: fc.nat(7), probe: fc.uint8Array() }),
+  tested: fc.record({ isUdpOpen: fc.boolean(), isTcpOpen: fc.boolean() }),
   welcome: fc.record({
     knownKeyIds: texts,
     cluster: name,

@@ -1,6 +1,7 @@
 /** Tracks the state of each network link from the heartbeats sent and received on it. */
 import { applyMembershipConfig, handleHeartbeatSent, handleLinkHeartbeat, type LinksStep } from "../../links/links.js";
 import type { Heartbeat } from "../../membership/heartbeat.js";
+import type { NodeName } from "../../model/names.js";
 import type { NodeInput } from "../../protocol/host-io.js";
 import type { StepContext } from "./context.js";
 import { setPeersState, setPeersStateUntracked } from "./writer.js";
@@ -13,13 +14,18 @@ export function receiveOnLink(context: StepContext, input: Extract<NodeInput, { 
   return step.isNew;
 }
 
-/** Advances the heartbeat sequence number. Returns the link fields of the next heartbeat. */
-export function advanceHeartbeat(context: StepContext): Pick<Heartbeat, "number" | "downLinks"> {
-  const { links } = context.state.peers;
+/** Advances the heartbeat sequence numbers. Returns the link fields of the next heartbeat, which goes to `to`. */
+export function advanceHeartbeat(
+  context: StepContext,
+  to: readonly NodeName[],
+): Pick<Heartbeat, "number" | "broadcastNumber" | "downLinks"> {
+  const { links, broadcastHeartbeats } = context.state.peers;
   const { membership, settings } = context.state;
   applyLinksStep(context, handleHeartbeatSent(links, membership.reachable, settings.tokenMs, context.now));
   const { sent, downLinks } = context.state.peers.links;
-  return { number: sent, downLinks };
+  if (to.length < membership.roster.others.length) return { number: sent, broadcastNumber: undefined, downLinks };
+  setPeersStateUntracked(context, { broadcastHeartbeats: broadcastHeartbeats + 1 });
+  return { number: sent, broadcastNumber: broadcastHeartbeats + 1, downLinks };
 }
 
 export function reconfigureLinks(context: StepContext): void {

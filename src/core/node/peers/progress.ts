@@ -7,6 +7,7 @@
  * - Connection: no byte arrives over TCP. Bytes count rather than messages, so a large transfer is progress. The peer
  *   stays excluded, across its restarts, until data arrives again.
  * - Unresponsive: a member does not answer its DC, whatever the reason.
+ * - Slow: a round trip takes longer than a token. It is measured only where heartbeats are acknowledged.
  * - Disk and executor: the node detects these itself and withdraws, provided that the others can continue without it.
  *
  * Time during which this process was stalled does not count towards any timeout.
@@ -56,6 +57,9 @@ const AGENT_QUEUE_MS: Millis = 200;
 /** Connections that break together time out up to a keepalive interval and two heartbeats apart. In token timeouts. */
 const TIMEOUT_SPREAD_TOKENS = 1.4;
 
+/** A keepalive is due every token. A connection that is idle for this many tokens has missed one. */
+const LAGGING_TOKENS = 1.3;
+
 /** A pending task with a timeout. A local fault is announced after `warnMs`, and acted on after `timeoutMs`. */
 interface PendingTask {
   readonly key: string;
@@ -68,10 +72,14 @@ interface PendingTask {
 export interface ProgressInputs {
   /** Leased addresses that expired while assigned to this node. */
   readonly expiredLeases: readonly string[];
-  /** Whether the newest revision is missing from this node's disk. */
+  /** Whether this node has failed to write the newest revision. */
   readonly isUnwritten: boolean;
   /** Whether another site may be counting down to a takeover. */
   readonly isUrgent: boolean;
+  /** The reachable peers whose newest heartbeat acknowledged one that was more than a token old. */
+  readonly lateAcks: readonly NodeName[];
+  /** See `Exclusions`. */
+  readonly countsOnWitness: boolean;
   /** On the DC, by sequence number: the members that have yet to acknowledge each broadcast. */
   readonly broadcasts: Readonly<Record<number, { readonly members: readonly NodeName[] }>>;
 }
@@ -196,6 +204,7 @@ export function checkProgress(context: StepContext, inputs: ProgressInputs): Exc
   const { membership } = context.state;
   const { others } = membership.roster;
   const unresponsive = excludeUnresponsive(context, expired);
+  const slow = expired.filter(({ kind }) => kind === "slow");
   const faults: NodeFault[] = [
     ...makeFaults(
       "connection",
@@ -205,6 +214,7 @@ export function checkProgress(context: StepContext, inputs: ProgressInputs): Exc
     ...warned.filter(
       (fault, index) => isLocalFault(fault) && index === warned.findIndex(({ kind }) => kind === fault.kind),
     ),
+    ...slow,
     ...makeFaults("lease", inputs.expiredLeases),
     ...makeFaults("storage", inputs.isUnwritten ? [""] : NONE),
   ];
@@ -214,9 +224,18 @@ export function checkProgress(context: StepContext, inputs: ProgressInputs): Exc
   const exclusions: Exclusions = {
     unreachable: faults.filter(isPeerFault).map(({ subject }) => subject),
     unconnected: others.filter((node) => progress.connections[node]?.receivedBytes === 0),
+    lagging: others.filter(
+      (node) => inputs.lateAcks.includes(node) || hasMissedKeepalive(context.state, progress.connections[node]),
+    ),
+    slow: slow.map(({ subject }) => subject),
+    countsOnWitness: inputs.countsOnWitness,
     withdrawal: expired.some(isLocalFault) ? chooseWithdrawal(context) : "none",
   };
   return deepEqual(exclusions, membership.exclusions) ? undefined : exclusions;
+}
+
+function hasMissedKeepalive({ timing }: NodeState, connection: Connection | undefined): boolean {
+  return connection !== undefined && connection.idleMs >= LAGGING_TOKENS * timing.maxMs;
 }
 
 function makeFaults(kind: NodeFault["kind"], subjects: readonly string[]): readonly NodeFault[] {
@@ -237,6 +256,7 @@ function advancePendingTasks(
     ...pendingDiskWrites(state),
     ...pendingAgentRuns(state, inputs.isUrgent),
     ...pendingMemberReplies(state, inputs),
+    ...pendingAcks(state, inputs),
   ]) {
     const previous = state.peers.progress.waitedMs[key];
     const totalMs = previous === undefined ? 0 : previous + elapsedMs;
@@ -268,6 +288,16 @@ function pendingAgentRuns(state: NodeState, isUrgent: boolean): readonly Pending
     firstByQueue.set(queue, { key, fault, warnMs: timeoutMs + graceMs / 2, timeoutMs: timeoutMs + graceMs });
   }
   return [...firstByQueue.values()];
+}
+
+/** A single late acknowledgement is no fault: it follows every stall of the peer. */
+function pendingAcks({ settings: { tokenMs } }: NodeState, { lateAcks }: ProgressInputs): readonly PendingTask[] {
+  return makeFaults("slow", lateAcks).map((fault) => ({
+    key: `slow ${fault.subject}`,
+    fault,
+    warnMs: tokenMs,
+    timeoutMs: tokenMs,
+  }));
 }
 
 /** The oldest reply that the DC is still waiting for from each member. */
@@ -391,7 +421,7 @@ export function faultReports(state: NodeState): readonly FaultReport[] {
   return nodes.flatMap((node) => {
     const shown = (faults[node] ?? NONE).filter(
       (fault) =>
-        !silent.includes(node) || (!["lease", "storage"].includes(fault.kind) && !isMutual(state, node, fault)),
+        !silent.includes(node) || (!["lease", "storage", "slow"].includes(fault.kind) && !isMutual(state, node, fault)),
     );
     const messages = shown.map((fault) => {
       const downNode = silent.find((each) => each === node || (isPeerFault(fault) && each === fault.subject));

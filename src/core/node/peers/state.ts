@@ -11,6 +11,8 @@ import type { ConnectionSample, DiskState, HeartbeatHint, NodeSettings } from ".
 
 export interface PeersSlice {
   readonly links: LinksState;
+  /** The number of heartbeats that this node has sent to all its peers. */
+  readonly broadcastHeartbeats: number;
   /** Links whose local interface has no carrier. */
   readonly linksWithoutCarrier: readonly number[];
   /** The highest epoch reserved on disk. Epochs up to this one may be used without another write. */
@@ -32,6 +34,7 @@ export function initialPeersState(settings: NodeSettings, disk: DiskState, now: 
   const { self, membership } = settings;
   return {
     links: createLinks(self, membership, now.mono, now.wall),
+    broadcastHeartbeats: 0,
     linksWithoutCarrier: [],
     reservedEpoch: disk.epoch,
     reserveRetryAt: now.mono,

@@ -40,6 +40,7 @@ export const PEERS = {
     a.membership.view !== b.membership.view ||
     a.membership.acting !== b.membership.acting ||
     a.membership.allSeen !== b.membership.allSeen ||
+    a.membership.packetLoss !== b.membership.packetLoss ||
     a.peers.links.statuses !== b.peers.links.statuses ||
     a.peers.stalls !== b.peers.stalls ||
     a.peers.progress.faults !== b.peers.progress.faults ||

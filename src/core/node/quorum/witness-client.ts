@@ -98,6 +98,12 @@ export function awaitsWitness(context: StepContext): boolean {
   return dependsOnWitness(context.state);
 }
 
+/** Whether the witness answers, and has not refused its votes to this node's view. Of a view, only the DC knows that. */
+export function countsOnWitness({ quorum: { witness }, dc, membership }: NodeState): boolean {
+  if (witness.lastError !== "" || (membership.acting && !dc)) return false;
+  return witness.lastVerdict?.verdict !== "refused";
+}
+
 /** Whether this DC's view is quorate with the witness's votes, but not without them. */
 function dependsOnWitness(state: NodeState): boolean {
   const { dc, membership } = state;
