@@ -26,7 +26,7 @@ test("clock, version, link, key and disk problems are reported with remedies", (
   const found = problems({ peers: machines, links }, { keyProblem: "open", freeBytes: 5e6, clockSynchronized: false });
   for (const expected of [
     "links: link 1 to lb2 (198.18.1.2) is down; check the cable, switch and firewall",
-    "clocks: lb3 is 90 s behind lb1; run a time service such as chrony on both",
+    "clocks: the clock of lb3 is 90 s behind lb1; run a time service such as chrony on both",
     "clocks: the clock of lb1 is not synchronized; install chrony",
     "versions: lb2 runs 0.2.0 but lb1 runs 0.1.0; upgrade the nodes one at a time",
     "key: open",
