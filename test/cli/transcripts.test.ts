@@ -67,6 +67,10 @@ function formatRequest(request: Request): string {
 test("status and query commands", async () => {
   await expectTranscript(`
 $ crm status
+Verdict: healthy
+  * Up: 3 resources running
+  * Survives the loss of any one node
+
 Cluster Summary:
   * Stack: quorate
   * Current DC: lb1 (version 0.1.0) - partition with quorum
