@@ -31,7 +31,9 @@ await inVmLab(import.meta.url, () => {
   for (const maintenance of [false, true]) {
     test(`a resumed node leaves the address to its new holder${maintenance ? ", in maintenance" : ""}`, async (context) => {
       const victim = cluster.emulated("lb1");
-      await cluster.admin.sh("crm_resource --wait; crm --wait resource move vip lb1; crm resource clear vip");
+      const before = await cluster.waitFor("vip runs", (model) => activeNode(model, "vip") !== undefined);
+      if (activeNode(before, "vip") !== "lb1")
+        await cluster.admin.sh("crm_resource --wait; crm --wait resource move vip lb1; crm resource clear vip");
       const wire = new WireWatch(
         ADDRESS,
         cluster.nodes.map(({ machine }) => machine),
@@ -57,7 +59,8 @@ await inVmLab(import.meta.url, () => {
       context.diagnostic(`two nodes answered until ${seconds(overlapMs)} after the resume`);
       assert.ok(overlapMs < TOKEN_MS, "lb1 answered beyond the rest of its lease");
       assert.equal(wire.holder(), holder);
-      assert.doesNotMatch(await cluster.crm("history", "log", "--from", "30s"), new RegExp(`stop vip on ${holder}`));
+      const [, sincePause] = /.*lost lb1(.*)/s.exec(await cluster.crm("history", "log")) ?? [];
+      assert.ok(sincePause !== undefined && !sincePause.includes(`stop vip on ${holder}`), sincePause);
     });
   }
 });

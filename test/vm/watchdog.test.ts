@@ -30,7 +30,7 @@ await inVmLab(import.meta.url, () => {
   test("the watchdog resets a node whose daemon hangs, before its resource starts elsewhere", async (context) => {
     const victim = cluster.emulated("lb1");
     const since = monotonicMs();
-    await victim.sh("kill -STOP $(cat /run/quorate/quorated.pid)");
+    await victim.sh("kill -STOP $(pgrep --oldest --full sbin/quorated)");
     const takeover = await firstWrite(cluster, log, since, "lb2", "lb3");
     const reset = victim.eventSince(since, "WATCHDOG");
     assert.ok(reset && reset.at < takeover.at, "the resource started elsewhere before the reset");
