@@ -85,7 +85,7 @@ function reduceTestCase(options: FuzzOptions, original: FuzzResult): Reduced {
 }
 
 /** Returns a smaller case that violates the same rule. */
-export function shrinkFailure<State>(testCase: TestCase, rule: string, core: NodeCore<State>): TestCase {
+function shrinkFailure<State>(testCase: TestCase, rule: string, core: NodeCore<State>): TestCase {
   const fails = (candidate: TestCase) => {
     try {
       return runTestCase(candidate, core).violation?.rule === rule;
