@@ -5,6 +5,7 @@
  * must really be active there, and one that it places nowhere must be active on no member.
  */
 
+import { primitivesOf } from "../../core/cib/configuration.js";
 import { buildHistory } from "../../core/cib/history.js";
 import { nodeIdsByName } from "../../core/cib/membership-config.js";
 import { formatVersion, type Revision } from "../../core/cib/revision.js";
@@ -77,6 +78,9 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     now,
   });
   const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
+  // Only a device can unfence. Without one, the cluster rightly waits for the administrator.
+  const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
+  if (!hasDevice && pendingActions.some((action) => action.kind === "fence" && action.action === "on")) return [];
   if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
   const members = memberNames(state.view);
   return [

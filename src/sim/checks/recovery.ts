@@ -142,6 +142,7 @@ export function expectedServices<State>(world: World<State>): readonly Service[]
     const { settings } = scopeOf({ configuration, status, membership });
     const needsFencing = settings.primitives.some(({ requires }) => requires === "fencing" || requires === "unfencing");
     const needsDevice = settings.options["stonith-enabled"] && (needsFencing || !settings.hasLeases);
+    if (settings.unfencing && !settings.primitives.some(({ isFenceDevice }) => isFenceDevice)) return [];
     if (needsDevice && !settings.hasFenceDevice) return [];
     return settings.primitives
       .filter(({ isFenceDevice }) => !isFenceDevice)

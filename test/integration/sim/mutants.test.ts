@@ -4,8 +4,8 @@ import { describe, it } from "node:test";
 import { MUTANTS } from "../../../src/sim/fuzz/mutants.js";
 import { testMutant } from "../../../src/sim/fuzz/mutation-testing.js";
 
-/** `npm run sim -- --mutants` allows up to 200 seeds per mutant. */
-const SEEDS = 60;
+/** The search ends with the first seed that exposes the mutant, which usually is among the first ten. */
+const SEEDS = 100;
 
 describe("the invariants catch a mutant", () => {
   for (const mutant of MUTANTS) {
