@@ -57,7 +57,7 @@ export const MUTANTS: readonly Mutant[] = [
     after: gateClosesLate,
   }),
   mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", {
-    match: LOST_LEASE,
+    match: /n3 .*requires=lease.*fault daemon-killed/s,
     before: ignoresClaims,
   }),
   mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
