@@ -4,9 +4,9 @@ import { parseStatusArguments } from "../../../../src/cli/crm/status.js";
 import { readMonOptions } from "../../../../src/cli/crm-mon/options.js";
 import type { DisplayOptions } from "../../../../src/status/display-options.js";
 
-/** Sorts the sections, so that options can be compared. */
+/** Sorts the sections, so that options can be compared. Only `crm status` has the protection by default. */
 function normalizeOptions(options: DisplayOptions): object {
-  return { ...options, sections: [...options.sections].sort() };
+  return { ...options, sections: [...options.sections].filter((name) => name !== "protection").sort() };
 }
 
 function parseMonLine(line: string) {
