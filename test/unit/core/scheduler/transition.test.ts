@@ -448,10 +448,11 @@ describe("fencing", () => {
     assert.deepEqual(reasonsFor(requested, "lb1"), ["an administrator asked for it to be fenced"]);
   });
 
-  test("a node that has left or was fenced does not delay recovery", () => {
-    for (const state of ["left", "fenced"] as const) {
-      assert.deepEqual(summary(scheduleFor(withState(runningCluster(), "lb2", state))), ["start vip lb3"]);
-    }
+  test("a fenced node does not delay recovery, and one that has left does only if it left the resource running", () => {
+    assert.deepEqual(summary(scheduleFor(withState(runningCluster(), "lb2", "fenced"))), ["start vip lb3"]);
+    assert.deepEqual(summary(scheduleFor(withState(runningCluster(), "lb2", "left"))), []);
+    const stopped = withNode(runningCluster(), "lb2", { state: "left", operations: {} });
+    assert.deepEqual(summary(scheduleFor(stopped)), ["start vip lb3"]);
   });
 
   test("a fenced node that rejoins is probed again", () => {
