@@ -2,6 +2,7 @@
  * Gathers the facts for a prediction (core/impact). The first prediction uses only the cluster state. The nodes are
  * asked for more only if a running service is affected, so a harmless change waits for no check.
  */
+
 import type { Change } from "../../../core/impact/change.js";
 import { type ProposedCheck, proposedChecks } from "../../../core/impact/checks.js";
 import type { Impact } from "../../../core/impact/consequence.js";
@@ -13,6 +14,7 @@ import { primitiveId } from "../../../core/model/names.js";
 import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
 import { stateWithFreshReadiness } from "../readiness.js";
 import type { SessionServices } from "../session-services.js";
 import { describeActivity, waitUntilQuiet } from "../wait-idle.js";
@@ -23,8 +25,12 @@ const SETTLE_TIMEOUT_MS: Millis = 10_000;
 /** A prediction that fails is reported, but never stands in the way: the change may be the repair. */
 export async function assess(session: SessionServices, changes: readonly Change[]): Promise<Impact> {
   if (changes.every(({ kind }) => kind === "local")) return [];
-  const state = await session.recentState().catch(ignoreCommandError);
-  // The request itself reports an unreachable daemon, and a user who may not read the status may still write.
+  const state = await session.recentState().catch((error: unknown) => {
+    // A daemon that does not answer can still be stopped, and a user who may not read the status may still write.
+    const isStop = changes.some(({ kind }) => kind === "stop-nodes");
+    if (error instanceof CommandError && error.exitCode === ExitCode.disconnected && !isStop) throw error;
+    return ignoreCommandError(error);
+  });
   if (!state) return [];
   const files: Impact[] = [];
   for (const update of changes.flatMap((change) => (change.kind === "roll-out-files" ? change.files : [])))
