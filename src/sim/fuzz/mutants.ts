@@ -33,6 +33,9 @@ type Step = ReturnType<typeof productionCore.step>;
 
 const FENCED_NODE = /n3 .*stonith:.*fault (power-cut|partition)/s;
 const LOST_LEASE = /n3 .*requires=lease.*fault power-cut/s;
+/** A gated claim has ended by the time that the loss is noticed. Only the longer claim without a gate has not. */
+const LOST_WITHOUT_GATE =
+  /n3 .*requires=lease.*bad-gate node=(n\d) broken=true[^\n]*\n([^\n]*\n){0,4}fault power-cut node=\1/s;
 const INTERRUPTED_WRITE = /n3 .*\nwrite .*fault (power-cut|daemon-killed|partition)/s;
 
 export const MUTANTS: readonly Mutant[] = [
@@ -57,7 +60,7 @@ export const MUTANTS: readonly Mutant[] = [
     after: gateClosesLate,
   }),
   mutant("ignore-claims", "S1", "does not wait for the claim of a lost node", {
-    match: /n3 .*requires=lease.*fault daemon-killed/s,
+    match: LOST_WITHOUT_GATE,
     before: ignoresClaims,
   }),
   mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
