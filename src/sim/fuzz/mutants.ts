@@ -64,7 +64,7 @@ export const MUTANTS: readonly Mutant[] = [
     before: ignoresClaims,
   }),
   mutant("trust-broken-gate", "S1", "takes short leases although its gate does not work", {
-    match: /n3 .*requires=lease.*broken=true.*fault (power-cut|frozen)/s,
+    match: LOST_WITHOUT_GATE,
     input: trustsGate,
   }),
   mutant("trust-clean-exit", "S1", "assumes that a node which left in maintenance runs nothing", {
