@@ -27,11 +27,13 @@ await inLab(import.meta.url, () => {
     await demo.configure();
     await demo.activeNode();
     await cluster.crm("--wait", "resource", "move", "vip", "lb3");
-    await terminal.waitFor(new RegExp(`Up: ${demo.vip} on lb3\n.*Survives the loss of any one node`));
+    await terminal.waitFor(
+      new RegExp(`Up: ${demo.vip} on lb3 · [\\d.,]+ req/s, \\d+ sessions?\n.*Survives the loss of any one node`),
+    );
 
     await victim.machine.cutPower();
     await terminal.waitFor(
-      /Up: \S+ on lb[12]\n.*Would not survive losing.*lb3 lost; lease expired.*recovered,\s+no.service.for/s,
+      /Up: \S+ on lb[12].*\n.*Would not survive losing.*lb3 lost; lease expired.*recovered,\s+no.service.for/s,
     );
     await victim.machine.powerOn();
     await terminal.waitFor(/Started 3\/3/);
