@@ -35,7 +35,7 @@ test("a lost node is unclean only if something could be active there that no lea
   assert.match(health([DB], lost(...running(DB))), /unclean node: lb3/);
   assert.match(health([DB], lost(...stopped(VIP))), /unclean node: lb3/, "db was added after the loss");
   const starting = record(VIP, "start", { outcome: "pending", callId: 1000 });
-  assert.match(health([], lost(starting)), /unclean node: lb3/);
+  assert.match(health([], lost(starting)), /offline node: lb3/, "the agent adds no address after its lease");
 });
 
 test("health and validation name the resources that wait, and the remedy", () => {
