@@ -12,7 +12,7 @@ import { handleEarlyResults } from "./controller/action-results.js";
 import { republishHandoverData } from "./executor/handover-data.js";
 import { driveFencer, retireFencer } from "./fencer/dispatch.js";
 import { clearPeerExits, recordAnnouncedExits } from "./fencer/restart-grace.js";
-import { sendHeartbeat } from "./heartbeat.js";
+import { needsHeartbeatAcks, sendHeartbeat } from "./heartbeat.js";
 import { reportToDc } from "./join/member.js";
 import { closeJournal } from "./journal/dc-events.js";
 import { fetchJournal, openJournal } from "./journal/replication.js";
@@ -39,7 +39,8 @@ export function updateExclusions(context: StepContext): void {
     expiredLeases: expiredAddresses(state.leases.holder),
     isUnwritten: includesVersion(state.replication.refusedVersions, newestRevision(state).version),
     isUrgent: isEvacuating(state, now.mono),
-    lateAcks: peersWithLateAcks(state.leases.acks, state.membership, now.mono),
+    // The records of acknowledgements are not updated once nothing depends on them.
+    lateAcks: needsHeartbeatAcks(state) ? peersWithLateAcks(state.leases.acks, state.membership, now.mono) : [],
     countsOnWitness: countsOnWitness(state),
     broadcasts: state.dc?.replication.pendingBroadcasts ?? {},
   });
