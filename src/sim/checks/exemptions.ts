@@ -6,12 +6,13 @@
  * it on disk. An instance that a revision left unprotected stays exempt until its node is in a quorate view again,
  * because the others may already have written it off.
  */
+
 import type { Configuration } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig, nodeIdsByName } from "../../core/cib/membership-config.js";
 import type { ClusterStatus } from "../../core/cib/status.js";
+import { idleStatus } from "../../core/cib/status.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { memoize } from "../../core/model/records.js";
-import { EMPTY_STATUS } from "../../core/node/context/state.js";
 import { leaseInput } from "../../core/scheduler/input.js";
 import { excludesSecondInstance, type ProtectionScope, protectionOf } from "../../core/scheduler/protection.js";
 import { resolve } from "../../core/scheduler/resolve/resolve.js";
@@ -31,7 +32,7 @@ export class Exemptions {
 
   /** All nodes start with this configuration. */
   preloaded(configuration: Configuration, membership: MembershipConfig = { nodes: {}, quorum: DEFAULT_QUORUM }): void {
-    this.committed(this.nodes, { configuration, membership, status: EMPTY_STATUS });
+    this.committed(this.nodes, { configuration, membership, status: idleStatus([]) });
   }
 
   committed(members: readonly NodeName[], snapshot: Snapshot): void {
