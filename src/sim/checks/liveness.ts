@@ -20,6 +20,7 @@ const OBSERVATION_MS: Millis = 20_000;
 /** Injects one fault, drawn from the seed, into a new world of at least three nodes. Throws a `Violation`. */
 export function checkLiveness<State>(world: World<State>): void {
   const { seed, nodes, tokenMs } = world.options;
+  if (nodes.length < 3) throw new RangeError("a partial failure needs at least three nodes");
   const random = new Random(seed, "liveness");
   const victim = random.pick(nodes);
   const fault = partialFailure(victim, nodes, world.network.linkCount, random);
@@ -32,6 +33,8 @@ export function checkLiveness<State>(world: World<State>): void {
   new FaultInjector(world).begin(fault);
   // A disk or an executor is only seen to hang when it has work.
   if (fault.kind === "hang" || random.chance(0.5)) world.writeMark(random.pick(nodes), "before");
+  if (fault.kind === "hang" && fault.component === "executor")
+    world.request(victim, "refresh", { kind: "refresh", node: victim });
   const deadline =
     faultStartedAt + EVICTION_TOKENS * tokenMs + EVICTION_MS[fault.kind === "hang" ? fault.component : "tcp"];
   const missingNodes = () => nodes.filter((node) => !memberNames(quorateView()).includes(node));

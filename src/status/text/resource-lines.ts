@@ -209,8 +209,8 @@ function stoppedLines(
   const nodes = view.nodes.filter((node) => !occupied.has(node.name));
   const label = clone.disabled ? "Stopped (disabled)" : "Stopped";
   if (nodes.length === 0) return stopped.flatMap((instance) => cloneInstanceLines(instance, clone, depth, options));
-  // A CIB file is displayed as Pacemaker does it.
-  const unknown = state && !state.status.imported ? nodes.filter(isUnreachable) : [];
+  // crm_mon keeps Pacemaker's format, which lists an unreachable node as stopped, and has no protection section.
+  const unknown = state && options.sections.has("protection") ? nodes.filter(isUnreachable) : [];
   const lists = { [label]: nodes.filter((node) => !unknown.includes(node)), Unknown: unknown };
   return Object.entries(lists)
     .filter(([, list]) => list.length > 0)
