@@ -18,6 +18,7 @@ import type { ClusterState } from "../../core/protocol/client-api.js";
 import { currentView, instanceViews } from "../../core/scheduler/current.js";
 import type { Action } from "../../core/scheduler/graph.js";
 import { leaseInput } from "../../core/scheduler/input.js";
+import { nodeFencing } from "../../core/scheduler/protection.js";
 import { type Placement, schedule } from "../../core/scheduler/schedule.js";
 import type { World } from "../world/world.js";
 
@@ -68,7 +69,7 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
   const { revision, status, membership, quorate, self } = state;
   const configuration = withSecretValues(revision);
   const now = world.machine(self).wall;
-  const { graph, placements } = schedule({
+  const input = {
     configuration,
     status,
     nodeIds: nodeIdsByName(membership),
@@ -76,11 +77,15 @@ function partitionProblems<State>(world: World<State>, state: ClusterState): rea
     ...leaseInput(status, membership, revision.previousMembership),
     dc: self,
     now,
-  });
+  };
+  const { graph, placements } = schedule(input);
   const pendingActions = graph.actions.filter((action) => action.kind !== "pseudo");
   // Only a device can unfence. Without one, the cluster rightly waits for the administrator.
   const hasDevice = configuration.resources.flatMap(primitivesOf).some(({ agent }) => agent.class === "stonith");
   if (!hasDevice && pendingActions.some((action) => action.kind === "fence" && action.action === "on")) return [];
+  // The same holds if a failure or a request calls for fencing a node that nothing can fence.
+  const isUnfenceable = (node: NodeName) => nodeFencing({ ...currentView(input), input }, node).kind === "nothing";
+  if (pendingActions.some((action) => action.kind === "fence" && isUnfenceable(action.node))) return [];
   if (pendingActions.length > 0) return pendingActions.map((action) => `${self} would still ${formatAction(action)}`);
   const members = memberNames(state.view);
   return [
