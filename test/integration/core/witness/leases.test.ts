@@ -1,5 +1,5 @@
 /**
- * Runs witness clients and the arbiter under random views, delays, losses, restarts and up to 1 % clock drift, and
+ * Runs witness clients and the arbiter under random views, delays, losses, restarts and 8.33 % clock slew, and
  * checks that two disjoint views never hold a lease at the same time.
  *
  * Views are installed as in the membership protocol: each new view has a higher epoch than any that its members
@@ -10,6 +10,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import type { WitnessOptions } from "../../../../src/core/cib/membership-config.js";
 import { memberNames, type View } from "../../../../src/core/membership/view.js";
+import { withDrift } from "../../../../src/core/model/clock-drift.js";
 import type { NodeName } from "../../../../src/core/model/names.js";
 import { type ArbiterState, createArbiter, stepArbiter } from "../../../../src/core/witness/arbiter.js";
 import {
@@ -207,7 +208,7 @@ class Simulation {
 const NO_DELAY: DelayedTraffic = { requests: [], responses: [] };
 
 const clock = fc.record({
-  rate: fc.constantFrom(0.99, 1, 1.01),
+  rate: fc.constantFrom(11 / 12, 1, 13 / 12),
   offset: fc.integer({ min: 0, max: 1_000_000 }),
 });
 const anyNode = fc.constantFrom(...NAMES);
@@ -268,7 +269,11 @@ test("after all faults are healed, the only view gets the votes within the longe
         for (const event of events) simulation.apply(event);
         for (const node of NAMES) simulation.apply({ kind: "thawed", node });
         simulation.apply({ kind: "view", members: NAMES, dc: 1 });
-        simulation.apply({ kind: "advance", steps: (1.1 * LONGEST_LEASE_MS) / STEP_MS, delayed: NO_DELAY });
+        simulation.apply({
+          kind: "advance",
+          steps: Math.ceil((1.1 * withDrift(LONGEST_LEASE_MS)) / STEP_MS),
+          delayed: NO_DELAY,
+        });
         simulation.granted = 0;
         simulation.apply({ kind: "advance", steps: 200, delayed: NO_DELAY });
         assert.equal(simulation.granted, 200, "the view must hold the votes at every step");
