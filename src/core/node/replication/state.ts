@@ -16,7 +16,7 @@ export interface ReplicationSlice {
   readonly supersededResults: Readonly<Record<string, OperationRecord>>;
   /** The versions in `revisions` that are not on this node's disk. */
   readonly unwrittenVersions: readonly RevisionVersion[];
-  /** Those of them whose write has failed. The others are still being written. */
+  /** The revisions whose write has failed. A write that is still running does not count. */
   readonly refusedVersions: readonly RevisionVersion[];
   readonly storageHealth: StorageHealth;
   /** Descriptions of the damage found in the state directory at startup. */
