@@ -142,18 +142,17 @@ async function fenceAndVerify(
   await session.approve([{ kind: "fence", node }], { question: `Do you want to fence ${node}`, notice });
   const startMs = performance.now();
   const record = await fenceNode(session, { node, timeoutMs });
-  if (record.state !== "succeeded") {
-    throw new CommandError(
-      ExitCode.error,
-      `${node} could not be fenced: ${record.reason}; the cluster will keep trying`,
-    );
-  }
+  if (record.state !== "succeeded") throw fencingFailure(record);
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   session.print([
     `${record.device}: reported ${node} as ${record.action === "off" ? "off" : "rebooted"} after ${seconds} s`,
   ]);
   await verifyFenced(session, node, record, nodeStatus.incarnation, timeoutMs);
   return ExitCode.ok;
+}
+
+function fencingFailure({ target, reason }: FencingRecord): CommandError {
+  return new CommandError(ExitCode.error, `${target} could not be fenced: ${reason}; the cluster will keep trying`);
 }
 
 /** A device can report success wrongly. Checks that the node stopped sending heartbeats or has a new incarnation. */
@@ -164,10 +163,6 @@ async function verifyFenced(
   incarnation: number,
   timeoutMs: number,
 ): Promise<void> {
-  const wasMarkedFailed = (state: ClusterState) =>
-    state.status.fencing.some(
-      ({ id, state: fencingState, reason }) => id === record.id && fencingState === "failed" && reason,
-    );
   const hasRestarted = (state: ClusterState) => {
     const nodeStatus = state.status.nodes[node];
     return nodeStatus?.state === "member" && nodeStatus.incarnation !== incarnation;
@@ -178,19 +173,14 @@ async function verifyFenced(
     staysOff ? OFF_VERIFICATION_MS : timeoutMs,
     `${node} has not rejoined`,
     (state) => {
-      if (wasMarkedFailed(state)) return "still-running";
+      const corrected = state.status.fencing.find(({ id }) => id === record.id);
+      if (corrected?.state === "failed" && corrected.reason) throw fencingFailure(corrected);
       return hasRestarted(state) ? "rejoined" : undefined;
     },
   ).catch((error: unknown) => {
     if (staysOff && error instanceof CommandError && error.exitCode === ExitCode.timeout) return "stayed-down";
     throw error;
   });
-  if (outcome === "still-running") {
-    throw new CommandError(
-      ExitCode.error,
-      `${record.device} reported success, but ${node} is still running; check the device's parameters`,
-    );
-  }
   session.print([
     outcome === "rejoined" ? `${node}: restarted and rejoined; test passed` : `${node}: stayed down; test passed`,
   ]);

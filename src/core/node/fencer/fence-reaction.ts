@@ -91,11 +91,14 @@ function recordFalseSuccess(context: StepContext, node: NodeName): void {
   const record = context.state.status.fencing.findLast(({ target, action }) => target === node && action !== "on");
   if (record?.state !== "succeeded") return;
   const source = record.device === "" ? record.origin : record.device;
-  const evidence = source === WATCHDOG ? "its watchdog should have reset it" : `${source} reported it as off`;
+  const text =
+    source === WATCHDOG
+      ? `${node} is still running, although its watchdog should have reset it`
+      : `${source} reported success, but ${node} is still running; check the device's parameters`;
   const corrected: FencingRecord = {
     ...record,
     state: "failed",
-    reason: traceCause(context, cause("target-alive", [source], `${node} is still running, although ${evidence}`)),
+    reason: traceCause(context, cause("target-alive", [source], text)),
   };
   journalFencing(context, corrected);
   changeStatus(context, [{ kind: "fencing", record: corrected }], { kind: "nothing" });
