@@ -75,7 +75,11 @@ await inLab(import.meta.url, () => {
     context.diagnostic(
       `${output.trim().replace(/\n/g, ", ")}; the client: ${outage.downtimeMs.toFixed(0)} ms, ${outage.failed} failed`,
     );
-    assert.deepEqual(downtimes.map(([name]) => name).sort(), ["haproxy", "vip"]);
+    assert.deepEqual(
+      downtimes.map(([name]) => name),
+      ["web"],
+      output,
+    );
   });
 
   test("a user can do what their roles allow, and a refusal names the missing permission", {

@@ -2,11 +2,15 @@
  * `crm cluster drill`: rehearses a failover by putting a node in standby and back, and reports each service's downtime.
  *
  * The standby attribute is transient, so it ends with the node's daemon, and it is also removed after an error or
- * Ctrl-C. Downtime is measured from this node's view of the status and may differ from what clients see.
+ * Ctrl-C. The downtime comes from the journal, like that of any incident.
  */
-import { type NodeName, sortedKeys } from "../../../core/model/names.js";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { JournalEntry } from "../../../core/journal/entry.js";
+import { type NodeName, sortedKeys, sortedNames } from "../../../core/model/names.js";
 import type { ClusterState, Request } from "../../../core/protocol/client-api.js";
+import { type ClusterView, instanceViews } from "../../../core/scheduler/current.js";
 import { buildStatusModel } from "../../../status/model.js";
+import { findOutages, type Outage } from "../../../status/outages.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { standbyRequest } from "../../operations/node-attributes.js";
@@ -14,7 +18,10 @@ import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { describeActivity, waitUntilQuiet } from "../../operations/wait-idle.js";
 import type { Command, Invocation } from "../command.js";
-import { availableServices, DowntimeTracker, servicesOn } from "./downtime.js";
+
+/** Nodes report the end of an outage a moment after it. A service that stays down is never reported. */
+const REPORT_TIMEOUT_MS = 10_000;
+const POLL_INTERVAL_MS = 200;
 
 export const DRILL: Command = {
   arguments: "[node]",
@@ -70,34 +77,63 @@ async function runPhase(
   services: readonly string[],
   { description, request }: DrillPhase,
 ): Promise<boolean> {
-  const downtime = new DowntimeTracker(
-    services,
-    availableServices(clusterView(await session.state())),
-    performance.now(),
-  );
+  const earlier = findOutages(await session.journal()).outages;
   session.info(description);
   await session.request(request);
-  const idle = waitUntilQuiet(session, (state) => {
-    downtime.observe(availableServices(clusterView(state)), performance.now());
-    return describeActivity(state);
-  });
-  await interruptible(idle);
-  for (const { service, downtimeMs } of downtime.outages) {
-    session.print([`${service}: down for ${(downtimeMs / 1000).toFixed(2)} s`]);
+  await interruptible(waitUntilQuiet(session, describeActivity));
+  const view = clusterView(await session.state());
+  const outages = await interruptible(waitForOutages(session, view, earlier));
+  for (const { service, start, end } of outages)
+    if (end !== undefined) session.print([`${service}: down for ${((end - start) / 1000).toFixed(2)} s`]);
+  const running = view.nodes.flatMap(({ name }) => servicesOn(view, name));
+  const stopped = services.filter((id) => !running.includes(id));
+  const down = new Set([...stopped, ...outages.flatMap(({ service, end }) => (end === undefined ? service : []))]);
+  for (const id of down) session.warn(`${id} is down; for the reason, run: crm why ${id}`);
+  return down.size === 0;
+}
+
+/** Returns the outages that are not among `earlier`, once the journal has caught up with `view`. */
+async function waitForOutages(session: Session, view: ClusterView, earlier: readonly Outage[]): Promise<Outage[]> {
+  const deadline = performance.now() + REPORT_TIMEOUT_MS;
+  for (;;) {
+    const entries = await session.journal();
+    const outages = findOutages(entries).outages.filter(
+      ({ service, start }) => !earlier.some((each) => each.service === service && each.start === start),
+    );
+    const isComplete = !namesStoppedService(entries, view) && outages.every(({ end }) => end !== undefined);
+    if (isComplete || performance.now() > deadline) return outages;
+    await sleep(POLL_INTERVAL_MS);
   }
-  for (const service of downtime.stillDown)
-    session.warn(`${service} is not running; for the reason, run: crm why ${service}`);
-  return downtime.stillDown.length === 0;
+}
+
+/** True if the last report of an online node names a service that no longer runs there. */
+function namesStoppedService(entries: readonly JournalEntry[], view: ClusterView): boolean {
+  return view.nodes.some(({ name, online }) => {
+    const report = entries.findLast(({ node, event }) => node === name && event.kind === "serving")?.event;
+    if (!online || report?.kind !== "serving") return false;
+    return report.periods.some(({ service, end }) => {
+      const resources = view.resources.filter(({ id }) => id === service);
+      return end === undefined && servicesOn({ ...view, resources }, name).length === 0;
+    });
+  });
+}
+
+/** The resource IDs (`historyId`) of the primitives that are active on `node`, sorted. Omits fence devices. */
+function servicesOn({ resources }: ClusterView, node: NodeName): readonly string[] {
+  const onNode = resources
+    .flatMap(instanceViews)
+    .filter(({ agent, on }) => agent.class !== "stonith" && on.some((location) => location.node === node));
+  return sortedNames(new Set(onNode.map(({ historyId }) => historyId)));
 }
 
 /** Makes Ctrl-C reject the wait instead of killing the process, so that the standby can still be removed. */
-async function interruptible(waiting: Promise<unknown>): Promise<void> {
+async function interruptible<T>(waiting: Promise<T>): Promise<T> {
   let interrupt = () => {};
   const interrupted = new Promise<never>((_resolve, reject) => {
     interrupt = () => reject(new CommandError(ExitCode.error, "the drill was interrupted"));
   });
   process.once("SIGINT", interrupt);
-  await Promise.race([waiting, interrupted]).finally(() => process.off("SIGINT", interrupt));
+  return Promise.race([waiting, interrupted]).finally(() => process.off("SIGINT", interrupt));
 }
 
 function busiestNode(state: ClusterState): NodeName {
