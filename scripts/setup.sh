@@ -31,6 +31,7 @@ test_packages=(
   "cluster-glue /usr/sbin/stonith"
   "nginx-light nginx"
   "apache2 apache2"
+  "keepalived keepalived"
   "libxml2-utils xmllint"
   "pacemaker-common /usr/share/pacemaker/api/api-result.rng"
   "pcs pcs"

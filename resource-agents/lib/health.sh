@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# The ready action of haproxy, nginx and httpd, and their connection to the monitor (src/agents/builtin/servers).
+# The ready action of haproxy, nginx, httpd and lvs, and their connection to the monitor (src/agents/builtin/servers).
 #
-# The agent has the parameters url and unit, and defines:
+# The agent has the parameter unit, and defines:
 #   setup               sets the variables that the libraries need
 #   list_certificates   a filter that prints the certificate files or directories of a configuration
 # It may redefine check_paths.

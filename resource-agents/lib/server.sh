@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Shared code for servers that daemonise themselves: haproxy, nginx and apache2.
+# Shared code for servers that daemonise themselves: haproxy, nginx, apache2 and keepalived.
 #
 # Each has a main process that writes a pid file and leads a process group containing its workers. A server is in one of
 # four states; the pid file alone cannot detect the third:

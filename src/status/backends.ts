@@ -1,7 +1,13 @@
 /** The state of proxy backends, as reported by resource agents. */
 
 import { type Backend, backendsIn } from "../core/cib/backend-attributes.js";
-import { haproxyResources, parseServerStates, type ServerOverride, serverStatesOf } from "../core/cib/server-states.js";
+import {
+  haproxyResources,
+  parseServerStates,
+  reportingProxies,
+  type ServerOverride,
+  serverStatesOf,
+} from "../core/cib/server-states.js";
 import type { NodeName, ResourceId } from "../core/model/names.js";
 import { primitiveId, sortedKeys } from "../core/model/names.js";
 import type { ProxyInstance } from "../core/protocol/traffic.js";
@@ -21,7 +27,7 @@ function onlineAttributes(name: NodeName, model: StatusModel) {
 /** HAProxy's administrative states. `maint` is what `crm backend disable` sets. */
 type ServerState = "ready" | "drain" | "maint";
 
-/** A server as one HAProxy instance sees it. */
+/** A server as one instance of its proxy sees it. */
 interface ServerReport {
   readonly node: NodeName;
   readonly state: ServerState;
@@ -35,7 +41,7 @@ interface ServerReport {
 /** A backend server, across all instances of its proxy. */
 export interface BackendServer {
   readonly resource: ResourceId;
-  /** The name in haproxy.cfg, such as `app`. */
+  /** The name in haproxy.cfg, such as `app`, or a virtual server of LVS, such as `192.0.2.10:80`. */
   readonly backend: string;
   readonly server: string;
   /** The state set with `crm backend`, or else the one that the instances report. */
@@ -53,10 +59,10 @@ export interface BackendServer {
   readonly reports: readonly ServerReport[];
 }
 
-/** Returns the servers of all HAProxy resources, including those that have an override but no longer exist. */
+/** Returns the servers of all HAProxy and LVS resources, including those that have an override but no longer exist. */
 export function backendServers(model: StatusModel): BackendServer[] {
   const { configuration } = model.state.revision;
-  return haproxyResources(configuration).flatMap((resource) => {
+  return reportingProxies(configuration).flatMap((resource) => {
     const overrides = parseServerStates(serverStatesOf(resource, configuration));
     const reports = serverReports(resource.id, model);
     return [...new Set([...reports.keys(), ...overrides.keys()])].map((name) => {
@@ -106,7 +112,7 @@ function isInForce({ state, weight }: ServerOverride, report: ServerReport): boo
   return report.sessions === undefined && (weight ?? report.weight) === report.weight;
 }
 
-const SERVER_REPORT = /^([\w.:-]+),(ready|drain|maint),(up|down|unchecked),(\d{1,3})(?:,(\d{1,9}))?$/;
+const SERVER_REPORT = /^([\w.:-]+),(ready|drain|maint),(up|down|unchecked),(\d{1,10})(?:,(\d{1,9}))?$/;
 
 /**
  * Reads the node attributes servers.RESOURCE.BACKEND, whose value is the backend's name followed by one

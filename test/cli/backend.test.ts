@@ -51,6 +51,16 @@ test("names that cannot be checked, and unknown or malformed ones, are refused",
   assert.equal(stored(), undefined);
 });
 
+test("the servers of LVS are listed, and changed only through its file", async () => {
+  await expect("configure primitive director ocf:quorate:lvs", 0, /^/);
+  const value = "198.18.0.100:80 198.18.0.21:80,ready,down,1000";
+  await runner.run("attrd_updater", ["-N", "lb1", "-n", "servers.director.198.18.0.100:80", "-U", value]);
+  cluster.settle();
+  await expect("backend list --resource director", 0, /198.18.0.100:80\/198.18.0.21:80 +ready +down +1000/);
+  await expect("backend drain 198.18.0.100:80/198.18.0.21:80", 64, /only from its file.*crm file push/);
+  await expect("--force configure delete director", 0, /^/);
+});
+
 test("taking the last usable server out of service needs --force", async () => {
   await expect("backend drain app/one app/two", 107, /no usable server/);
   await report("one,ready,up,1 two,ready,down,1", ["lb2"]);

@@ -17,6 +17,7 @@ import {
   notConfigured,
 } from "./agent.js";
 import { Haproxy } from "./servers/haproxy.js";
+import { Lvs } from "./servers/lvs.js";
 import { ServerAgent } from "./servers/server-agent.js";
 import { HTTPD, NGINX } from "./servers/web-servers.js";
 import { VipAgent } from "./vip/vip-agent.js";
@@ -34,6 +35,7 @@ const SERVER_ACTIONS = { actions: ["monitor"], followUps: ["stop", "reload", "re
 const AGENTS: ReadonlyMap<string, Registration> = new Map<string, Registration>([
   ["vip", { create: () => new VipAgent() }],
   ["haproxy", { create: () => new ServerAgent(new Haproxy()), ...SERVER_ACTIONS }],
+  ["lvs", { create: () => new ServerAgent(new Lvs()), ...SERVER_ACTIONS }],
   ["nginx", { create: () => new ServerAgent(NGINX), ...SERVER_ACTIONS }],
   ["httpd", { create: () => new ServerAgent(HTTPD), ...SERVER_ACTIONS }],
 ]);

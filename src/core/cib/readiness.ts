@@ -51,7 +51,7 @@ export function preventsStart(problem: ReadinessProblem | undefined): problem is
 
 const ADDRESS_AGENT = /^(vip|routed-vip|IPaddr2?|IPv6addr)$/;
 /** Agents that provide no file or device for a later resource. */
-const NETWORK_SERVICE_AGENT = /^(haproxy|nginx|httpd|apache|ping|check)$/;
+const NETWORK_SERVICE_AGENT = /^(haproxy|lvs|nginx|httpd|apache|ping|check)$/;
 /** Agents and units that create network interfaces or announce routes. */
 const INTERFACE_AGENT = /iface|vlan|bridge|vpn|^wg-|^bird/i;
 

@@ -6,7 +6,7 @@
  * current value to every start. resource-agents/lib/haproxy-servers.awk is the other reader.
  */
 import { invariant } from "../model/invariant.js";
-import { allResources, type Configuration, type Primitive, type Values } from "./configuration.js";
+import { allResources, type Configuration, formatAgent, type Primitive, type Values } from "./configuration.js";
 import { applyEdit } from "./editing/edits.js";
 import { primitiveValues } from "./options/attribute-sets.js";
 
@@ -57,6 +57,13 @@ export function formatServerStates(overrides: ServerOverrides): string {
 
 export function isHaproxy({ agent }: Pick<Primitive, "agent">): boolean {
   return agent.class === "ocf" && agent.provider === "quorate" && agent.type === "haproxy";
+}
+
+/** The resources whose agents describe each server. Those of LVS can only be changed in its file. */
+export function reportingProxies(configuration: Configuration): readonly Primitive[] {
+  return allResources(configuration)
+    .filter((resource) => resource.kind === "primitive")
+    .filter((resource) => isHaproxy(resource) || formatAgent(resource.agent) === "ocf:quorate:lvs");
 }
 
 /** The resources whose servers the cluster can control. */

@@ -164,7 +164,7 @@ export const OVERVIEW = z.object({
     .array(RESOURCE_ROW)
     .describe("In configuration order. The members of a group follow it. The instances of a clone share one row."),
   backends: z.array(BACKEND_ROW),
-  servers: z.array(SERVER_ROW).describe("The servers of HAProxy's backends. Other proxies report only `backends`."),
+  servers: z.array(SERVER_ROW).describe("The servers of HAProxy and LVS. Other proxies report only `backends`."),
   files: z.array(FILE_ROW).describe("The managed files. `time` is when the current version was rolled out."),
   tickets: z.array(TICKET_ROW),
 });

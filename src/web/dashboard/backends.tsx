@@ -1,4 +1,4 @@
-/** The proxies' backends and, for HAProxy, their servers. */
+/** The proxies' backends and, for HAProxy and LVS, their servers. */
 import { Fragment } from "preact";
 import type { CurrentTraffic } from "../../core/protocol/traffic.js";
 import type { BackendRow, Overview, ServerRow } from "../../status/overview/schema.js";

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 
 export const AGENTS = fileURLToPath(new URL("../../../../resource-agents", import.meta.url));
 export const RESOURCE_AGENTS = [
-  ...(["Dummy", "check", "haproxy", "httpd", "nginx", "notify", "ping", "process", "Stateful", "vip"] as const),
+  ...(["Dummy", "check", "haproxy", "httpd", "lvs", "nginx", "notify", "ping", "process", "Stateful", "vip"] as const),
 ];
 
 export type Params = Readonly<Record<string, string>>;

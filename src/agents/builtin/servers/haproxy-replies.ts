@@ -1,5 +1,6 @@
 /** Interprets HAProxy's replies (Management Guide, "CSV format" and "show servers state"). */
 import { isServerName, type ServerOverrides } from "../../../core/cib/server-states.js";
+import type { ServerState } from "./server-attributes.js";
 import type { TrafficCounters } from "./traffic-log.js";
 
 /** A server in the reply to `show stat`. */
@@ -15,13 +16,8 @@ export interface ServerStatistics {
 }
 
 /** A server in the reply to `show servers state`. */
-export interface ServerState {
-  readonly backend: string;
-  readonly server: string;
-  readonly admin: "ready" | "drain" | "maint";
+export interface HaproxyServer extends ServerState {
   readonly adminFlags: number;
-  readonly health: "up" | "down" | "unchecked";
-  readonly weight: string;
 }
 
 const TYPE_FRONTEND = "0";
@@ -53,7 +49,7 @@ export function countTraffic(reply: string, servers: readonly ServerStatistics[]
   };
 }
 
-export function parseServerTable(reply: string): ServerState[] {
+export function parseServerTable(reply: string): HaproxyServer[] {
   return reply.split("\n").flatMap((line) => {
     const fields = line.split(" ", 14);
     const [, backend = "", , server = "", , operational, flags, weight = ""] = fields;
@@ -72,47 +68,22 @@ export function isBackendKnownUp(servers: readonly ServerStatistics[]): boolean 
   return checked.length === 0 || checked.some(({ status, check }) => status === "UP" && !check.endsWith("INI"));
 }
 
-/** The attributes servers-up.* and servers-down.*, which core/cib/backend-attributes.ts reads. */
-export function countAttributes(resource: string, servers: readonly ServerStatistics[]): Record<string, string> {
-  const entries = [...byBackend(servers)].flatMap(([backend, all]) => {
-    const up = all.filter(({ status }) => status === "UP" || status === "no").length;
-    return [
-      [`servers-up.${resource}.${backend}`, String(up)],
-      [`servers-down.${resource}.${backend}`, String(all.length - up)],
-    ];
-  });
-  return Object.fromEntries(entries);
+export function isUp({ status }: ServerStatistics): boolean {
+  return status === "UP" || status === "no";
 }
 
 /**
- * The attributes servers.*, which src/status/backends.ts reads. `statistics` has each server once per worker. Sessions
- * are reported only for servers that are out of service, because every new value is a cluster-wide update.
+ * Returns the sessions by `BACKEND/SERVER`. `statistics` has each server once per worker. Only servers that are out of
+ * service are counted, because every new value is a cluster-wide update.
  */
-export function serverAttributes(
-  resource: string,
-  table: readonly ServerState[],
+export function countSessions(
   overrides: ServerOverrides,
   statistics: readonly ServerStatistics[],
-): Record<string, string> {
+): Map<string, number> {
   const sessions = new Map<string, number>();
   for (const each of statistics) {
     const name = `${each.backend}/${each.server}`;
     if (overrides.get(name)?.state) sessions.set(name, (sessions.get(name) ?? 0) + each.sessions);
   }
-  const describe = ({ backend, server, admin, health, weight }: ServerState) =>
-    [server, admin, health, weight, sessions.get(`${backend}/${server}`) ?? []].flat().join();
-  const entries = [...byBackend(table)].map(([backend, all]) => {
-    return [`servers.${resource}.${backend}`, [backend, ...all.map(describe)].join(" ")];
-  });
-  return Object.fromEntries(entries);
-}
-
-function byBackend<T extends { readonly backend: string }>(servers: readonly T[]): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const server of servers) {
-    const group = groups.get(server.backend);
-    if (group) group.push(server);
-    else groups.set(server.backend, [server]);
-  }
-  return groups;
+  return sessions;
 }

@@ -5,18 +5,19 @@ import type { Millis } from "../../../core/model/duration.js";
 import type { AgentCall } from "../agent.js";
 import { readOrEmpty } from "./configuration.js";
 import {
-  countAttributes,
+  countSessions,
   countTraffic,
+  type HaproxyServer,
   isBackendKnownUp,
+  isUp,
   parseServerTable,
   parseStatistics,
-  type ServerState,
   type ServerStatistics,
-  serverAttributes,
 } from "./haproxy-replies.js";
 import type { ServerProcess } from "./processes.js";
 import { type NoReply, querySocket } from "./requests.js";
 import { failure, type Inspection, type ServerHealth, type ServerKind, waitUntil } from "./server-agent.js";
+import { countAttributes, resourceOf, stateAttributes } from "./server-attributes.js";
 import type { Settings } from "./settings.js";
 import { TrafficLog } from "./traffic-log.js";
 
@@ -81,7 +82,7 @@ export class Haproxy implements ServerKind {
     if (call.isProbe && requested !== (call.loadState("states") ?? "")) await call.runScript("store-server-states");
     const [states, released] = [storedStates(call, settings), call.loadState("released")];
     const malformed = states.split(/\s+/).find((entry) => entry && parseServerStates(entry).size === 0);
-    const summarize = (table: readonly ServerState[] | undefined) =>
+    const summarize = (table: readonly HaproxyServer[] | undefined) =>
       table
         ? JSON.stringify([states, table.map((each) => [each.backend, each.server, each.adminFlags, each.weight])])
         : "";
@@ -145,7 +146,7 @@ async function queryMaster(call: AgentCall, command: string): Promise<string> {
 }
 
 /** The servers of the current worker. Undefined if the master CLI does not answer. */
-async function readServerTable(call: AgentCall): Promise<ServerState[] | undefined> {
+async function readServerTable(call: AgentCall): Promise<HaproxyServer[] | undefined> {
   if (!existsSync(call.stateFile("sock"))) return undefined;
   let reply = "";
   const isAnswered = await waitUntil(call, MASTER_WAIT_MS, async () => {
@@ -159,7 +160,7 @@ async function readServerTable(call: AgentCall): Promise<ServerState[] | undefin
 async function publish(
   { call, settings, oldWorkers }: Inspection,
   servers: readonly ServerStatistics[],
-  table: readonly ServerState[] = [],
+  table: readonly HaproxyServer[] = [],
 ): Promise<void> {
   const overrides = parseServerStates(storedStates(call, settings));
   const request = ["@1", ...oldWorkers.map((pid) => `@!${pid}`)]
@@ -168,11 +169,7 @@ async function publish(
   const needsSessions = table.length > 0 && [...overrides.values()].some(({ state }) => state);
   const statistics = needsSessions ? parseStatistics(await queryMaster(call, request)) : [];
   call.publishAttributes({
-    ...countAttributes(resourceOf(call), servers),
-    ...serverAttributes(resourceOf(call), table, overrides, statistics),
+    ...countAttributes(resourceOf(call), servers, isUp),
+    ...stateAttributes(resourceOf(call), table, countSessions(overrides, statistics)),
   });
-}
-
-function resourceOf({ instance }: AgentCall): string {
-  return instance.replace(/:.*/, "");
 }

@@ -1,5 +1,5 @@
 /**
- * The monitor of haproxy, nginx and httpd. Their scripts do everything else.
+ * The monitor of haproxy, nginx, httpd and lvs. Their scripts do everything else.
  *
  * A monitor fails only if a restart or a failover could help. Everything else is a warning, which degrades the resource.
  * It starts a process only to have the script deal with a change, or with a problem that it has yet to solve.
@@ -65,6 +65,8 @@ export interface ServerKind {
   check?(inspection: Inspection): Promise<ServerHealth>;
   /** Publishes node attributes after a change of parameters. */
   report?(inspection: Inspection): Promise<void>;
+  /** Ends a start or reload. Throws an AgentFailure if the configuration does not take effect. */
+  waitUntilServing?(inspection: Inspection): Promise<void>;
   readonly traffic?: TrafficLog;
 }
 
@@ -92,6 +94,8 @@ export class ServerAgent implements BuiltInAgent {
       // The script calls these.
       case "save-if-served":
         return this.checkAndSave(await this.inspect(call, FULL_CHECK_LEVEL));
+      case "wait-until-serving":
+        return this.kind.waitUntilServing?.(await this.inspect(call, FULL_CHECK_LEVEL));
       case "wait-for-url":
         return waitForUrl(call, readSettings(call));
       default:

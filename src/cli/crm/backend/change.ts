@@ -1,7 +1,7 @@
 /** Checks and commits a change to the overrides of backend servers. */
 import { isDeepStrictEqual } from "node:util";
 import type { ServerOverride } from "../../../core/cib/server-states.js";
-import { formatServerStates, withServerStates } from "../../../core/cib/server-states.js";
+import { formatServerStates, haproxyResources, withServerStates } from "../../../core/cib/server-states.js";
 import { parseDuration } from "../../../core/model/duration.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, serverName } from "../../../status/backends.js";
@@ -49,6 +49,12 @@ async function commitChange(call: Invocation, names: readonly string[], change: 
   const proxies = readProxies(state, options);
   if (proxies.isIsolated && !session.options.force) throw new CommandError(ExitCode.noQuorum, NO_QUORUM_HINT);
   const before = [...new Set(names)].flatMap((name) => findServers(proxies, name, session.options.force));
+  const controllable = haproxyResources(state.revision.configuration).map(({ id }) => id);
+  const fixed = before.find(({ resource }) => !controllable.includes(resource));
+  if (fixed)
+    throw usageError(
+      `${fixed.resource} takes its servers only from its file: set \`weight\` there (0 drains a server), and run \`crm file push\``,
+    );
   const targets = before.map((server) => ({ ...server, override: change(server) }));
   const after = [...proxies.servers.filter((server) => !before.includes(server)), ...targets];
   let { configuration } = state.revision;

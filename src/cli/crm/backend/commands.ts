@@ -14,7 +14,7 @@ import { type Commands, type Invocation, wantsJson } from "../command.js";
 import { changeServers } from "./change.js";
 import { NO_QUORUM_HINT, NO_REPORT_HINT, readProxies } from "./selection.js";
 
-const RESOURCE_OPTION = { flags: "--resource <rsc>", summary: "Only this HAProxy resource. The default is all." };
+const RESOURCE_OPTION = { flags: "--resource <rsc>", summary: "Only this proxy resource. The default is all." };
 
 const CHANGE_OPTIONS = [
   RESOURCE_OPTION,
@@ -24,7 +24,7 @@ const CHANGE_OPTIONS = [
 export const BACKEND: Commands = {
   list: {
     arguments: "[backend]",
-    summary: "Show the state, health and weight of HAProxy's servers.",
+    summary: "Show the state, health and weight of the servers of HAProxy and LVS.",
     options: [RESOURCE_OPTION, { flags: "--output-as <format>", summary: "text or json." }],
     run: list,
   },

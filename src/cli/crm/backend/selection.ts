@@ -1,6 +1,6 @@
 /** Resolves the resources, backends and servers that a `crm backend` command names. */
 import { allResources, formatAgent, primitivesOf } from "../../../core/cib/configuration.js";
-import { haproxyResources, isHaproxy, isServerName } from "../../../core/cib/server-states.js";
+import { isServerName, reportingProxies } from "../../../core/cib/server-states.js";
 import type { ResourceId } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { type BackendServer, backendServers, serverName } from "../../../status/backends.js";
@@ -41,11 +41,13 @@ function selectResources(state: ClusterState, name: unknown): readonly ResourceI
   const primitives = allResources(configuration)
     .filter((resource) => resource.id === id)
     .flatMap(primitivesOf);
-  const proxies = id === undefined ? haproxyResources(configuration) : primitives.filter(isHaproxy);
+  const proxies = reportingProxies(configuration).filter((proxy) => id === undefined || primitives.includes(proxy));
   if (proxies.length > 0) return proxies.map((proxy) => proxy.id);
   const agents = distinct(primitives.map(({ agent }) => formatAgent(agent)));
   const problem = id === undefined ? "the cluster has no such resource" : `${id} uses ${agents}`;
-  throw noSuchObject(`only the servers of an ocf:quorate:haproxy resource can be controlled, and ${problem}`);
+  throw noSuchObject(
+    `only the servers of an ocf:quorate:haproxy resource can be controlled, and those of ocf:quorate:lvs listed, but ${problem}`,
+  );
 }
 
 /**

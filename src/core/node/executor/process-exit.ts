@@ -10,7 +10,7 @@ import { restartMonitors } from "./operations.js";
  * The agents that watch one process, which lives exactly as long as the resource. Any other exit needs a monitor to
  * interpret it. For example, nginx replaces its main process during an upgrade of its binary.
  */
-const WATCH_MAIN_PROCESS: readonly string[] = ["ocf:quorate:haproxy", "ocf:quorate:httpd"];
+const WATCH_MAIN_PROCESS: readonly string[] = ["ocf:quorate:haproxy", "ocf:quorate:httpd", "ocf:quorate:lvs"];
 
 const NOT_RUNNING = {
   kind: "exited",

@@ -1,0 +1,55 @@
+/** The node attributes in which a proxy reports the servers of its backends. */
+import type { AgentCall } from "../agent.js";
+
+export interface ServerState {
+  readonly backend: string;
+  readonly server: string;
+  readonly admin: "ready" | "drain" | "maint";
+  readonly health: "up" | "down" | "unchecked";
+  readonly weight: string;
+}
+
+/** The id of the resource, without the number of a clone instance. */
+export function resourceOf({ instance }: AgentCall): string {
+  return instance.replace(/:.*/, "");
+}
+
+/** The attributes servers-up.* and servers-down.*, which core/cib/backend-attributes.ts reads. */
+export function countAttributes<T extends { readonly backend: string }>(
+  resource: string,
+  servers: readonly T[],
+  isUp: (server: T) => boolean,
+): Record<string, string> {
+  const entries = [...byBackend(servers)].flatMap(([backend, all]) => {
+    const up = all.filter(isUp).length;
+    return [
+      [`servers-up.${resource}.${backend}`, String(up)],
+      [`servers-down.${resource}.${backend}`, String(all.length - up)],
+    ];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** The attributes servers.*, which src/status/backends.ts reads. `sessions` is keyed by `BACKEND/SERVER`. */
+export function stateAttributes(
+  resource: string,
+  servers: readonly ServerState[],
+  sessions: ReadonlyMap<string, number> = new Map(),
+): Record<string, string> {
+  const describe = ({ backend, server, admin, health, weight }: ServerState) =>
+    [server, admin, health, weight, sessions.get(`${backend}/${server}`) ?? []].flat().join();
+  const entries = [...byBackend(servers)].map(([backend, all]) => {
+    return [`servers.${resource}.${backend}`, [backend, ...all.map(describe)].join(" ")];
+  });
+  return Object.fromEntries(entries);
+}
+
+function byBackend<T extends { readonly backend: string }>(servers: readonly T[]): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const server of servers) {
+    const group = groups.get(server.backend);
+    if (group) group.push(server);
+    else groups.set(server.backend, [server]);
+  }
+  return groups;
+}
