@@ -38,7 +38,7 @@ async function expectNoChange(line: string, exitCode: number, output: RegExp): P
 
 test("invalid options are refused", async () => {
   await expectNoChange("setup load-balancer --proxy haproxy", 64, /specify an unused address/);
-  await expectNoChange(`${SETUP} --proxy squid`, 64, /--proxy haproxy or --proxy nginx/);
+  await expectNoChange(`${SETUP} --proxy squid`, 64, /--proxy haproxy, --proxy nginx or --proxy lvs/);
   await expectNoChange(`${SETUP} --config haproxy.cfg`, 64, /absolute path/);
   await expectNoChange(`${SETUP} --vip 198.18.0.101/24`, 64, /same prefix length/);
   await expectNoChange(`${SETUP} --timing soon`, 64, /invalid timing/);
@@ -76,6 +76,10 @@ test("a second run changes nothing, and other options keep the administrator's c
   assert.match(
     (await crm(`${SETUP} --vip FD00:0::1/64 --timing relaxed --yes`)).stdout,
     /serves 198.18.0.100, fd00::1,/,
+  );
+  assert.match(
+    (await crm(`${SETUP.replace("haproxy", "lvs")} --yes`)).stdout,
+    /lvs runs on.*push \/etc\/keepalived\/lvs.conf/s,
   );
   assert.match((await crm("setup load-balancer --proxy nginx --vip 198.18.0.101 --yes")).stdout, /nginx runs on/);
   const { stdout } = await crm("configure show");

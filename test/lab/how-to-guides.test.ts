@@ -58,6 +58,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "install.md": "apt-install.test.ts",
   "live-screen.md": "live-screen.test.ts",
   "load-balancer.md": "creates this cluster",
+  "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
   "managed-files.md": "managed-files.test.ts",
   "migrate-from-keepalived.md": "keepalived.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",

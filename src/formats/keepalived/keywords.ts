@@ -48,9 +48,6 @@ const STATIC_NETWORK = unsupported(
 const VIRTUAL_MAC = unsupported(
   "keepalived creates a virtual interface for the address; Quorate uses the real one, and announces its MAC address",
 );
-const LVS = unsupported(
-  "keepalived balances connections with LVS; Quorate does not: use ocf:quorate:haproxy with `mode tcp`, or ocf:heartbeat:ldirectord",
-);
 const OTHER_TRACKING = unsupported(
   "keepalived tracks this; Quorate does not: test it with ocf:quorate:check and add a location rule on its attribute",
 );
@@ -68,6 +65,12 @@ const NOTIFY_KEYWORDS: KeywordTable = {
   ...keywordTable("notify_deleted notify_master_rx_lower_pri notify_priority_changes", MONITORING),
 };
 
+/** The settings in global_defs that concern only LVS. */
+export const LVS_GLOBALS: readonly string[] = (
+  "lvs_sync_daemon lvs_timeouts lvs_flush lvs_flush_on_stop smtp_alert_checker checker_log_all_failures no_checker_emails " +
+  "rs_init_notifies lvs_notify_fifo lvs_notify_fifo_script nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark"
+).split(" ");
+
 const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
   top: {
     ...keywordTable("global_defs", IMPORTED, "global"),
@@ -77,8 +80,8 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ...keywordTable("vrrp_sync_group", IMPORTED, "group"),
     ...keywordTable("static_ipaddress static_routes static_rules track_group", STATIC_NETWORK),
     ...keywordTable("track_file vrrp_track_file bfd_instance", OTHER_TRACKING),
-    ...keywordTable("virtual_server SSL", LVS, "lvs"),
-    ...keywordTable("virtual_server_group", LVS),
+    ...keywordTable("virtual_server SSL", IMPORTED, "lvs"),
+    ...keywordTable("virtual_server_group", IMPORTED),
     ...keywordTable("garp_group", ANNOUNCEMENT_RATE),
     ...keywordTable("linkbeat_interfaces linkbeat_use_polling", LINK_POLLING),
     ...keywordTable(
@@ -120,11 +123,7 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
       "vrrp_garp_master_refresh vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if",
       ANNOUNCEMENT_RATE,
     ),
-    ...keywordTable(
-      "lvs_sync_daemon lvs_timeouts lvs_flush lvs_flush_on_stop smtp_alert_checker checker_log_all_failures no_checker_emails " +
-        "rs_init_notifies lvs_notify_fifo lvs_notify_fifo_script nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark",
-      LVS,
-    ),
+    ...keywordTable(LVS_GLOBALS.join(" "), IMPORTED),
     ...keywordTable(
       "snmp_socket enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 enable_traps enable_dbus " +
         "dbus_service_name notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script fifo_write_vrrp_states_on_reload " +
@@ -195,7 +194,7 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
       "virtual_rules",
       unsupported("keepalived adds the rules together with the address; Quorate does not: add them on every node"),
     ),
-    ...keywordTable("lvs_sync_daemon_interface", LVS),
+    ...keywordTable("lvs_sync_daemon_interface", IMPORTED),
     ...keywordTable("debug kernel_rx_buf_size", DAEMON_INTERNAL),
   },
   group: {
@@ -204,20 +203,31 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ...NOTIFY_KEYWORDS,
     ...keywordTable("global_tracking sync_group_tracking_weight", IMPORTED),
   },
-  /** One table covers all nesting levels, because no LVS setting is imported. */
-  lvs: keywordTable(
-    "lvs_sched lb_algo lvs_method lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops persistence_engine " +
-      "persistence_timeout persistence_granularity protocol ha_suspend smtp_alert virtualhost snmp_name alpha omega quorum hysteresis " +
-      "quorum_up quorum_down ip_family sorry_server sorry_server_inhibit sorry_server_lvs_method connect_timeout retry nb_get_retry " +
-      "delay_before_retry warmup delay_loop inhibit_on_failure real_server weight notify_up notify_down uthreshold lthreshold " +
-      "HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK MISC_CHECK BFD_CHECK UDP_CHECK PING_CHECK FILE_CHECK connect_ip connect_port " +
-      "bindto bind_if bind_port fwmark log_all_failures http_protocol fast_recovery url path digest status_code regex regex_no_match " +
-      "regex_options regex_stack regex_min_offset regex_max_offset enable_sni helo_name host type name misc_path misc_timeout " +
-      "misc_dynamic user payload require_reply min_reply_length max_reply_length track_file dynamic password ca certificate key",
-    LVS,
-    "lvs",
-  ),
+  /** One table covers all nesting levels, because keepalived itself will read these settings. */
+  lvs: {
+    ...keywordTable(
+      "lvs_sched lb_algo lvs_method lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops persistence_engine " +
+        "persistence_timeout persistence_granularity protocol ha_suspend smtp_alert virtualhost snmp_name alpha omega quorum hysteresis " +
+        "quorum_up quorum_down ip_family sorry_server sorry_server_inhibit sorry_server_lvs_method connect_timeout retry nb_get_retry " +
+        "delay_before_retry warmup delay_loop inhibit_on_failure real_server weight notify_up notify_down uthreshold lthreshold " +
+        "HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK MISC_CHECK UDP_CHECK PING_CHECK FILE_CHECK connect_ip connect_port " +
+        "bindto bind_if bind_port fwmark log_all_failures http_protocol fast_recovery url path digest status_code regex regex_no_match " +
+        "regex_options regex_stack regex_min_offset regex_max_offset enable_sni tls_compliant helo_name host type name misc_path misc_timeout " +
+        "misc_dynamic user payload require_reply min_reply_length max_reply_length track_file dynamic password ca certificate key",
+      IMPORTED,
+      "lvs",
+    ),
+    ...keywordTable(
+      "BFD_CHECK",
+      unsupported("keepalived checks this server with BFD; Quorate does not: use another kind of check"),
+    ),
+  },
 };
+
+/** Whether a keyword within a virtual_server or SSL block is imported. */
+export function isKeptForLvs(keyword: string): boolean {
+  return getOwn(KEYWORDS_BY_BLOCK.lvs, keyword)?.handling.kind === "used";
+}
 
 /** Values with which an unsupported keyword does what Quorate does anyway. */
 const NEUTRAL_SETTING =

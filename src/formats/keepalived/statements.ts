@@ -19,6 +19,8 @@ export interface Statement {
   readonly keyword: string;
   /** With quotes removed. */
   readonly values: readonly string[];
+  /** The values as they are written. Absent if none has quotes or backslashes. */
+  readonly quotedValues?: readonly string[];
   readonly at: FilePosition;
   readonly block?: readonly Statement[];
 }
@@ -59,6 +61,8 @@ interface Word {
   readonly at: FilePosition;
   readonly brace?: boolean;
   readonly isQuoted?: boolean;
+  /** The word as it is written, if that differs from `text`. */
+  readonly quoted?: string | undefined;
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -154,7 +158,8 @@ class StatementReader {
 
   private addStatement([first, ...values]: readonly Word[], includeStack: readonly string[]): void {
     if (!first) return;
-    const statement = { keyword: first.text, values: values.map(({ text }) => text), at: first.at };
+    const statement: Mutable<Statement> = { keyword: first.text, values: values.map(({ text }) => text), at: first.at };
+    if (values.some((word) => word.quoted)) statement.quotedValues = values.map((word) => word.quoted ?? word.text);
     if (/^include[rmwba]?$/.test(first.text)) this.include(statement, includeStack);
     else this.currentBlock.push(statement);
   }
@@ -205,9 +210,9 @@ class StatementReader {
       if (next === text || next.length > 10_000) break;
       text = next;
     }
-    return text === word.text || word.isQuoted
-      ? [{ ...word, text }]
-      : text.split(/\s+/).flatMap((part) => (part === "" ? [] : [{ ...word, text: part }]));
+    if (text === word.text) return [word];
+    if (word.isQuoted) return [{ ...word, text, quoted: `"${text.replace(/["\\]/g, "\\$&")}"` }];
+    return text.split(/\s+/).flatMap((part) => (part === "" ? [] : [{ text: part, at: word.at }]));
   }
 
   private parameterValue(parameter: string, file: string): string | undefined {
@@ -233,6 +238,7 @@ function splitWords(line: string, at: FilePosition, { reportError }: ReadingCont
         text: unquote(token, () => reportError(position, "this quote is not closed on its line")),
         at: position,
         isQuoted: /["']/.test(token),
+        quoted: /["'\\]/.test(token) ? token : undefined,
       },
     ];
   });

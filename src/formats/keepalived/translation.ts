@@ -2,8 +2,8 @@
  * Translates the keepalived.conf files of all nodes to one equivalent cluster configuration.
  *
  * Each instance or sync group becomes a group of addresses. Priorities become scores (election.ts), tracked checks
- * become resources and rules (checks.ts, placement.ts), and notify scripts become resources (notifications.ts). Whatever
- * would behave differently gets a note.
+ * become resources and rules (checks.ts, placement.ts), and notify scripts become resources (notifications.ts). Virtual
+ * servers stay as they are (lvs.ts). Whatever would behave differently gets a note.
  */
 import type { Configuration, Values } from "../../core/cib/configuration.js";
 import { DEFAULT_QUORUM, type MembershipConfig } from "../../core/cib/membership-config.js";
@@ -18,6 +18,7 @@ import { type GroupMember, ImportBuilder } from "./builder.js";
 import { CheckResources } from "./checks.js";
 import { type FailoverUnit, findFailoverUnits } from "./failover-units.js";
 import { checkKeywords } from "./keywords.js";
+import { addLvs, type ImportedFile, type NodeStatements } from "./lvs.js";
 import { addMailAlert, addNotifiers } from "./notifications.js";
 import { Placement, type PlacementContext } from "./placement.js";
 import { addManagedProxy } from "./programs.js";
@@ -43,6 +44,8 @@ export interface ImportedCluster {
   readonly configuration: Configuration;
   /** Present if every file names its node's address. */
   readonly membership?: MembershipConfig;
+  /** The managed files that the configuration needs. */
+  readonly files: readonly ImportedFile[];
   readonly sources: ImportSources;
   readonly notes: readonly ImportNote[];
   /** Syntax errors. If there are any, the configuration is incomplete. */
@@ -54,6 +57,7 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   const builder = new ImportBuilder(
     new Map(files.map(({ file, node }) => [file, files.length > 1 ? node : baseName(file)])),
   );
+  const parsed: NodeStatements[] = [];
   const nodes = files.map((file) => {
     const statements = readStatements(file, {
       node: file.node,
@@ -62,6 +66,7 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
       reportAssumption: (at, subject, message) => builder.notes.push({ kind: "assumed", at, subject, message }),
       reportError: (at, message, hint) => problems.push({ ...at, message, ...defined({ hint }) }),
     });
+    parsed.push({ node: file.node, statements });
     builder.notes.push(...checkKeywords(statements));
     return readSettings(statements, file.node, (note) => builder.notes.push(note));
   });
@@ -73,10 +78,12 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
   const unitsById = new Map(units.map((unit) => [addUnit(unit, addressOwners, placementContext, alertAgents), unit]));
   if (nodes.length > 1) checks.restrictToTrackingNodes();
   addManagedProxy(nodes, unitsById, builder, readScript);
+  const managedFiles = addLvs(parsed, [...unitsById.keys()], builder);
   if (units[0]) noteQuorum(units[0], needsMajority || nodes.length > 2, builder);
   const configuration = builder.build(nodes.length);
   return {
     configuration,
+    files: managedFiles,
     sources: builder.sources,
     notes: builder.notes,
     problems,

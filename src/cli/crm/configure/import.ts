@@ -11,6 +11,7 @@ import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { isNodeName } from "../../../core/model/names.js";
 import { formatImportNotes, type ImportNote } from "../../../formats/common/import-notes.js";
 import { formatProblem, type Problem } from "../../../formats/common/problem.js";
+import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
 import type { NodeFile } from "../../../formats/keepalived/translation.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
@@ -57,7 +58,14 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const quorum = call.options.apply ? (await session.pendingChanges.state()).membership.quorum : undefined;
-  const { configuration, membership, sources, problems, notes } = importKeepalived(assignFilesToNodes(files), {
+  const {
+    configuration,
+    membership,
+    sources,
+    problems,
+    notes,
+    files: managedFiles,
+  } = importKeepalived(assignFilesToNodes(files), {
     include: readIncludedFiles,
     readScript,
     alertAgents: ALERT_AGENTS,
@@ -68,10 +76,40 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   const text = printWithSources(configuration, (path) => sources.find(path));
   if (call.options.apply) {
     if (!(await confirmDifferences(session, notes))) return reportDeclined(session);
-    return loadText(call, text, { method: "replace", checkAgents: !session.options.force });
+    const exitCode = await loadText(call, text, { method: "replace", checkAgents: !session.options.force });
+    if (exitCode === ExitCode.ok && managedFiles.length > 0) await commitWithFiles(call, managedFiles);
+    return exitCode;
   }
-  session.print([...(membership ? await membershipComment(membership) : []), ...text.trimEnd().split("\n")]);
+  session.print([
+    ...(membership ? await membershipComment(membership) : []),
+    ...managedFiles.flatMap(fileComment),
+    ...text.trimEnd().split("\n"),
+  ]);
   return ExitCode.ok;
+}
+
+/** A file cannot be staged, so the configuration is committed at once. */
+async function commitWithFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
+  const { session } = call;
+  if (!session.isLive || session.options.dryRun) return session.print(files.flatMap(fileComment));
+  const { distributeImportedFiles, registerImportedFiles } = await import("./imported-files.js");
+  try {
+    await distributeImportedFiles(call, files);
+    await session.pendingChanges.commit();
+  } finally {
+    session.pendingChanges.discard();
+  }
+  await registerImportedFiles(call, files);
+}
+
+function fileComment({ path, text, resource }: ImportedFile): readonly string[] {
+  return [
+    `# ${resource} needs this as ${path} on its nodes (--apply installs it as a managed file):`,
+    ...text
+      .trimEnd()
+      .split("\n")
+      .map((line) => `#   ${line}`),
+  ];
 }
 
 /** The node list belongs in quorate.yaml rather than in the configuration, so it is printed as a comment. */

@@ -6,6 +6,7 @@ import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { activeNodeNames, currentView } from "../../../core/scheduler/current.js";
 import { problemText } from "../../../formats/common/problem.js";
+import { LVS_FILE } from "../../../formats/keepalived/lvs.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -19,6 +20,12 @@ import { addressesOf, type LoadBalancer, planLoadBalancer } from "./configuratio
 import { checkHosts, compareProxyFiles } from "./host-checks.js";
 import { describeMode, type Mode } from "./mode.js";
 import { parseOptions } from "./options.js";
+
+const DEFAULT_CONFIG: Readonly<Record<string, string>> = {
+  haproxy: "/etc/haproxy/haproxy.cfg",
+  nginx: "/etc/nginx/nginx.conf",
+  lvs: LVS_FILE,
+};
 
 export async function setUpLoadBalancer(call: Invocation): Promise<number> {
   const { session } = call;
@@ -103,9 +110,7 @@ function reportResult(session: Session, state: ClusterState, { vips, proxy }: Lo
 }
 
 function configPath({ params, agent }: LoadBalancer["proxy"]): string {
-  return (
-    effectiveValues(params).conf ?? (agent.type === "nginx" ? "/etc/nginx/nginx.conf" : "/etc/haproxy/haproxy.cfg")
-  );
+  return effectiveValues(params).conf ?? DEFAULT_CONFIG[agent.type] ?? "";
 }
 
 function indent(lines: readonly string[]): string[] {

@@ -5,7 +5,7 @@ import { usageError } from "../../common/command-error.js";
 import { requireTiming } from "../../operations/timing.js";
 import type { Invocation } from "../command.js";
 
-const PROXIES = ["haproxy", "nginx"] as const;
+const PROXIES = ["haproxy", "nginx", "lvs"] as const;
 
 export interface LoadBalancerOptions {
   readonly name: string;
@@ -31,7 +31,7 @@ export function parseOptions(options: Invocation["options"]): LoadBalancerOption
   const vips = ((options.vip ?? []) as readonly string[]).flatMap((value) => value.split(",")).map(parseVip);
   if (vips.length === 0) throw usageError("specify an unused address, for example --vip 192.0.2.10");
   const proxy = PROXIES.find((each) => each === program);
-  if (!proxy) throw usageError("specify the proxy: --proxy haproxy or --proxy nginx");
+  if (!proxy) throw usageError("specify the proxy: --proxy haproxy, --proxy nginx or --proxy lvs");
   if (!/^[A-Za-z][\w.-]{0,39}$/.test(name))
     throw usageError(`--name '${name}' is invalid: use up to 40 letters, digits and hyphens, starting with a letter`);
   if (nic !== undefined && !/^[^\s/:]{1,15}$/.test(nic))

@@ -1,0 +1,63 @@
+/**
+ * Installs the managed files of an import. A resource needs its file before it starts, but a file can only be registered
+ * for a resource that exists. So one step precedes the commit of the configuration, and the other follows it.
+ */
+import { type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
+import { sortedKeys } from "../../../core/model/names.js";
+import { describeExitCode, OcfRc } from "../../../core/model/ocf.js";
+import type { ImportedFile } from "../../../formats/keepalived/lvs.js";
+import { toFileData } from "../../../formats/managed-files/content.js";
+import { CommandError } from "../../common/command-error.js";
+import { ExitCode } from "../../common/exit-codes.js";
+import type { Invocation } from "../command.js";
+import { clusterState, managedFiles } from "../file/paths.js";
+import { rollOut } from "../file/rollout.js";
+
+const CHECK_TIMEOUT_MS = 60_000;
+
+/**
+ * Puts the files that are not in use yet on all nodes, and has the online ones check them. Throws CommandError if that
+ * fails; `--force` skips the check.
+ */
+export async function distributeImportedFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
+  if (files.length === 0) return;
+  const state = await clusterState(call.session);
+  const unused = files.filter(({ path }) => !findFile(managedFiles(state), path)?.resources.length);
+  const updates = unused.map((file) => toUpdate(file, []));
+  await install(call, updates, "the configuration was not changed");
+  if (call.session.options.force) return;
+  for (const file of unused) {
+    const nodes = file.nodes ?? sortedKeys(state.membership.nodes);
+    const online = nodes.filter((node) => state.status.nodes[node]?.state === "member");
+    await Promise.all(online.map((node) => checkFile(call, file, node)));
+  }
+}
+
+/** Has the files' resources validate and reload them from now on. Throws CommandError if the rollout fails. */
+export function registerImportedFiles(call: Invocation, files: readonly ImportedFile[]): Promise<void> {
+  const updates = files.map((file) => toUpdate(file, [file.resource]));
+  return install(call, updates, "the configuration has been applied");
+}
+
+function toUpdate({ path, text, secret }: ImportedFile, resources: readonly string[]): FileUpdate {
+  const settings = { owner: "root", group: "root", mode: secret ? 0o600 : 0o644, secret, resources };
+  return { path, settings, data: toFileData(Buffer.from(text)) };
+}
+
+async function install(call: Invocation, updates: readonly FileUpdate[], consequence: string): Promise<void> {
+  const exitCode = updates.length > 0 ? await rollOut(call, updates) : ExitCode.ok;
+  if (exitCode !== ExitCode.ok)
+    throw new CommandError(exitCode, `cannot install ${updates.map(({ path }) => path).join(" ")}; ${consequence}`);
+}
+
+async function checkFile({ session }: Invocation, { resource, agent }: ImportedFile, node: string): Promise<void> {
+  const operation = { resource, agent, operation: "ready", interval: 0, timeoutMs: CHECK_TIMEOUT_MS, params: {} };
+  const { rc, reason } = await session.runForcedOperation({ kind: "check-resource", node, operation });
+  if (rc === OcfRc.degraded) session.warn(`${node}: ${reason}`);
+  else if (rc !== OcfRc.ok)
+    throw new CommandError(
+      ExitCode.unsafe,
+      `${resource} could not start on ${node}: ${reason || describeExitCode(rc)}; the configuration was not changed. ` +
+        "Repair that, and run the command again",
+    );
+}
