@@ -153,9 +153,9 @@ await inLab(import.meta.url, () => {
       await verdict("No status from quorated on lb1");
       assert.ok(await staleTag.isVisible());
       lb1.signalDaemon("SIGCONT");
-      // Chromium itself logs the failed connections.
+      // Chromium itself logs the failed connections, and the 503 of a poll that precedes the stream's news of the outage.
       assert.deepEqual(
-        problems.filter((problem) => !problem.includes("net::ERR_")),
+        problems.filter((problem) => !/^Failed to load resource: (net::ERR_|.* status of 503 )/.test(problem)),
         [],
       );
     });

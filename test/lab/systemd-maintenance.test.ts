@@ -22,8 +22,10 @@ const TIMEOUT_MS = 8000;
 /** The busy loop ends earlier, with the lab. */
 const BUSY_SECONDS = 900;
 
+/** Follows docs/how-to/maintenance.md: without the option, a request can race with the close of an idle connection. */
 const HAPROXY_CONFIG = `defaults
   mode http
+  option idle-close-on-response
   timeout connect 5s
   timeout server 30s
   timeout client 30s
