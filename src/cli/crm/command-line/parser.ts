@@ -269,8 +269,18 @@ function commandParser(name: string, command: Command): Parser {
   const parser = createParser(name).description(command.summary).allowExcessArguments(false);
   if (command.arguments) parser.arguments(command.arguments);
   const commandOptions = command.options ?? [];
-  addOptions(parser, [...commandOptions, ...commonOptionsFor(commandOptions)], command.arguments !== "");
+  const options = [...commandOptions, ...commonOptionsFor(commandOptions)];
+  addOptions(parser, options.filter(isSupported), command.arguments !== "");
+  addOptions(
+    parser.optionsGroup("Options that do not apply to Quorate:"),
+    options.filter((each) => !isSupported(each)),
+    command.arguments !== "",
+  );
   return parser;
+}
+
+function isSupported({ summary }: CommandOption): boolean {
+  return !/^(Not supported|Ignored)\b/.test(summary);
 }
 
 function addOptions(parser: Parser, options: readonly CommandOption[], hasArguments = true): void {
