@@ -18,6 +18,7 @@ import { detection } from "./detection.js";
 import { etcd } from "./etcd.js";
 import { handover } from "./handover.js";
 import { heartbeat } from "./heartbeat.js";
+import { leaks } from "./leaks.js";
 import { type BenchOptions, parseOptions } from "./options.js";
 import { resources } from "./resources.js";
 import { restart } from "./restart.js";
@@ -30,6 +31,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   detection,
   handover,
   soak,
+  leaks,
   sites,
   restart,
   resources,

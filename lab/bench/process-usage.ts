@@ -1,5 +1,5 @@
 /** Reads the resource usage of processes and the traffic of a node from /proc (see proc(5)). */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 export interface Usage {
   readonly residentBytes: number;
@@ -32,6 +32,11 @@ export function cpuMsWithChildren(pid: number): number {
 export function memoryBytes(pid: number, measure: "Rss" | "Pss"): number {
   const text = readIfExists(`/proc/${pid}/smaps_rollup`);
   return text === undefined ? 0 : readBytesField(text, measure);
+}
+
+/** Returns the number of open file descriptors of a process, or 0 if it has exited. */
+export function descriptorCount(pid: number): number {
+  return unlessExited(() => readdirSync(`/proc/${pid}/fd`).length) ?? 0;
 }
 
 /** Returns the fields from the third on. The second, the name in parentheses, may contain spaces. */
