@@ -52,6 +52,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "access-control.md": "needs user accounts",
   "bgp-anycast.md": "needs a router",
   "change-addresses.md": "addresses.test.ts",
+  "cloud.md": "needs a cloud",
   "etcd-quorum.md": "needs etcd",
   "etcd.md": "needs etcd",
   "fence-devices.md": "needs a fence device",
