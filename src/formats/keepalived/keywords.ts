@@ -14,7 +14,13 @@ type KeywordHandling =
   | { readonly kind: "unsupported" | "unneeded"; readonly message: string };
 /** `block` names the table for the keyword's own block. It is absent if that block is a list of values. */
 type KeywordSpec = { readonly handling: KeywordHandling; readonly block?: BlockKind };
-type BlockKind = "top" | "global" | "script" | "process" | "instance" | "group" | "lvs";
+type BlockKind = "top" | "global" | "script" | "process" | "instance" | "group" | LvsBlockKind;
+type LvsBlockKind =
+  | "ssl"
+  | "service"
+  | "server"
+  | "url"
+  | `${"http" | "tcp" | "smtp" | "dns" | "udp" | "misc" | "file"}Check`;
 type KeywordTable = Readonly<Record<string, KeywordSpec>>;
 
 const IMPORTED: KeywordHandling = { kind: "used" };
@@ -71,6 +77,11 @@ export const LVS_GLOBALS: readonly string[] = (
   "rs_init_notifies lvs_notify_fifo lvs_notify_fifo_script nftables_ipvs nftables_ipvs_priority nftables_ipvs_start_fwmark"
 ).split(" ");
 
+const CHECK_TIMING = "alpha retry delay_before_retry warmup delay_loop";
+const NETWORK_CHECK = `${CHECK_TIMING} connect_timeout connect_ip connect_port bindto bind_if bind_port fwmark log_all_failures`;
+/** A virtual server passes these on to its real servers. */
+const SERVER_SETTINGS = `${CHECK_TIMING} connect_timeout lvs_method smtp_alert virtualhost snmp_name inhibit_on_failure weight`;
+
 const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
   top: {
     ...keywordTable("global_defs", IMPORTED, "global"),
@@ -80,7 +91,8 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ...keywordTable("vrrp_sync_group", IMPORTED, "group"),
     ...keywordTable("static_ipaddress static_routes static_rules track_group", STATIC_NETWORK),
     ...keywordTable("track_file vrrp_track_file bfd_instance", OTHER_TRACKING),
-    ...keywordTable("virtual_server SSL", IMPORTED, "lvs"),
+    ...keywordTable("virtual_server", IMPORTED, "service"),
+    ...keywordTable("SSL", IMPORTED, "ssl"),
     ...keywordTable("virtual_server_group", IMPORTED),
     ...keywordTable("garp_group", ANNOUNCEMENT_RATE),
     ...keywordTable("linkbeat_interfaces linkbeat_use_polling", LINK_POLLING),
@@ -203,30 +215,57 @@ const KEYWORDS_BY_BLOCK: Readonly<Record<BlockKind, KeywordTable>> = {
     ...NOTIFY_KEYWORDS,
     ...keywordTable("global_tracking sync_group_tracking_weight", IMPORTED),
   },
-  /** One table covers all nesting levels, because keepalived itself will read these settings. */
-  lvs: {
+  ssl: keywordTable("password ca certificate key", IMPORTED),
+  service: {
     ...keywordTable(
-      "lvs_sched lb_algo lvs_method lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops persistence_engine " +
-        "persistence_timeout persistence_granularity protocol ha_suspend smtp_alert virtualhost snmp_name alpha omega quorum hysteresis " +
-        "quorum_up quorum_down ip_family sorry_server sorry_server_inhibit sorry_server_lvs_method connect_timeout retry nb_get_retry " +
-        "delay_before_retry warmup delay_loop inhibit_on_failure real_server weight notify_up notify_down uthreshold lthreshold " +
-        "HTTP_GET SSL_GET TCP_CHECK SMTP_CHECK DNS_CHECK MISC_CHECK UDP_CHECK PING_CHECK FILE_CHECK connect_ip connect_port " +
-        "bindto bind_if bind_port fwmark log_all_failures http_protocol fast_recovery url path digest status_code regex regex_no_match " +
-        "regex_options regex_stack regex_min_offset regex_max_offset enable_sni tls_compliant helo_name host type name misc_path misc_timeout " +
-        "misc_dynamic user payload require_reply min_reply_length max_reply_length track_file dynamic password ca certificate key",
+      `${SERVER_SETTINGS} lvs_sched lb_algo lb_kind flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback ops ` +
+        "persistence_engine persistence_timeout persistence_granularity protocol ha_suspend omega quorum hysteresis " +
+        "quorum_up quorum_down ip_family sorry_server sorry_server_inhibit sorry_server_lvs_method",
       IMPORTED,
-      "lvs",
     ),
+    ...keywordTable("real_server", IMPORTED, "server"),
+  },
+  server: {
+    ...keywordTable(`${SERVER_SETTINGS} notify_up notify_down uthreshold lthreshold`, IMPORTED),
+    ...keywordTable("HTTP_GET SSL_GET", IMPORTED, "httpCheck"),
+    ...keywordTable("TCP_CHECK PING_CHECK", IMPORTED, "tcpCheck"),
+    ...keywordTable("SMTP_CHECK", IMPORTED, "smtpCheck"),
+    ...keywordTable("DNS_CHECK", IMPORTED, "dnsCheck"),
+    ...keywordTable("UDP_CHECK", IMPORTED, "udpCheck"),
+    ...keywordTable("MISC_CHECK", IMPORTED, "miscCheck"),
+    ...keywordTable("FILE_CHECK", IMPORTED, "fileCheck"),
     ...keywordTable(
       "BFD_CHECK",
       unsupported("keepalived checks this server with BFD; Quorate does not: use another kind of check"),
     ),
   },
+  httpCheck: {
+    ...keywordTable(`${NETWORK_CHECK} virtualhost nb_get_retry http_protocol fast_recovery enable_sni`, IMPORTED),
+    ...keywordTable("tls_compliant", IMPORTED),
+    ...keywordTable("url", IMPORTED, "url"),
+  },
+  url: keywordTable(
+    "virtualhost path digest status_code regex regex_no_match regex_options regex_stack regex_min_offset " +
+      "regex_max_offset tls_compliant",
+    IMPORTED,
+  ),
+  tcpCheck: keywordTable(NETWORK_CHECK, IMPORTED),
+  smtpCheck: keywordTable(`${NETWORK_CHECK} helo_name host`, IMPORTED),
+  dnsCheck: keywordTable(`${NETWORK_CHECK} type name`, IMPORTED),
+  udpCheck: keywordTable(`${NETWORK_CHECK} payload require_reply min_reply_length max_reply_length`, IMPORTED),
+  miscCheck: keywordTable(`${CHECK_TIMING} log_all_failures misc_path misc_timeout misc_dynamic user`, IMPORTED),
+  fileCheck: keywordTable("track_file dynamic weight", IMPORTED),
 };
 
-/** Whether a keyword within a virtual_server or SSL block is imported. */
-export function isKeptForLvs(keyword: string): boolean {
-  return getOwn(KEYWORDS_BY_BLOCK.lvs, keyword)?.handling.kind === "used";
+/** Removes the statements that are unknown or not imported, at every level. `checkKeywords` reports them. */
+export function selectImported(statements: readonly Statement[], block: BlockKind = "top"): Statement[] {
+  return statements.flatMap((statement) => {
+    const entry = getOwn(KEYWORDS_BY_BLOCK[block], statement.keyword);
+    if (entry?.handling.kind !== "used") return [];
+    return entry.block && statement.block
+      ? { ...statement, block: selectImported(statement.block, entry.block) }
+      : statement;
+  });
 }
 
 /** Values with which an unsupported keyword does what Quorate does anyway. */

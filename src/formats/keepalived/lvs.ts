@@ -7,7 +7,7 @@ import { optionsOf } from "../../core/cib/options/attribute-sets.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import { INFINITY } from "../../core/model/score.js";
 import type { ImportBuilder } from "./builder.js";
-import { isKeptForLvs, LVS_GLOBALS } from "./keywords.js";
+import { LVS_GLOBALS, selectImported } from "./keywords.js";
 import { monitorOperation } from "./rules.js";
 import type { Statement } from "./statements.js";
 
@@ -88,10 +88,10 @@ function requireLvs(unit: ResourceId, clone: ResourceId, from: Statement, builde
 }
 
 function lvsPart(statements: readonly Statement[]): Statement[] {
-  const blocks = statements.flatMap((statement): Statement[] => {
-    if (statement.keyword === "virtual_server_group") return [statement];
-    return /^(virtual_server|SSL)$/.test(statement.keyword) ? [withoutIgnored(statement)] : [];
-  });
+  // The agent refuses a file with lines that keepalived would skip.
+  const blocks = selectImported(statements)
+    .filter(({ keyword }) => /^(virtual_server(_group)?|SSL)$/.test(keyword))
+    .map(withoutZeroPersistence);
   const trackedFiles = statements.filter(
     ({ keyword, values }) => keyword === "track_file" && blocks.some((block) => tracksFile(block, values[0])),
   );
@@ -105,9 +105,9 @@ function lvsPart(statements: readonly Statement[]): Statement[] {
   return [...header, ...trackedFiles, ...blocks];
 }
 
-/** The agent refuses the keywords that keepalived would skip. `checkKeywords` has reported them. */
-function withoutIgnored(statement: Statement): Statement {
-  const block = statement.block?.filter(({ keyword }) => isKeptForLvs(keyword)).map(withoutIgnored);
+/** Many files turn persistence off with a timeout of 0, which keepalived 2.2.7 reports as invalid. */
+function withoutZeroPersistence(statement: Statement): Statement {
+  const block = statement.block?.filter((each) => formatLine(each) !== "persistence_timeout 0");
   return block ? { ...statement, block } : statement;
 }
 

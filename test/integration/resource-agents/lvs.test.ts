@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { runImport } from "../../unit/formats/keepalived/run-import.js";
 import { AgentUnderTest, missing } from "../../unit/resource-agents/agent-under-test.js";
 
 const skip = missing("keepalived");
@@ -24,6 +25,26 @@ test("defaults, old keywords and scripts are accepted", { skip }, async () => {
   assert.equal(await validate(globals("lvs_sync_daemon lo id 1") + service()), "valid");
   assert.equal(await validate(service("HTTP_GET {\nurl {\npath /\n}\nnb_get_retry 2\n}")), "valid");
   assert.equal(await validate(service("MISC_CHECK {\nmisc_path /bin/true\n}")), "valid");
+});
+
+test("a real server may have a port that only its check uses", { skip }, async () => {
+  const direct = service().replace("protocol TCP", "protocol TCP\nlvs_method DR");
+  assert.equal(await validate(direct.replace("0.21 80", "0.21 8080")), "valid");
+  assert.equal(await validate(direct.replace("198.18.0.100 80", "fwmark 1")), "valid");
+});
+
+test("the import leaves out the common mistakes that keepalived skips", { skip }, async () => {
+  const text = service("connect_port 80\nTCP_CHECK {\nnb_get_retry 3\nconnect_port 81\n}").replace(
+    "protocol TCP",
+    "protocol TCP\npersistence_timeout 0\nnat_mask 255.255.255.0",
+  );
+  const { files, notes } = runImport([{ node: "lb1", file: "keepalived.conf", text }]);
+  assert.equal(await validate(files[0]?.text ?? ""), "valid");
+  assert.match(files[0]?.text ?? "", /connect_port 81/);
+  assert.deepEqual(
+    notes.filter(({ kind }) => kind === "unknown").map(({ subject }) => subject),
+    ["nat_mask", "connect_port", "nb_get_retry"],
+  );
 });
 
 test("a line that keepalived would skip is an error", { skip }, async () => {
