@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
 import { activeNode } from "../../lab/cluster/running-cluster.js";
 import type { Lab } from "../../lab/lab.js";
 import type { Machine } from "../../lab/namespaces/machine.js";
@@ -154,8 +155,15 @@ await inVmLab(import.meta.url, () => {
   });
 
   test("connections survive a planned move", async () => {
-    await cluster.admin.sh("crm resource move --pin director lb2");
-    await waitForHolder("lb2");
+    let hasMoved = false;
+    const move = async () => {
+      await cluster.admin.sh("crm resource move --pin director lb2");
+      await waitForHolder("lb2");
+    };
+    const keepTalking = async () => {
+      for (; !hasMoved; await delay(50)) await assertAlive(connections);
+    };
+    await Promise.all([move().finally(() => (hasMoved = true)), keepTalking()]);
     await assertAlive(connections);
     await waitForAnswers("web1");
   });
@@ -169,11 +177,31 @@ await inVmLab(import.meta.url, () => {
   });
 
   test("connections survive a power cut of the director", async () => {
+    await waitForHolder("lb2");
     await connect("lb1");
     await cluster.node("lb2").machine.cutPower();
     await waitForHolder("lb1");
     await assertAlive(connections);
     assert.equal(await answeringServers(), "web1");
+  });
+
+  test("crm setup load-balancer serves the same file, and keepalived is restarted after a crash", async () => {
+    const lb1 = cluster.node("lb1");
+    await cluster.admin.sh("crm --force resource stop lvs-clone; crm_resource --wait");
+    assert.doesNotMatch(await lb1.sh("cat /proc/net/ip_vs"), /TCP/);
+    await cluster.admin.sh("crm --force configure delete outside-ip inside-ip lvs; crm --force node standby lb3");
+    const setUp = `setup load-balancer --vip ${ADDRESS} --vip ${GATEWAY} --proxy lvs`;
+    const { stdout } = await cluster.admin.run(`crm --yes ${setUp} 2>&1`);
+    assert.match(stdout, /lb1: ok/);
+    assert.match(stdout, /lb3: FAILED: this kernel has no IPVS/);
+    await cluster.admin.sh(`crm --force ${setUp}`);
+    await waitForAnswers("web1");
+
+    await lb1.sh("kill -KILL $(cat /run/quorate/agents/lvs-lb-proxy.pid)");
+    await waitForOutput("crm history log", /lb-proxy.*(failed|not running)/);
+    await cluster.admin.sh("crm_resource --wait");
+    await waitForAnswers("web1");
+    assert.equal((await lb1.sh("pgrep -xc --runstates R,S,D keepalived")).trim(), "2");
   });
 });
 
