@@ -1,4 +1,5 @@
 /** Files of the installed package, located relative to the compiled module in dist/src/cli/common. */
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 
@@ -7,8 +8,30 @@ export const CRM_MON = fileURLToPath(new URL("../../../../bin/crm_mon.js", impor
 export const QUORATED_UNIT = fileURLToPath(new URL("../../../../systemd/quorated.service", import.meta.url));
 export const ALERT_AGENTS = fileURLToPath(new URL("../../../../alert-agents", import.meta.url));
 
+/** The Node.js release line that Quorate's packages are meant to contain. */
+interface SupportedNodejs {
+  readonly major: number;
+  /** The last day with security updates, as YYYY-MM-DD, from the Node.js release schedule. */
+  readonly endOfLife: string;
+}
+
+export interface BundledRuntime {
+  /** The version of Node.js, such as 24.16.0. */
+  readonly version: string;
+  readonly supported: SupportedNodejs;
+}
+
 /** The version in package.json. */
 export async function packageVersion(): Promise<string> {
-  const text = await readFile(new URL("../../../../package.json", import.meta.url), "utf8");
-  return (JSON.parse(text) as { version: string }).version;
+  return (await readManifest()).version;
+}
+
+/** The Node.js that came with the package. Undefined in a checkout, which runs on that of the system. */
+export async function bundledRuntime(): Promise<BundledRuntime | undefined> {
+  if (!existsSync(new URL("../../../../bin/node", import.meta.url))) return undefined;
+  return { version: process.versions.node, supported: (await readManifest()).bundledNodejs };
+}
+
+async function readManifest(): Promise<{ version: string; bundledNodejs: SupportedNodejs }> {
+  return JSON.parse(await readFile(new URL("../../../../package.json", import.meta.url), "utf8"));
 }

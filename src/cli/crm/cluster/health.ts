@@ -1,8 +1,8 @@
 /**
  * `crm cluster health`: checks for common misconfigurations.
  *
- * The checks are pure functions of the cluster state and of `LocalHealth`. The key file, disk and time service are
- * checked on the local node only.
+ * The checks are pure functions of the cluster state and of `LocalHealth`. The key file, disk, time service and runtime
+ * are checked on the local node only.
  */
 
 import { describeMembershipChanges } from "../../../core/cib/membership-changes.js";
@@ -19,6 +19,7 @@ import { buildStatusModel } from "../../../status/model.js";
 import { describeTakeoverProblem, takeoverProblems } from "../../../status/readiness.js";
 import { keyRotationWarnings } from "../../../status/text/key-rotation.js";
 import { describeStall } from "../../../status/text/stall-lines.js";
+import type { BundledRuntime } from "../../common/installation.js";
 import { currentTiming, describeTimingChange } from "../../operations/timing.js";
 
 export interface LocalHealth {
@@ -30,6 +31,7 @@ export interface LocalHealth {
   readonly freeBytes: number;
   /** Whether a time service synchronizes the clock, or undefined if unknown. */
   readonly clockSynchronized: boolean | undefined;
+  readonly runtime?: BundledRuntime | undefined;
 }
 
 export interface HealthCheck {
@@ -51,6 +53,7 @@ export function checkHealth(state: ClusterState, local: LocalHealth): readonly H
     { subject: "links", problems: checkLinks(state), okText: describeWorkingLinks(state) },
     { subject: "clocks", problems: checkClocks(state, local), okText: "less than a second apart" },
     { subject: "versions", problems: checkVersions(state), okText: `${state.version} everywhere` },
+    ...checkRuntime(local),
     { subject: "fencing", problems: checkFencing(state), okText: describeWorkingFencing(state) },
     checkTakeover(state),
     ...checkFiles(state),
@@ -137,6 +140,19 @@ function checkVersions({ peers, version, self }: ClusterState): readonly string[
   return mismatchedPeers.map(
     (peer) => `${peer.node} runs ${peer.version} but ${self} runs ${version}; upgrade the nodes one at a time`,
   );
+}
+
+/** Omitted in a checkout. */
+function checkRuntime({ runtime }: LocalHealth): HealthCheck[] {
+  if (!runtime) return [];
+  const { major, endOfLife } = runtime.supported;
+  const name = `Node.js ${runtime.version}`;
+  const problems: string[] = [];
+  if (Number.parseInt(runtime.version, 10) !== major)
+    problems.push(`this is a development build with the unsupported ${name}; install a package with Node.js ${major}`);
+  else if (new Date().toISOString().slice(0, 10) > endOfLife)
+    problems.push(`${name} has had no security updates since ${endOfLife}; upgrade Quorate`);
+  return [{ subject: "runtime", problems, okText: `${name}, whose release line is supported until ${endOfLife}` }];
 }
 
 function describeWorkingFencing(state: ClusterState): string {

@@ -1,9 +1,10 @@
-/** Reads the local inputs of `crm cluster health`: quorate.yaml, key file, free disk space and clock status. */
+/** Reads the local inputs of `crm cluster health`: quorate.yaml, key file, free disk space, clock status and runtime. */
 import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { promisify } from "node:util";
 import { DEFAULT_PATHS } from "../../../formats/node-config/quorate-config.js";
+import { bundledRuntime } from "../../common/installation.js";
 import type { LocalHealth } from "./health.js";
 import { readNodeConfig } from "./node-files.js";
 
@@ -16,6 +17,7 @@ export async function readLocalHealth(): Promise<LocalHealth> {
     keyProblem: checkKeyFile(keyFile),
     freeBytes: disk.bavail * disk.bsize,
     clockSynchronized: await isClockSynchronized(),
+    runtime: await bundledRuntime(),
   };
 }
 

@@ -41,3 +41,14 @@ test("a node's problem with etcd is reported", () => {
   const etcd = { checked: true, problems: [{ node: "lb2", message: "authentication failed" }] };
   assert.deepEqual(problems({ etcd }), ["etcd: etcd on lb2: authentication failed"]);
 });
+
+test("a bundled Node.js must be of the supported line, and before its end of life", () => {
+  const check = (version: string, endOfLife: string) =>
+    checkHealth(clusterState(), { ...HEALTHY, runtime: { version, supported: { major: 24, endOfLife } } })
+      .find(({ subject }) => subject === "runtime")
+      ?.problems.join();
+  assert.equal(check("24.16.0", "9999-12-31"), "");
+  assert.match(check("20.20.2", "9999-12-31") ?? "", /development build with the unsupported Node\.js 20\.20\.2/);
+  assert.match(check("24.16.0", "2001-04-30") ?? "", /no security updates since 2001-04-30/);
+  assert.ok(!checkHealth(clusterState(), HEALTHY).some(({ subject }) => subject === "runtime"), "a checkout has none");
+});
