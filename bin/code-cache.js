@@ -1,9 +1,10 @@
 /**
  * Loads a bundle together with its V8 code cache, which saves parsing and compiling it at every start.
  *
- * A cache is executable code. It is read only from beside its bundle, and written only by the build, so whoever can
- * change it can also change the bundle. V8 compares little more than the length of the source, so a cache begins with
- * the bundle's digest and the version of Node.js. A cache that does not match is ignored.
+ * A cache is executable code. It is read only from beside its bundle, and written only by the build or the package's
+ * installation, so a user who can change it can also change the bundle.
+ * V8 compares little more than the length of the source, so a cache begins with the bundle's digest and the version of
+ * Node.js. A cache that does not match is ignored.
  *
  * `node code-cache.js DIRECTORY` writes the caches for the bundles in DIRECTORY.
  */

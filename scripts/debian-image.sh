@@ -1,15 +1,18 @@
 #!/bin/bash
 # Prints the path of a Debian root file system without Node.js, and creates it first if necessary. Needs root.
 #
-#   debian-image.sh systemd   Debian 13, which the systemd lab boots
-#   debian-image.sh vm        the same, plus a kernel and the programs that the VM lab's tests use
-#   debian-image.sh minimal   Debian 12 with little more than the package's dependencies, to reveal undeclared ones
+#   debian-image.sh systemd     Debian 13, which the systemd lab boots
+#   debian-image.sh vm          the same, plus a kernel and the programs that the VM lab's tests use
+#   debian-image.sh minimal     Debian 12 with little more than the package's dependencies, to reveal undeclared ones
+#   debian-image.sh minimal-12  Debian 12 with only enough to boot and configure the network. apt has its package
+#                               lists, and has downloaded the packages that a load balancer needs
+#   debian-image.sh minimal-13  the same for Debian 13
 #
 # The image is shared by all checkouts. It is kept in $QUORATE_LAB_CACHE (default /var/cache/quorate-lab) under a name
 # that depends on its contents. Delete that directory to get newer packages.
 set -euo pipefail
 
-base=
+base='' downloads=''
 case "$*" in
   systemd)
     suite=trixie
@@ -23,14 +26,19 @@ case "$*" in
     packages+=,linux-image-amd64,psmisc,python3-minimal,resource-agents,sbd,tcpdump,udev,xz-utils
     ;;
   minimal) suite=bookworm packages=iproute2,nftables,openssl,procps ;;
+  minimal-12 | minimal-13)
+    if [ "$1" = minimal-12 ]; then suite=bookworm; else suite=trixie; fi
+    packages=ifupdown,systemd,systemd-sysv
+    downloads=haproxy,iproute2,iputils-ping,libatomic1,nftables,passwd,procps
+    ;;
   *)
-    echo "usage: debian-image.sh systemd|vm|minimal" >&2
+    echo "usage: debian-image.sh systemd|vm|minimal|minimal-12|minimal-13" >&2
     exit 64
     ;;
 esac
 
 cache=${QUORATE_LAB_CACHE:-/var/cache/quorate-lab}
-image=$cache/$suite-$(sha256sum <<<"$packages" | cut -c 1-12)
+image=$cache/$suite-$(sha256sum <<<"$packages$downloads" | cut -c 1-12)
 
 # Prints nothing if the host does not run Debian. debootstrap then uses its default mirror.
 debian_mirror() {
@@ -51,6 +59,7 @@ create_image() {
     exit 1
   }
   rm -f "$image.partial"/var/cache/apt/archives/*.deb
+  [ -z "$downloads" ] || run_apt --download-only "$downloads"
   mv "$image.partial" "$image"
 }
 
@@ -58,6 +67,13 @@ extend_image() {
   echo "creating $image with apt; this takes a few minutes, once" >&2
   rm -rf "$image.partial"
   cp -a "$base" "$image.partial"
+  run_apt --no-install-recommends "$packages"
+  rm -r "$image.partial"/var/cache/apt/archives/*.deb "$image.partial"/var/lib/apt/lists/*
+  mv "$image.partial" "$image"
+}
+
+# run_apt OPTION PACKAGE,...: runs `apt-get install` in the unfinished image, without starting services.
+run_apt() {
   cp -L /etc/resolv.conf /etc/hosts "$image.partial/etc"
   # shellcheck disable=SC2016 # the inner shell expands its arguments
   unshare --mount --pid --fork --kill-child chroot "$image.partial" sh -ec '
@@ -66,14 +82,11 @@ extend_image() {
     chmod 755 /usr/sbin/policy-rc.d
     apt-get update -q
     # The VM lab makes its own initial RAM disk.
-    INITRD=No DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends \
-      -o DPkg::Options::=--force-unsafe-io $0
-    apt-get clean
-    rm -r /usr/sbin/policy-rc.d /var/lib/apt/lists/*' "${packages//,/ }" >"$image.log" 2>&1 || {
+    INITRD=No DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Options::=--force-unsafe-io $0
+    rm /usr/sbin/policy-rc.d' "$1 ${2//,/ }" >>"$image.log" 2>&1 || {
     echo "apt failed: see $image.log" >&2
     exit 1
   }
-  mv "$image.partial" "$image"
 }
 
 mkdir -p "$cache"

@@ -6,6 +6,7 @@
 #   setup.sh --test    those, plus the packages for `npm run test:full`
 #   setup.sh --systemd those of the lab, plus the packages that create the systemd lab's image
 #   setup.sh --vm      those, plus QEMU, for `npm run test:vm`
+#   setup.sh --release those of --systemd, plus the packages for `npm run release` and `npm run test:release`
 #   setup.sh --check   only shellcheck
 #   setup.sh --build   only the npm packages
 #   setup.sh --peer    only Pacemaker, corosync and keepalived, for comparisons
@@ -60,13 +61,21 @@ test_packages=(
   "php-cgi php-cgi"
   "ansible-core ansible-playbook"
   "openssh-server sshd"
-  "dpkg-dev dpkg-shlibdeps"
-  "lintian lintian"
-  "rpm rpmbuild"
   "man-db man"
 )
 [ "$(uname -m)" != x86_64 ] || test_packages+=("user-mode-linux linux.uml")
-systemd_packages=("debootstrap debootstrap" "dpkg-dev dpkg-shlibdeps")
+systemd_packages=("debootstrap debootstrap" "binutils readelf")
+release_packages=(
+  "apt-utils apt-ftparchive"
+  "curl curl"
+  "gnupg gpg"
+  "lintian lintian"
+  "openssl openssl"
+  "procps pgrep"
+  "rpm rpmbuild"
+  "systemd systemd-analyze"
+  "xz-utils xz"
+)
 vm_packages=("qemu-system-x86 qemu-system-x86_64" "qemu-utils qemu-img" "e2fsprogs mke2fs" "xz-utils xz")
 peer_packages=(
   "pacemaker-cli-utils /usr/sbin/crm_simulate"
@@ -113,12 +122,13 @@ case "$*" in
   --test) packages=("${demo_packages[@]}" "${test_packages[@]}" "${peer_packages[@]}" "${systemd_packages[@]}") ;;
   --systemd) packages=("${demo_packages[@]}" "${systemd_packages[@]}") ;;
   --vm) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${vm_packages[@]}") ;;
+  --release) packages=("${demo_packages[@]}" "${systemd_packages[@]}" "${release_packages[@]}") ;;
   --check) packages=("shellcheck shellcheck") ;;
   --build) packages=() ;;
   --peer) packages=("${peer_packages[@]}") ;;
   --import) packages=("${import_packages[@]}") ;;
   *)
-    echo "usage: setup.sh [--test | --systemd | --vm | --check | --build | --peer | --import]" >&2
+    echo "usage: setup.sh [--test | --systemd | --vm | --release | --check | --build | --peer | --import]" >&2
     exit 64
     ;;
 esac

@@ -1,10 +1,10 @@
 #!/bin/sh
-# test.sh fast|full|vm [FILE...]: installs missing packages, builds, and runs the suite or only the given test files.
+# test.sh fast|full|vm|release [FILE...]: installs missing packages, builds, and runs the suite or only the given test files.
 set -eu
 cd "$(dirname "$0")/.."
 case $1 in
   full) scripts/setup.sh --test ;;
-  vm) scripts/setup.sh --vm ;;
+  vm | release) scripts/setup.sh "--$1" ;;
   *) scripts/setup.sh ;;
 esac
 npm run --silent build

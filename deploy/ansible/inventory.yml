@@ -2,6 +2,7 @@
 cluster:
   vars:
     ansible_user: root
+    # Built by `npm run package -- --pinned`.
     quorate_package: ../../dist/quorate_0.1.0_amd64.deb
     quorate_resources: "{{ inventory_dir }}/resources.yaml"
   hosts:

@@ -4,20 +4,22 @@
 %global debug_package %{nil}
 %global __os_install_post %{nil}
 %global _build_id_links none
-# Derive dependencies only from the libraries of Node.js.
-%global __requires_exclude ^(/|perl)
-%global __requires_exclude_from ^/usr/share/
+# Record neither the host nor the time of the build.
+%global _buildhost reproducible
+%global use_source_date_epoch_as_buildtime 1
+%global source_date_epoch_from_changelog 0
 
 Name: quorate
 Version: %{quorate_version}
 Release: 1
 Summary: High-availability cluster manager
 License: Apache-2.0 AND MIT AND BSD-3-Clause AND ISC
-AutoProv: no
+AutoReqProv: no
+Requires: %{libraries}
 Requires: gawk, iproute, nftables, util-linux
 Requires: perl-interpreter, perl(constant), perl(Cwd), perl(Errno), perl(Fcntl), perl(POSIX), perl(Socket)
 Requires(posttrans): coreutils, findutils, shadow-utils
-Recommends: iputils, procps-ng, resource-agents
+Suggests: iputils, procps-ng, resource-agents
 Conflicts: corosync, crmsh, pacemaker, pacemaker-cli
 Provides: bundled(nodejs) = %{node_version}
 
@@ -28,6 +30,8 @@ as virtual IP addresses, HAProxy, nginx and any service with an OCF agent.
 
 It replaces Pacemaker, corosync and crmsh and provides their commands. The
 daemon is not started until the node is configured with "crm cluster init".
+
+%{runtime_note}
 
 %install
 cp -al %{work}/root/. %{buildroot}

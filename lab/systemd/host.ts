@@ -7,7 +7,13 @@ import { accessSync, constants, existsSync, mkdtempSync, readFileSync } from "no
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { LabError } from "../common/command.js";
-import { debianImage, isRealRoot, makePackage, whyPackageUnavailable } from "../common/debian-package.js";
+import {
+  type DebianImage,
+  debianImage,
+  isRealRoot,
+  makePackage,
+  whyPackageUnavailable,
+} from "../common/debian-package.js";
 
 const VARIABLE = "QUORATE_LAB_SYSTEMD";
 
@@ -43,10 +49,17 @@ export function whySystemdLabUnavailable(): string | undefined {
   }
 }
 
+export interface SystemdLabOptions {
+  readonly image?: DebianImage;
+  /** Replaces the package of the latest build. */
+  readonly packageFile?: string;
+}
+
 /** Call before `runIsolated`. Creating the image takes a few minutes the first time. */
-export async function prepareSystemdLab(): Promise<void> {
-  const image = debianImage("systemd");
-  const host: SystemdHost = { image, packageFile: await makePackage(), cgroup: createTemporaryCgroup() };
+export async function prepareSystemdLab(options: SystemdLabOptions = {}): Promise<void> {
+  const image = debianImage(options.image ?? "systemd");
+  const packageFile = options.packageFile ?? (await makePackage());
+  const host: SystemdHost = { image, packageFile, cgroup: createTemporaryCgroup() };
   process.env[VARIABLE] = JSON.stringify(host);
   // Programs on the nodes inherit the environment, but do not have the host's files.
   delete process.env.NODE_EXTRA_CA_CERTS;

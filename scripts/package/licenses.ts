@@ -1,19 +1,17 @@
-/** The license texts of the npm packages that the bundles may contain: all except the development dependencies. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+/** The license texts of npm packages, as one document. */
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { NpmPackage } from "./npm-packages.js";
 
-export function npmLicenses(): string {
-  const lock: { packages: Record<string, { dev?: boolean }> } = JSON.parse(readFileSync("package-lock.json", "utf8"));
-  return Object.entries(lock.packages)
-    .filter(([directory, { dev }]) => directory !== "" && !dev && existsSync(directory))
-    .map(([directory]) => packageLicense(directory))
-    .join(`\n${"-".repeat(80)}\n\n`);
+export function npmLicenses(packages: readonly NpmPackage[]): string {
+  return packages.map(({ directory }) => packageLicense(directory)).join(`\n${"-".repeat(80)}\n\n`);
 }
 
 /** Throws if the package states no license. */
 function packageLicense(directory: string): string {
   const { name, version, license, author } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
   const texts = readdirSync(directory)
+    .sort()
     .filter((file) => /^(licen[sc]e|copying|notice)/i.test(file))
     .map((file) => readFileSync(join(directory, file), "utf8").trim());
   if (texts.length === 0) {

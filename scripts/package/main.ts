@@ -1,6 +1,6 @@
 /**
- * `main.js ROOT`: writes the man pages, the bash completions and the licenses of the npm packages below ROOT.
- * scripts/package/stage.sh runs it from the repository root.
+ * `main.js ROOT VERSION ARCHITECTURE NODEJS-VERSION NODEJS-PREFIX`: writes the man pages, the bash completions, the
+ * licenses of the npm packages and the SBOM below ROOT. scripts/package/stage.sh runs it from the repository root.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,9 +8,13 @@ import { gzipSync } from "node:zlib";
 import { toolCompletion } from "./completion.js";
 import { npmLicenses } from "./licenses.js";
 import { manPages, programHelp } from "./man-pages.js";
+import { shippedNpmPackages } from "./npm-packages.js";
+import { softwareBillOfMaterials } from "./sbom.js";
+
+const [root = "", version = "", architecture = "", nodejsVersion = "", nodejsPrefix = ""] = process.argv.slice(2);
 
 function write(path: string, content: string | Buffer): void {
-  const file = join(process.argv[2] ?? "", "usr/share", path);
+  const file = join(root, "usr/share", path);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, content);
 }
@@ -21,4 +25,6 @@ for (const { name, section, text } of manPages(programs)) {
 }
 write("bash-completion/completions/crm", readFileSync("deploy/bash-completion/crm"));
 for (const [name, help] of programs) write(`bash-completion/completions/${name}`, toolCompletion(name, help));
-write("doc/quorate/licenses/npm-packages", npmLicenses());
+const npmPackages = shippedNpmPackages(architecture);
+write("doc/quorate/licenses/npm-packages", npmLicenses(npmPackages));
+write("quorate/sbom.cdx.json", softwareBillOfMaterials({ version, nodejsVersion, nodejsPrefix, npmPackages }));

@@ -1,36 +1,51 @@
 #!/bin/bash
-# stage.sh ROOT NODE: copies the last build and the Node.js executable NODE into ROOT, as both packages install them.
+# stage.sh ROOT NODE VERSION: copies the last build and the Node.js executable NODE into ROOT, as both packages install
+# them. NODE may be for another architecture.
 #
 # The programs go to /usr/lib/quorate, in the layout of this checkout, and are linked from /usr/sbin like Pacemaker's.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+. scripts/package/runtime.sh
 
-root=$1 node=$2
+root=$1 node=$2 version=$3
+arch=$(runtime_architecture "$node")
 home=$root/usr/lib/quorate doc=$root/usr/share/doc/quorate units=$root/usr/lib/systemd/system
 mkdir -p "$home" "$doc/licenses" "$units" "$root"/{etc/quorate,etc/corosync/uidgid.d,usr/sbin,usr/lib/pacemaker,var/lib/quorate}
 
 copy_programs() {
   cp -a --parents package.json bin dist/{bundles,dashboard} resource-agents alert-agents "$home"
   # Installed files do not change, so commands can skip the check for a stale bundle.
-  sed -i 's/"inputs":\[[^]]*\]/"inputs":[]/' "$home"/dist/bundles/*.json
-  # A code cache is valid only for the Node.js that wrote it.
-  "$node" bin/code-cache.js "$home/dist/bundles"
+  sed -i 's/"made":[0-9]*,"inputs":\[[^]]*\]/"made":0,"inputs":[]/' "$home"/dist/bundles/*.json
+  # A code cache is valid only for the Node.js that wrote it, and is not reproducible. postinst writes new ones.
+  rm "$home"/dist/bundles/*.cache
   rm "$home"/resource-agents/fence_lab
   find "$home/bin" -type f -exec sed -i '1s|^#!/usr/bin/env node$|#!/usr/lib/quorate/bin/node|' {} +
 }
 
 # koffi cannot be bundled, because it is native. Only its loader and the module for this architecture are needed.
 copy_koffi() {
-  local arch
-  arch=$("$node" -p process.arch)
+  local module=node_modules/@koromix/koffi-linux-$arch
+  [ -d "$module" ] || download_npm_package "$module"
   cp --parents node_modules/koffi/{package.json,index.cjs,src/koffi/index.cjs,src/koffi/src/static.cjs} \
-    node_modules/@koromix/koffi-linux-"$arch"/{package.json,index.js,linux_"$arch"/koffi.node} "$home"
+    "$module"/{package.json,index.js,linux_"$arch"/koffi.node} "$home"
+}
+
+# npm installs only the modules for the host's architecture. This adds another one, as package-lock.json pins it.
+download_npm_package() {
+  local directory=$1 locked="require('./package-lock.json').packages['$1']" archive digest
+  archive=$root/$(npm pack --silent --pack-destination "$root" "${directory#node_modules/}@$(node -p "$locked.version")")
+  digest=$(node -p "Buffer.from($locked.integrity.replace('sha512-', ''), 'base64').toString('hex')")
+  sha512sum --check --quiet <<<"$digest  $archive" >&2
+  mkdir -p "$directory"
+  tar -xf "$archive" -C "$directory" --strip-components=1 --no-same-owner
+  rm "$archive"
 }
 
 # The license is beside bin/ in a release archive, and among the documentation in NodeSource's packages.
 copy_nodejs() {
   local prefix=${node%/*/*} license
   cp "$node" "$home/bin/node"
+  runtime_files "$node" | tail -n +2 | xargs -r -d '\n' install -D -m 644 -t "$home/lib"
   for license in "${QUORATE_NODE_LICENSE:-}" "$prefix"/{,share/doc/nodejs/,share/doc/node/}LICENSE; do
     if grep -qs '^Node.js is licensed' "$license"; then
       cp "$license" "$doc/licenses/nodejs"
@@ -58,7 +73,7 @@ copy_units() {
 copy_documentation() {
   cp -r README.md ARCHITECTURE.md CONTRIBUTING.md SECURITY.md NOTICE benchmarks docs examples deploy/debian/copyright "$doc"
   gzip -9n <CHANGELOG.md >"$doc/NEWS.gz"
-  node dist/scripts/package/main.js "$root"
+  node dist/scripts/package/main.js "$root" "$version" "$arch" "$(runtime_version "$node")" "${node%/*/*}"
 }
 
 copy_programs

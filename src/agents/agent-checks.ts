@@ -84,7 +84,11 @@ function reportMissingAgent(issues: Issues, path: Path, agent: AgentName, instal
   const name = formatAgent(agent);
   // Prefer suggesting the same type from another provider over a similarly spelt type.
   const sameType = installed.find((other) => other.split(":").at(-1) === agent.type);
+  const lacksProvider =
+    agent.provider === "heartbeat" && !installed.some((other) => other.startsWith("ocf:heartbeat:"));
   if (sameType) issues.error(path, `agent ${name} is not installed on this node`, sameType);
+  else if (lacksProvider)
+    issues.error(path, `agent ${name} is not installed on this node: install the package resource-agents`);
   else reportUnknownName(issues, path, "value", "agent (not installed on this node)", name, installed);
 }
 

@@ -1,4 +1,4 @@
-/** The test runner behind scripts/test.sh: `main.js fast|full|vm [FILE...]`. Exits with 1 unless the run succeeded. */
+/** The test runner behind scripts/test.sh: `main.js SUITE [FILE...]`. Exits with 1 unless the run succeeded. */
 import { setMaxListeners } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
@@ -7,6 +7,7 @@ import { run } from "node:test";
 import { Argument } from "commander";
 import { createCommand, parseOrExit } from "../../lab/common/command-line.js";
 import { prepareVmLab } from "../../lab/vm/image.js";
+import { prepareReleases } from "../release/support/releases.js";
 import { Report } from "./report.js";
 import { isLabTest, SUITES, type Suite, suiteFiles, suiteOf } from "./suites.js";
 
@@ -42,16 +43,19 @@ async function runFiles(title: string, sources: readonly string[], concurrency: 
 }
 
 const vmFiles = files.filter((file) => suiteOf(file) === "vm");
+const releaseFiles = files.filter((file) => suiteOf(file) === "release");
 // Labs run real daemons with real token timeouts, so they do not share the cores with the CPU-bound tests.
 await runFiles(
   "test files",
-  files.filter((file) => !isLabTest(file) && !vmFiles.includes(file)),
+  files.filter((file) => !isLabTest(file) && !vmFiles.includes(file) && !releaseFiles.includes(file)),
   Math.min(2 * availableParallelism(), 8),
 );
 await runFiles("lab test files", files.filter(isLabTest), CONCURRENT_LABS);
 // The files share one image. They run one at a time, because each emulated node takes a whole core.
 if (vmFiles.length > 0) await prepareVmLab();
 await runFiles("VM test files", vmFiles, 1);
+if (releaseFiles.length > 0) prepareReleases();
+await runFiles("release test files", releaseFiles, 1);
 if (interruption.signal.aborted) console.log("Interrupted: the counts are incomplete");
 report.addWarnings(readFileSync(warningsFile, { encoding: "utf8", flag: "a+" }));
 rmSync(warningsDirectory, { recursive: true });

@@ -7,7 +7,7 @@ const FAST = ["test/unit/", "test/cli/", "test/lab/cluster.test.ts", "test/lab/t
 const LONGEST =
   /\/(scenarios|ansible|examples|life-cycles|handover-failures|systemd-maintenance|sbd|two-sites[a-z-]*)\.test\.ts$/;
 
-export const SUITES = ["fast", "full", "vm"] as const;
+export const SUITES = ["fast", "full", "vm", "release"] as const;
 export type Suite = (typeof SUITES)[number];
 
 export function suiteFiles(suite: Suite): string[] {
@@ -20,6 +20,7 @@ export function suiteFiles(suite: Suite): string[] {
 
 export function suiteOf(file: string): Suite {
   if (file.startsWith("test/vm/")) return "vm";
+  if (file.startsWith("test/release/")) return "release";
   return FAST.some((prefix) => file.startsWith(prefix)) ? "fast" : "full";
 }
 

@@ -148,6 +148,9 @@ describe("checkAgainstAgents", () => {
     assert.deepEqual(await check("primitive a vip"), [
       'error: f:1:13: agent ocf:heartbeat:vip is not installed on this node (did you mean "ocf:quorate:vip"?)',
     ]);
+    assert.deepEqual(await check("primitive a Filesystem"), [
+      "error: f:1:13: agent ocf:heartbeat:Filesystem is not installed on this node: install the package resource-agents",
+    ]);
   });
 
   it("warns once if an agent's metadata is unreadable", async () => {

@@ -1,0 +1,117 @@
+/** The files that scripts/release.sh makes, and the input that it refuses. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { appendFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { temporaryDirectory } from "../unit/daemon/temporary-directory.js";
+import { commit, KEY, pin, preparedReleases, run } from "./support/releases.js";
+
+const { source, runtimes, first, second } = preparedReleases();
+const deb = (architecture: string) => `quorate_${first.version}_${architecture}.deb`;
+
+function cloneFirstRelease(context: TestContext): string {
+  const clone = join(temporaryDirectory(context), "another-name");
+  run(source, "git", "clone", "--branch=first", ".", clone);
+  return clone;
+}
+
+test("the checksums cover both formats and an SBOM for each architecture, and are signed", () => {
+  const { version, files, repository } = first;
+  const expected = [
+    ...["aarch64", "x86_64"].map((architecture) => `quorate-${version}-1.${architecture}.rpm`),
+    ...["amd64", "arm64"].flatMap((architecture) => [`quorate_${version}_${architecture}.cdx.json`, deb(architecture)]),
+  ];
+  assert.deepEqual(readdirSync(files).sort(), ["SHA256SUMS", "SHA256SUMS.asc", ...expected]);
+  assert.equal(run(files, "sha256sum", "--check", "SHA256SUMS"), expected.map((file) => `${file}: OK`).join("\n"));
+  run(files, "gpgv", "--keyring", join(repository, "quorate.gpg"), "SHA256SUMS.asc", "SHA256SUMS");
+});
+
+test("another directory, time, umask, time zone and locale give the same bytes", (context) => {
+  const clone = cloneFirstRelease(context);
+  writeFileSync(join(clone, "docs/untracked.md"), "This file must not be packaged.\n");
+  const script = 'umask 077; TZ=Asia/Tokyo LC_ALL=C exec scripts/release.sh "$@"';
+  run(clone, "sh", "-c", script, "sh", "--key", KEY, "--fast", ...runtimes);
+  const checksums = (directory: string) => readFileSync(join(directory, "SHA256SUMS"), "utf8");
+  assert.equal(checksums(join(clone, "dist/release", first.version)), checksums(first.files));
+});
+
+test("the packages for arm64 contain only programs for arm64", (context) => {
+  const root = temporaryDirectory(context);
+  run(first.files, "dpkg-deb", "--extract", deb("arm64"), root);
+  const binaries = run(root, "find", ".", "-type", "f", "-regex", ".*[/.]node").split("\n");
+  assert.deepEqual(run(root, "readelf", "--file-header", ...binaries).match(/(?<=Machine: +)\S.*/g), [
+    "AArch64",
+    "AArch64",
+  ]);
+  assert.equal(run(first.files, "dpkg-deb", "--field", deb("arm64"), "Architecture"), "arm64");
+  const rpm = `quorate-${first.version}-1.aarch64.rpm`;
+  assert.match(
+    run(first.files, "rpm", "--query", "--package", "--requires", rpm),
+    /^ld-linux-aarch64|^libc\.so\.6\(GLIBC_/m,
+  );
+  assert.equal(run(first.files, "rpm", "--query", "--package", "--queryformat=%{ARCH}", rpm), "aarch64");
+});
+
+test("the SBOM lists the runtime and the dependencies that are shipped", () => {
+  const { components } = JSON.parse(readFileSync(join(first.files, `quorate_${first.version}_amd64.cdx.json`), "utf8"));
+  const versions = new Map(components.map(({ name, version }: Record<string, string>) => [name, version]));
+  const { dependencies } = JSON.parse(readFileSync("package.json", "utf8"));
+  for (const name of [...Object.keys(dependencies), "@koromix/koffi-linux-x64"]) assert.ok(versions.has(name), name);
+  for (const name of ["typescript", "@koromix/koffi-linux-arm64"]) assert.ok(!versions.has(name), name);
+  assert.ok(runtimes[0].includes(`-v${versions.get("node")}-`));
+});
+
+test("the repository keeps earlier versions, and refuses to change one", (context) => {
+  const index = readFileSync(join(second.repository, "dists/stable/main/binary-amd64/Packages"), "utf8");
+  assert.deepEqual(index.match(/(?<=^Version: ).*/gm)?.sort(), [first.version, second.version].sort());
+  const changed = join(temporaryDirectory(context), deb("amd64"));
+  writeFileSync(changed, "other contents");
+  assert.throws(
+    () => run(source, "scripts/release/apt-repository.sh", second.repository, KEY, changed),
+    /must not change/,
+  );
+});
+
+test("lintian has no complaints, except for those in deploy/debian/lintian-overrides", () => {
+  const args = ["--fail-on", "error,warning", join(first.files, deb("amd64"))];
+  const { status, stdout, stderr } = spawnSync("lintian", args, { encoding: "utf8" });
+  assert.equal(status, 0, stdout + stderr);
+});
+
+test("a runtime that is not pinned or not supported is refused, and so are uncommitted changes", (context) => {
+  const clone = cloneFirstRelease(context);
+  const release = (...args: string[]) => run(clone, "scripts/release.sh", "--fast", "--key", KEY, ...args);
+  const directory = temporaryDirectory(context);
+  const archive = join(directory, "node.tar");
+  cpSync(runtimes[0], archive);
+  appendFileSync(archive, "\0");
+  assert.throws(() => release(archive), /node\.tar is not pinned/);
+  assert.throws(() => release("--key", "nobody"), /no secret key 'nobody'/);
+  assert.throws(() => release(runtimes[0], runtimes[0]), /second runtime for x64/);
+
+  pin(clone, archive);
+  assert.throws(() => release(archive), /commit your changes first/);
+  run(clone, "npm", "pkg", "set", "--json", "bundledNodejs.major=998");
+  commit(clone);
+  assert.throws(() => release(archive), /a release needs Node\.js 998/);
+  run(clone, "npm", "pkg", "set", "bundledNodejs.endOfLife=2001-04-30");
+  commit(clone);
+  assert.throws(() => release(archive), /end of life/);
+  assert.ok(!existsSync(join(clone, "dist/release")));
+});
+
+test("a download with another checksum than the pinned one is discarded", (context) => {
+  const clone = cloneFirstRelease(context);
+  const directory = temporaryDirectory(context);
+  writeFileSync(join(clone, "deploy/nodejs/SHA256SUMS"), `${"0".repeat(64)}  node-v1.2.3-linux-x64.tar.xz\n`);
+  mkdirSync(join(directory, "bin"));
+  // This curl logs the URL, and leaves the output file empty.
+  writeFileSync(join(directory, "bin/curl"), '#!/bin/sh\necho "$@" >&2\n', { mode: 0o755 });
+  const environment = [`PATH=${directory}/bin:${process.env.PATH}`, `XDG_CACHE_HOME=${directory}`];
+  assert.throws(
+    () => run(clone, "env", ...environment, "scripts/release/runtimes.sh"),
+    /dist\/v1\.2\.3\/node-v1\.2\.3-linux-x64\.tar\.xz\n.*but 0+ is pinned/,
+  );
+  assert.deepEqual(readdirSync(join(directory, "quorate")), []);
+});

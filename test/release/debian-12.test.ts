@@ -1,0 +1,3 @@
+import { testRepository } from "./support/repository-tests.js";
+
+await testRepository(import.meta.url, "minimal-12");
