@@ -15,5 +15,6 @@ if command -v shellcheck >/dev/null 2>&1; then
     case $(head -n 1 "$file") in '#!/bin/sh' | '#!/bin/bash') shellcheck -x "$file" ;; esac
   done
 fi
+if command -v actionlint >/dev/null 2>&1; then actionlint; fi
 
 node --test dist/test/unit/project/purity.test.js
