@@ -17,7 +17,7 @@ export function whyPackageUnavailable(): string | false {
 }
 
 /** Returns why the running Node.js cannot be put into a package, or false if it can. */
-export function whyNodejsUnsuitable(): string | false {
+function whyNodejsUnsuitable(): string | false {
   const { status, stderr } = spawnSync(join(PROJECT, "scripts/package/check-node.sh"), [process.execPath]);
   return status === 0 ? false : stderr.toString().split("\n", 1).join();
 }
