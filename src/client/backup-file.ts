@@ -14,6 +14,7 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scryptSync } from "node:crypto";
 import * as z from "zod/mini";
 import { BASE_FEATURE_LEVEL, supportedLevel } from "../core/cib/feature-level.js";
+import { allVersions, NO_FILES } from "../core/cib/managed-files.js";
 import type { MembershipConfig } from "../core/cib/membership-config.js";
 import type { Revision } from "../core/cib/revision.js";
 import { DecodeError } from "../wire/codec.js";
@@ -33,6 +34,8 @@ export interface Backup {
   readonly nodeConfig: string;
   /** Has secrets, but no credentials. */
   readonly revision: Revision & { readonly membership: MembershipConfig };
+  /** The contents of the managed files, in base64, by hash. */
+  readonly contents: Readonly<Record<string, string>>;
 }
 
 /** The message completes a sentence that begins with the file's name. */
@@ -63,6 +66,7 @@ const contentSchema = z.strictObject({
   keyId: z.string(),
   nodeConfig: z.string(),
   revision: z.looseObject({}),
+  contents: z.record(z.string(), z.string()),
 });
 
 export function formatBackup(backup: Backup, passphrase?: string): string {
@@ -114,6 +118,13 @@ function parseContent(json: string): Backup {
     const { membership, ...revision } = revisionCodec.fromWire(content.revision);
     if ((revision.featureLevel ?? BASE_FEATURE_LEVEL) > supportedLevel()) throw tooNew(content.version);
     if (!membership) throw new InvalidBackup("is damaged: it lists no nodes");
+    for (const { path, hash } of allVersions(revision.files ?? NO_FILES))
+      if (
+        createHash("sha256")
+          .update(content.contents[hash] ?? "", "base64")
+          .digest("hex") !== hash
+      )
+        throw new InvalidBackup(`is damaged: the content of ${path} does not match its hash`);
     return { ...content, revision: { ...revision, membership } };
   } catch (error) {
     throw error instanceof DecodeError ? tooNew(`${content.version}; ${error.message}`) : error;

@@ -11,8 +11,8 @@ import type { ClusterState } from "../core/protocol/client-api.js";
 /** The proxy agents use the same period for certificates that are not managed (resource-agents/lib/health.sh). */
 export const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
-/** Has neither the content nor its hash. */
-export interface FileRow extends Omit<ManagedFile, "content" | "hash" | "size" | "rollout"> {
+/** Has nothing that depends on the content. */
+export interface FileRow extends Omit<ManagedFile, "template" | "hash" | "size" | "rollout"> {
   readonly nodes: readonly (FileState & { readonly node: NodeName })[];
 }
 
@@ -27,7 +27,7 @@ export interface FileProblem {
 
 export function fileRows({ revision: { files = NO_FILES }, status, membership }: ClusterState): FileRow[] {
   return files.current.map((file) => {
-    const { content: _content, hash: _hash, size: _size, rollout: _rollout, ...row } = file;
+    const { template: _template, hash: _hash, size: _size, rollout: _rollout, ...row } = file;
     return {
       ...row,
       nodes: sortedKeys(membership.nodes).map((node) => ({ node, ...fileState(files, file, status, node) })),

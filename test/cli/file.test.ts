@@ -15,7 +15,7 @@ let runner: CommandRunner;
 before(async () => {
   cluster = await SimulatedCluster.open("primitive proxy ocf:test:Dummy\nproperty stonith-enabled=false");
   runner = await CommandRunner.start(cluster.socket);
-  const sources = { one: "one\n", two: "two", key: KEY, empty: "" };
+  const sources = { one: "one\n", two: "two", key: KEY, empty: "", template: "name {{node}}\nbind {{ip}}\n" };
   for (const [name, text] of Object.entries(sources)) writeFileSync(join(runner.folder, name), text);
 });
 after(async () => {
@@ -37,7 +37,6 @@ test("a file is added, changed, compared, rolled back and removed", { skip }, as
   assert.match(await crmFile("diff --previous", 1), /^\+two\n one$/m);
   await crmFile("rollback /srv/proxy.cfg");
   assert.equal(await crmFile("show /srv/proxy.cfg"), "one\n");
-  // The state is left out: the simulator has its own hash function, so it takes SHA-256 for drift.
   assert.match(await crmFile("list"), /^\/srv\/proxy.cfg +3 +root:root +640 +proxy +- /m);
   await crmFile("remove /srv/proxy.cfg");
   assert.match(await crmFile("show /srv/proxy.cfg", 105), /is not a managed file/);
@@ -49,6 +48,31 @@ test("a file becomes secret when it gets a private key", { skip }, async () => {
   assert.match(await crmFile("show /srv/site.pem", 4), /is secret/);
   for (const line of ["diff /srv/site.pem", "diff /srv/site.pem --previous"])
     assert.match(await crmFile(line, 1), /^Secret files .* differ\n$/);
+  await crmFile("push /srv/site.pem --from two --from key --keep-previous");
+  await crmFile("rollback /srv/site.pem");
+  await crmFile("push /srv/site.pem --from key");
+  assert.match(await crmFile("rollback /srv/site.pem", 78), /erased when it is replaced/);
+});
+
+test("a template has values for every node, and keeps them when it is pushed", { skip }, async () => {
+  const add = "add /srv/node.cfg --from template --resource proxy";
+  assert.match(await crmFile(`${add} --set lb1:ip=a`, 65), /\{\{ip\}\} in \S+ has no value for lb2, lb3/);
+  await crmFile(`${add} --set lb1:ip=a --set ip=b`);
+  assert.equal(await crmFile("show /srv/node.cfg --node lb1"), "name lb1\nbind a\n");
+  await crmFile("push /srv/node.cfg --from template --from one");
+  assert.equal(await crmFile("show /srv/node.cfg --node lb3"), "name lb3\nbind b\none\n");
+  assert.equal(await crmFile("show /srv/node.cfg --values"), "ip=b\nlb1:ip=a\n");
+  await crmFile(`${add} --from one --set lb2:ip=c`);
+  assert.equal(await crmFile("show /srv/node.cfg --node lb2"), "name lb2\nbind c\none\n");
+  assert.match(await crmFile("diff /srv/node.cfg --previous", 1), /^\+lb2:ip=c$/m);
+});
+
+test("a large file does not enter the revision", { skip }, async () => {
+  const map = "example.com backend\n".repeat(15_000);
+  writeFileSync(join(runner.folder, "map"), map);
+  assert.match(await crmFile("add /srv/hosts.map --from map --resource proxy"), /is active on lb1 lb2 lb3/);
+  assert.ok((await crmFile("show /srv/hosts.map")) === map);
+  assert.ok(JSON.stringify(cluster.state.revision).length < 20_000);
 });
 
 test("bad input is refused before anything is sent", async () => {

@@ -1,5 +1,6 @@
 /** Managed files with real daemons, HAProxy and TLS. Each machine has its own /run, which holds the files. */
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -117,8 +118,22 @@ await inLab(import.meta.url, () => {
     await cluster.waitUntilSettled();
     assert.equal(await servedName(absent.machine.address), "second");
 
-    writeFileSync(unusable, Buffer.alloc(2 ** 20));
-    assert.match(await crm(65, "file", "push", CONF, "--from", unusable), /too large: the limit .* is 256 KiB/);
+    const oldKeyLine = first.key.split("\n")[1] ?? "";
+    await cluster.waitFor("every node has erased the old key", () =>
+      cluster.nodes.every(
+        (node) => spawnSync("grep", ["-rqF", "-e", oldKeyLine, join(node.logFile, "../state")]).status === 1,
+      ),
+    );
+
+    // An edit of the installed file is pushed as an edit of the template.
+    writeFileSync(unusable, `${CONFIGURATION}  description {{node}} in {{rack}}\n`);
+    await crm(0, "file", "add", CONF, "--from", unusable, "--set", "lb1:rack=A", "--set", "rack=B");
+    writeFileSync(standby.machine.pathInside(CONF), `${read(standby, CONF)}  maxconn 500\n`);
+    await crm(0, "file", "push");
+    assert.equal(read(active, CONF), `${CONFIGURATION}  description lb1 in A\n  maxconn 500\n`);
+
+    writeFileSync(unusable, Buffer.alloc(2 ** 24 + 1));
+    assert.match(await crm(65, "file", "push", CONF, "--from", unusable), /too large: the limit .* is 16 MiB/);
     symlinkSync("tls", active.machine.pathInside("/run/proxy/maps"));
     const refusal = await crm(78, "file", "add", "/run/proxy/maps/hosts", "--from", CONF);
     assert.match(refusal, /on lb1.*\/run\/proxy\/maps is a symbolic link/);

@@ -1,9 +1,10 @@
 /** The part of a `Session` that the code below it uses: the review of changes, and waiting. `Session` documents it. */
-import type { ManagedFile } from "../../core/cib/managed-files.js";
 import type { ClusterState, Request, Response } from "../../core/protocol/client-api.js";
+import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { ExitCode } from "../common/exit-codes.js";
 import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
+import type { FileContents } from "./file-contents.js";
 
 export interface CommonOptions {
   readonly force: boolean;
@@ -31,6 +32,7 @@ export interface CommonOptions {
 export interface SessionServices {
   readonly terminal: Terminal;
   readonly options: CommonOptions;
+  readonly contents: FileContents;
   print(lines: readonly Output[]): void;
   info(text: string): void;
   warn(text: string): void;
@@ -44,8 +46,7 @@ export interface SessionServices {
   runForcedOperation(
     request: Extract<Request, { kind: "check-resource" }>,
   ): Promise<Extract<Response, { kind: "operation" }>>;
-  managedFile(path: string): Promise<ManagedFile>;
-  nodeFile(node: string, path: string): Promise<Buffer | undefined>;
+  nodeFile(node: string, path: string): Promise<NodeFile | undefined>;
 }
 
 /** Reports that the user declined a confirmation prompt, and returns the exit code for that. */

@@ -10,7 +10,6 @@
 import type { ClusterClient } from "../../client/cluster-client.js";
 import type { JoinTokenInfo } from "../../core/cib/credentials.js";
 import { NO_REVISION } from "../../core/cib/history.js";
-import type { ManagedFile } from "../../core/cib/managed-files.js";
 import type { Revision, RevisionVersion } from "../../core/cib/revision.js";
 import type { Change } from "../../core/impact/change.js";
 import type { Impact } from "../../core/impact/consequence.js";
@@ -18,6 +17,7 @@ import type { JournalEntry } from "../../core/journal/entry.js";
 import type { Pattern } from "../../core/model/pattern.js";
 import { printable } from "../../core/model/printable.js";
 import { type ClusterState, REQUEST_CLASSES, type Request, type Response } from "../../core/protocol/client-api.js";
+import type { NodeFile } from "../../core/protocol/file-tasks.js";
 import { problemText } from "../../formats/common/problem.js";
 import type { XmlElement } from "../../formats/xml/element.js";
 import { type Environment, refuseUnsupportedEnvironment } from "../common/cib-environment.js";
@@ -27,6 +27,7 @@ import type { Output } from "../common/output.js";
 import type { Terminal } from "../common/terminal.js";
 import { type CibBackend, type CibXml, needsLiveCluster } from "./backends/backend.js";
 import { LiveCib } from "./backends/live.js";
+import { FileContents } from "./file-contents.js";
 import { type Confirmation, PendingChanges } from "./pending-changes.js";
 import type { CommonOptions, SessionServices } from "./session-services.js";
 
@@ -56,6 +57,7 @@ export class Session implements SessionServices {
   shadow: string | undefined;
   /** The CIB file that replaces the live cluster. While it is set, the session never connects to the daemon. */
   readonly file: string | undefined;
+  readonly contents = new FileContents((request) => this.exchange(request));
   private fileBackend: CibBackend | undefined;
   /** The report whose journal is read; undefined for the daemon's journal. */
   report: string | undefined;
@@ -258,19 +260,12 @@ export class Session implements SessionServices {
     throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected an operation result");
   }
 
-  /** The current or the previous version of a managed file, with its content. Only root may read it. */
-  async managedFile(path: string, previous = false): Promise<ManagedFile> {
-    const response = await this.exchange({ kind: "get-file", path, previous });
-    if (response.kind === "file") return response.file;
-    throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a managed file");
-  }
-
-  /** The content of a file on the disk of a member, or undefined if it has none. Only root may read it. */
-  async nodeFile(node: string, path: string): Promise<Buffer | undefined> {
+  /** A file on the disk of a member, or undefined if it has none. Only root may read it. */
+  async nodeFile(node: string, path: string): Promise<NodeFile | undefined> {
     const response = await this.exchange({ kind: "read-node-file", node, path });
     if (response.kind !== "node-file")
       throw new CommandError(ExitCode.error, "unexpected response from the daemon: expected a file");
-    return response.content === undefined ? undefined : Buffer.from(response.content, "base64");
+    return response.file;
   }
 
   async joinTokens(): Promise<readonly JoinTokenInfo[]> {
@@ -362,6 +357,7 @@ export class Session implements SessionServices {
   private async exchange(request: Request): Promise<Response> {
     this.refuseFile();
     if (this.needsApproval(request)) await this.review([request], true);
+    await this.contents.sendFor(request);
     const startMs = performance.now();
     const { submit } = await import("../../client/submit.js");
     if (!this.lastVersion && REQUEST_CLASSES[request.kind] === "revision")

@@ -1,4 +1,4 @@
-/** Managed files for readers who may not see everything (projection.ts): their states, but no content and no hash. */
+/** Managed files for readers who may not see everything (projection.ts): states, but no hashes or template values. */
 
 import type { FileReport } from "../cib/conditions.js";
 import { allResources, type Configuration } from "../cib/configuration.js";
@@ -20,7 +20,6 @@ export function projectFiles(files: ManagedFiles, visible: Configuration, output
     ...pick(file, "path", "owner", "group", "mode", "secret", "expires", "version", "rollout", "author", "time"),
     resources: file.resources.filter((id) => ids.has(id)),
     size: file.secret ? 0 : file.size,
-    content: publicText``,
     hash: publicText``,
   });
   return {

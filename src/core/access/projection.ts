@@ -70,7 +70,7 @@ export function projectResponse(response: Response, projection: Projection): Res
       return response;
     case "join-tokens":
       return { kind: "join-tokens", tokens: [] };
-    case "file":
+    case "contents":
     case "node-file":
       return { kind: "refused", code: "not-permitted", message: "you may not read managed files" };
     case "operation":

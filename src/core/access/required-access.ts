@@ -63,7 +63,8 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "change-credentials":
     case "roll-out-files":
     case "unregister-files":
-    case "get-file":
+    case "store-contents":
+    case "read-contents":
     case "read-node-file":
     case "get-join-tokens":
     case "switch-ticket":

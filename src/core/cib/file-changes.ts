@@ -5,11 +5,14 @@ import type { ResourceId } from "../model/names.js";
 import type { Refusal } from "../model/refusal.js";
 import { shellQuote } from "../model/shell.js";
 import { allResources, type Configuration, type Primitive, primitivesOf } from "./configuration.js";
+import { findTemplateError } from "./file-templates.js";
 import {
   FILE_LIMITS,
+  type FileData,
   type FileSettings,
   type FileUpdate,
   findFile,
+  listPaths,
   type ManagedFile,
   type ManagedFiles,
   mapFiles,
@@ -43,16 +46,21 @@ export function beginRollout(
   for (const update of updates) {
     const candidate = buildCandidate(files, configuration, update, origin);
     if ("code" in candidate) return candidate;
-    if (findFile(candidates, update.path)) return invalid(`${update.path} is named twice`);
+    if (candidates.some(({ path }) => path === update.path)) return invalid(`${update.path} is named twice`);
     candidates.push(candidate);
   }
   const after = withFiles(files.current, candidates);
   if (after.length > FILE_LIMITS.files) return tooManyFiles();
   if (totalSize(after) > FILE_LIMITS.totalBytes)
     return invalid(
-      `all managed files would take ${kib(totalSize(after))}: the limit is ${kib(FILE_LIMITS.totalBytes)}`,
+      `all managed files would take ${mib(totalSize(after))}: the limit is ${mib(FILE_LIMITS.totalBytes)}`,
     );
-  return { ...files, rollout: { id, files: candidates } };
+  const values = after.flatMap(({ template }) => Object.entries(template?.values ?? {}).flat());
+  if (values.join("").length > FILE_LIMITS.templateValues)
+    return invalid(`the values of all templates may have at most ${FILE_LIMITS.templateValues} characters`);
+  // A rollback can be undone, like any other mistake.
+  const keepPrevious = updates.filter((update) => update.keepPrevious || update.previous).map(({ path }) => path);
+  return { ...files, rollout: { id, files: candidates, ...(keepPrevious.length > 0 && { keepPrevious }) } };
 }
 
 function buildCandidate(
@@ -71,18 +79,39 @@ function buildCandidate(
   const settings = checkSettings(configuration, path, requested);
   if ("code" in settings) return settings;
   if (update.data && update.previous) return invalid(`${path}: give either a content or the previous version`);
-  const data = update.data ?? (update.previous ? findFile(files.previous, path) : current);
-  if (!data) return invalid(update.previous ? `${path} has no previous version` : `${path} needs a content`);
-  const { content, hash, expires } = data;
-  const size = Math.floor((content.length * 3) / 4) - (content.endsWith("==") ? 2 : Number(content.endsWith("=")));
+  const data = requestedData(files, update);
+  if (!data) return invalid(update.previous && current ? noPreviousVersion(current) : `${path} needs a content`);
+  const { hash, size, expires, template } = data;
   if (size > FILE_LIMITS.fileBytes)
-    return invalid(`${path} has ${kib(size)}: the limit for a managed file is ${kib(FILE_LIMITS.fileBytes)}`);
-  if (content.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(content) || !/^[0-9a-f]{64}$/.test(hash))
-    return invalid(`${path}: the content must be in base64, and its SHA-256 hash in hexadecimal`);
+    return invalid(`${path} has ${mib(size)}: the limit for a managed file is ${mib(FILE_LIMITS.fileBytes)}`);
+  if (!isContentHash(hash)) return invalid(`${path}: the hash of the content must be SHA-256, in hexadecimal`);
+  const templateError = template && findTemplateError(template);
+  if (templateError) return invalid(`${path}: ${templateError}`);
   const { owner, group, mode, secret, resources } = settings;
-  const version = (current?.version ?? 0) + (current?.hash === hash ? 0 : 1);
-  const expiry = expires === undefined ? {} : { expires };
-  return { path, owner, group, mode, secret, resources, content, hash, ...expiry, size, version, ...origin };
+  const version = (current?.version ?? 0) + (current && isSameData(current, data) ? 0 : 1);
+  const optional = { ...(expires !== undefined && { expires }), ...(template && { template }) };
+  return { path, owner, group, mode, secret, resources, hash, size, ...optional, version, ...origin };
+}
+
+/** The content that an update installs. Undefined if there is none. */
+export function requestedData(files: ManagedFiles, { path, data, previous }: FileUpdate): FileData | undefined {
+  return data ?? findFile(previous ? files.previous : files.current, path);
+}
+
+/** Whether every node gets the same content from both. */
+export function isSameData(a: FileData, b: FileData): boolean {
+  return a.hash === b.hash && deepEqual(a.template, b.template);
+}
+
+export function isContentHash(text: string): boolean {
+  return /^[0-9a-f]{64}$/.test(text);
+}
+
+export function noPreviousVersion({ path, secret }: ManagedFile): string {
+  const reason = secret
+    ? ": a secret file is erased when it is replaced, unless it is pushed with --keep-previous"
+    : "";
+  return `${path} has no previous version${reason}`;
 }
 
 function isNormalPath(path: string): boolean {
@@ -146,11 +175,13 @@ export function endRollout({ rollout, ...files }: ManagedFiles, result: RolloutR
   const results = [...files.results, result].slice(-KEPT_RESULTS);
   if (!rollout || result.outcome !== "committed") return { ...files, results };
   const current = withFiles(files.current, rollout.files);
-  const replaced = files.current.filter(({ path, hash }) => findFile(current, path)?.hash !== hash);
+  const replaced = files.current.filter((file) => !isSameData(file, findFile(current, file.path) ?? file));
+  const isErased = ({ path }: ManagedFile) =>
+    findFile(rollout.files, path) && findFile(files.current, path)?.secret && !rollout.keepPrevious?.includes(path);
   // The most recently replaced come last, and always fit.
-  const previous = [...files.previous.filter(({ path }) => !findFile(replaced, path)), ...replaced].map((file) =>
-    findFile(current, file.path)?.secret ? { ...file, secret: true } : file,
-  );
+  const previous = [...files.previous.filter(({ path }) => !findFile(replaced, path)), ...replaced]
+    .filter((file) => !isErased(file))
+    .map((file) => (findFile(current, file.path)?.secret ? { ...file, secret: true } : file));
   while (totalSize(previous) > FILE_LIMITS.totalBytes) previous.shift();
   return { current, previous, results };
 }
@@ -172,7 +203,7 @@ export function notManaged(path: string): Refusal {
 }
 
 function rolloutInProgress(files: readonly ManagedFile[]): Refusal {
-  const paths = files.map(({ path }) => path).join(", ");
+  const paths = listPaths(files.map(({ path }) => path));
   return { code: "conflict", message: `a rollout of ${paths} is in progress: try again when it has finished` };
 }
 
@@ -184,8 +215,8 @@ function totalSize(files: readonly ManagedFile[]): number {
   return files.reduce((sum, { size }) => sum + size, 0);
 }
 
-function kib(bytes: number): string {
-  return `${Math.ceil(bytes / 1024)} KiB`;
+function mib(bytes: number): string {
+  return `${Math.ceil(bytes / 2 ** 20)} MiB`;
 }
 
 function invalid(message: string): Refusal {

@@ -1,12 +1,23 @@
 /**
- * Managed files: proxy configurations, certificates and the like, which the cluster keeps identical on all nodes. They
- * are stored in the revision. See docs/internals/managed-files.md.
+ * Managed files: proxy configurations, certificates and the like, which the cluster keeps identical on all nodes. A
+ * revision describes them, and names their contents by hash. See docs/internals/managed-files.md.
  */
 
 import type { Name, ResourceId } from "../model/names.js";
+import { memoize } from "../model/records.js";
+import type { Values } from "./configuration.js";
 
-/** Every revision carries the current and the previous version of each file, so the limits are low. */
-export const FILE_LIMITS = { fileBytes: 256 * 1024, totalBytes: 512 * 1024, files: 64, pathLength: 255 } as const;
+const MIB = 1024 * 1024;
+
+export const FILE_LIMITS = {
+  fileBytes: 16 * MIB,
+  totalBytes: 64 * MIB,
+  /** Every revision lists all files, and an agent gets their paths in one environment variable of at most 128 KiB. */
+  files: 500,
+  pathLength: 255,
+  /** The names and values of all templates, in characters. */
+  templateValues: 64 * 1024,
+} as const;
 
 /** What root decides when it registers a path. */
 export interface FileSettings {
@@ -20,21 +31,30 @@ export interface FileSettings {
   readonly resources: readonly ResourceId[];
 }
 
-export interface FileData {
-  /** Base64. */
-  readonly content: string;
-  /** SHA-256 of the decoded content, in hexadecimal. The core cannot compute it: the receiving host must verify it. */
+/** Names a content in the nodes' content stores. */
+export interface ContentRef {
+  /** SHA-256, in hexadecimal. The core cannot compute it: the host that stores the content verifies it. */
   readonly hash: string;
-  /** When the first certificate in the content expires, in milliseconds since 1970. */
-  readonly expires?: number;
+  /** In bytes. */
+  readonly size: number;
 }
 
-/** One version of a file. `content` is empty in the revisions that clients get; they use `get-file`. */
+export interface FileData extends ContentRef {
+  /** When the first certificate in the content expires, in milliseconds since 1970. */
+  readonly expires?: number;
+  /** Present if each node replaces the placeholders in the content (file-templates.ts). */
+  readonly template?: FileTemplate;
+}
+
+export interface FileTemplate {
+  /** By `NODE:NAME`, or by `NAME` for the nodes without a value of their own. */
+  readonly values: Values;
+}
+
+/** One version of a file. */
 export interface ManagedFile extends FileSettings, FileData {
   /** Absolute and normalised. */
   readonly path: Name;
-  /** The size of the decoded content, in bytes. */
-  readonly size: number;
   /** Counts the contents that the path has had, from 1. */
   readonly version: number;
   /** The id of the rollout that installed it, and its author and start (milliseconds since 1970). */
@@ -48,15 +68,20 @@ export interface FileUpdate {
   readonly path: Name;
   /** Registers the path or changes its registration. Only root may send it. A new path needs `data` too. */
   readonly settings?: FileSettings;
+  /** The content must have been sent to a member with `store-contents`, unless the cluster has it. */
   readonly data?: FileData;
   /** Instead of `data`: returns to the previous content. */
   readonly previous?: boolean;
+  /** Keeps the replaced version although it is secret. */
+  readonly keepPrevious?: boolean;
 }
 
 export interface Rollout {
   readonly id: Name;
   /** The candidates. They become current when every member has installed them. */
   readonly files: readonly ManagedFile[];
+  /** The paths whose replaced version is kept although it is secret. */
+  readonly keepPrevious?: readonly Name[];
 }
 
 export interface RolloutResult {
@@ -73,7 +98,7 @@ export interface RolloutResult {
 export interface ManagedFiles {
   /** Sorted by path. */
   readonly current: readonly ManagedFile[];
-  /** For each path that has had another content, the last one. */
+  /** For each path that has had another content, the last one. A secret one is kept only on request. */
   readonly previous: readonly ManagedFile[];
   readonly rollout?: Rollout;
   /** The latest finished rollouts, oldest first. */
@@ -82,8 +107,11 @@ export interface ManagedFiles {
 
 export const NO_FILES: ManagedFiles = { current: [], previous: [], results: [] };
 
+const indexByPath = memoize((files: readonly ManagedFile[]) => new Map(files.map((file) => [file.path, file])));
+
+/** `files` must never be modified, because the first call indexes it. */
 export function findFile(files: readonly ManagedFile[], path: string): ManagedFile | undefined {
-  return files.find((file) => file.path === path);
+  return indexByPath(files).get(path);
 }
 
 /** `files`, with `replacements` added or in the place of those with the same path. Sorted by path. */
@@ -97,12 +125,16 @@ export function resourcesOf(files: readonly ManagedFile[]): readonly ResourceId[
   return [...new Set(files.flatMap(({ resources }) => resources))].sort();
 }
 
-export function withoutContent(file: ManagedFile): ManagedFile {
-  return { ...file, content: "" };
+/** Every version of every file. The current ones come first. */
+export function allVersions({ current, previous, rollout }: ManagedFiles): readonly ManagedFile[] {
+  return [...current, ...(rollout?.files ?? []), ...previous];
 }
 
-export function withoutContents(files: ManagedFiles): ManagedFiles {
-  return mapFiles(files, withoutContent);
+/** For messages, which must stay short when hundreds of certificates change together. */
+export function listPaths(paths: readonly string[], separator = ", "): string {
+  return paths.length <= 5
+    ? paths.join(separator)
+    : `${paths.slice(0, 3).join(separator)} and ${paths.length - 3} more`;
 }
 
 /** Applies `change` to every version of every file. */

@@ -9,7 +9,7 @@ import type { Name, ResourceId } from "../model/names.js";
 import type { Timing } from "../model/timing.js";
 import type { Configuration, Values } from "./configuration.js";
 import { type Credentials, NO_CREDENTIALS } from "./credentials.js";
-import { type ManagedFiles, withoutContents } from "./managed-files.js";
+import type { ManagedFiles } from "./managed-files.js";
 import type { MembershipConfig } from "./membership-config.js";
 
 export interface RevisionVersion {
@@ -31,7 +31,7 @@ export interface Revision {
   readonly secrets?: SecretValues;
   /** Cluster keys and join tokens. Never sent to a client. */
   readonly credentials?: Credentials;
-  /** Absent until a file is registered. Clients get it without the contents. */
+  /** Absent until a file is registered. */
   readonly files?: ManagedFiles;
   /** The version that was current when this revision was written. Absent for the first revision. */
   readonly parent?: RevisionVersion;
@@ -76,11 +76,11 @@ export function credentialsOf(revision: Revision): Credentials {
 /** Callers detect changes by object identity, so each revision is copied only once. */
 const redacted = new WeakMap<Revision, Revision>();
 
-/** The revision as clients get it: without keys, join tokens, a pending change and the contents of managed files. */
+/** The revision as clients get it: without keys, join tokens and a pending change. */
 export function withoutCredentials(revision: Revision): Revision {
-  if (!revision.credentials && !revision.files && !revision.pending) return revision;
-  const { credentials: _, pending: _pending, files, ...rest } = revision;
-  const copy = redacted.get(revision) ?? { ...rest, ...(files && { files: withoutContents(files) }) };
+  if (!revision.credentials && !revision.pending) return revision;
+  const { credentials: _, pending: _pending, ...rest } = revision;
+  const copy = redacted.get(revision) ?? rest;
   redacted.set(revision, copy);
   return copy;
 }

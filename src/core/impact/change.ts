@@ -102,7 +102,8 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "get-history":
     case "get-journal":
     case "get-join-tokens":
-    case "get-file":
+    case "store-contents":
+    case "read-contents":
     case "get-traffic":
     case "read-node-file":
     case "query-device":

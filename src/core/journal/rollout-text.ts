@@ -1,3 +1,4 @@
+import { listPaths } from "../cib/managed-files.js";
 import type { JournalEvent } from "./event.js";
 
 export type RolloutEvent = Extract<JournalEvent, { kind: "rollout" }>;
@@ -11,5 +12,5 @@ export function describeRolloutEvent({ step, paths, node, reason }: Omit<Rollout
     rejected: `rejected, nothing was changed: ${reason}`,
     "rolled-back": `rolled back, all nodes return to the current version: ${reason}`,
   };
-  return `rollout of ${paths.join(", ")} ${outcomes[step]}`;
+  return `rollout of ${listPaths(paths)} ${outcomes[step]}`;
 }

@@ -17,7 +17,7 @@ import { executeOperation, stopClearedMonitors } from "./executor/operations.js"
 import { handleFencingEvidence } from "./fenced-daemons.js";
 import { queryDevice } from "./fencer/device-queries.js";
 import { checkHeartbeatAfterExit } from "./fencer/restart-grace.js";
-import { getFile } from "./files/requests.js";
+import { serveContentRequest } from "./files/served-tasks.js";
 import { needsHeartbeatAcks } from "./heartbeat.js";
 import { onJoinBroadcastAcknowledged } from "./join/dc.js";
 import { alertOnAttributes } from "./journal/alerts.js";
@@ -132,8 +132,8 @@ function handleClientRequest(context: StepContext, input: Extract<NodeInput, { k
     context.reply(id, { kind: "join-tokens", tokens: listJoinTokens(context) });
     return;
   }
-  if (request.kind === "get-file") {
-    context.reply(id, getFile(context.state, request));
+  if (request.kind === "store-contents" || request.kind === "read-contents") {
+    serveContentRequest(context, id, request);
     return;
   }
   if (request.kind === "query-device") {

@@ -6,7 +6,7 @@
 import type { Configuration, Values } from "../cib/configuration.js";
 import type { JoinTokenInfo } from "../cib/credentials.js";
 import type { Edit } from "../cib/editing/edits.js";
-import type { FileUpdate, ManagedFile, ManagedFiles } from "../cib/managed-files.js";
+import type { FileUpdate, ManagedFiles } from "../cib/managed-files.js";
 import type { MembershipConfig } from "../cib/membership-config.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion, SecretValues } from "../cib/revision.js";
@@ -24,6 +24,8 @@ import type { ExitCode } from "../model/ocf.js";
 import type { PublicText } from "../model/public-text.js";
 import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
+import type { Chunk, ChunkRef } from "./content-chunks.js";
+import type { NodeFile } from "./file-tasks.js";
 import type { Traffic } from "./traffic.js";
 
 export type Request = RequestBody & {
@@ -55,7 +57,9 @@ export const REQUEST_CLASSES: Readonly<
   "get-history": "read",
   "get-journal": "read",
   "get-join-tokens": "read",
-  "get-file": "read",
+  "read-contents": "read",
+  // A content has no effect until a revision names it.
+  "store-contents": "read",
   "read-node-file": "read",
   "get-traffic": "read",
   "query-device": "read",
@@ -146,8 +150,10 @@ export type RequestBody =
     }
   /** Stops managing the paths. The files stay on the nodes. */
   | { readonly kind: "unregister-files"; readonly paths: readonly string[]; readonly comment: string }
-  /** Returns the current or the previous version of a managed file with its content, even if it is secret. */
-  | { readonly kind: "get-file"; readonly path: string; readonly previous?: boolean }
+  /** Stores one batch (content-chunks.ts) on the receiving node, for a request that follows. Only root may send it. */
+  | { readonly kind: "store-contents"; readonly chunks: readonly Chunk[] }
+  /** Answered with `contents`, which has the chunks of one batch that this node stores. Only root may send it. */
+  | { readonly kind: "read-contents"; readonly chunks: readonly ChunkRef[] }
   /** Reads a file that could be managed from the disk of a member. Answered with `node-file`. Only root may send it. */
   | { readonly kind: "read-node-file"; readonly node: NodeName; readonly path: string }
   /** Returns the traffic through a proxy on one member, with its history after `since` (milliseconds since 1970). */
@@ -248,9 +254,9 @@ export type Response =
   | { readonly kind: "state"; readonly state: ClusterState }
   | { readonly kind: "history"; readonly revisions: readonly Revision[] }
   | { readonly kind: "journal"; readonly entries: readonly JournalEntry[] }
-  | { readonly kind: "file"; readonly file: ManagedFile }
-  /** `content` is in base64, and absent if there is no such file. */
-  | { readonly kind: "node-file"; readonly content?: string }
+  | { readonly kind: "contents"; readonly chunks: readonly Chunk[] }
+  /** `file` is absent if there is no such file. */
+  | { readonly kind: "node-file"; readonly file?: NodeFile }
   | { readonly kind: "traffic"; readonly traffic: Traffic }
   | { readonly kind: "join-tokens"; readonly tokens: readonly JoinTokenInfo[] }
   | { readonly kind: "operation"; readonly timedOut: boolean; readonly rc: ExitCode; readonly reason: string }
@@ -353,4 +359,6 @@ export interface QueuedRequest {
   readonly id: number;
   readonly author: string;
   readonly request: Request;
+  /** The hashes of the contents that every member has stored for this request (node/files/distribution.ts). */
+  readonly distributed?: readonly string[];
 }

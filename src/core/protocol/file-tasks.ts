@@ -1,15 +1,37 @@
 /**
- * The work on managed files that the core asks of its host (`run-file-task`). At most one task runs at a time, apart
- * from `read`. The core itself reloads and monitors the resources, with `run-operation`.
+ * The work on managed files that the core asks of its host (`run-file-task`). At most one `inspect`, `validate` or
+ * `write` runs at a time. The core itself reloads and monitors the resources, with `run-operation`.
+ *
+ * A template in a task has only this node's values (`forNode` in cib/file-templates.ts).
  */
 import type { Values } from "../cib/configuration.js";
 import type { ManagedFile } from "../cib/managed-files.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
+import type { Chunk, ChunkRef } from "./content-chunks.js";
+
+/** The tasks of the content store. The host performs and answers them one at a time, in the order of the effects. */
+export type ContentTask =
+  /** Returns `chunks`, without those of contents that the store lacks. */
+  | { readonly kind: "read-chunks"; readonly chunks: readonly ChunkRef[] }
+  /**
+   * A content is complete with its last chunk, if it then matches its hash. Returns in `stored` the complete contents,
+   * which are synced to disk, and the first `error`. Chunks may be repeated.
+   */
+  | { readonly kind: "store-chunks"; readonly chunks: readonly Chunk[] }
+  /**
+   * Erases the contents that are damaged or whose hash is not in `keep`, and returns the others in `stored`. Without
+   * `keep`, it erases only the damaged ones.
+   *
+   * `committed` are current versions that cannot be undone any more. If the store lacks one, it takes the content from
+   * the installed file. The host also erases the copies that it has made of secret files, up to these versions.
+   */
+  | { readonly kind: "sweep"; readonly keep?: readonly string[]; readonly committed: readonly ManagedFile[] };
 
 export type FileTask =
-  /** Returns `content`. Fails if the path could not be managed, or the file is larger than a managed one may be. */
+  | ContentTask
+  /** Returns `file`. Fails if the path could not be managed. */
   | { readonly kind: "read"; readonly path: string }
-  /** Returns `record` and `drift`, and changes no managed file. The `files` have no content, and there may be none. */
+  /** Returns `record` and `drift`, and changes no managed file. There may be no `files`. */
   | { readonly kind: "inspect"; readonly files: readonly ManagedFile[] }
   /**
    * Checks that `files` could be installed (safe path, known owner and group), and that the resources would accept
@@ -33,11 +55,21 @@ export type FileTask =
       readonly restore: readonly string[];
     };
 
+/** A file on the disk of a node. */
+export interface NodeFile {
+  readonly hash: string;
+  /** Base64. Absent if the file is larger than a chunk. */
+  readonly content?: string;
+}
+
 export interface FileTaskResult {
   /** One line that says why the task failed. It must not contain the content of a secret file. */
   readonly error?: string;
-  /** For `read`: in base64. Absent if there is no file. */
-  readonly content?: string;
+  /** For `read`. Absent if there is no file. */
+  readonly file?: NodeFile;
+  readonly chunks?: readonly Chunk[];
+  /** Hashes. */
+  readonly stored?: readonly string[];
   /** For `inspect`: the stored record. A record that is missing or damaged is empty. */
   readonly record?: Values;
   /** For `inspect`: by path, how the disk differs, such as "the content differs". Omits the files that match. */

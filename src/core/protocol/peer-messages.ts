@@ -6,6 +6,7 @@
  */
 
 import type { FileReport, MachineFacts, NodeConditions } from "../cib/conditions.js";
+import type { ContentRef } from "../cib/managed-files.js";
 import type { IncomingMigration } from "../cib/migrations.js";
 import type { OperationSpec } from "../cib/operation-spec.js";
 import type { Revision, RevisionVersion } from "../cib/revision.js";
@@ -21,6 +22,7 @@ import type { Millis } from "../model/duration.js";
 import type { NodeName, ResourceId } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 import type { Request, Response } from "./client-api.js";
+import type { Chunk, ChunkRef } from "./content-chunks.js";
 import type { Preflight } from "./preflight.js";
 
 export type PeerMessage =
@@ -78,6 +80,19 @@ export type PeerMessage =
   // Managed files and reloads.
   /** The state of the sender's managed files, for the DC. Without `report`, it withdraws the last one. */
   | { readonly kind: "file-report"; readonly view: ViewId; readonly report?: FileReport }
+  /** Asks another member for one batch of chunks. It answers with those that it has. */
+  | { readonly kind: "fetch-chunks"; readonly view: ViewId; readonly id: number; readonly chunks: readonly ChunkRef[] }
+  | { readonly kind: "chunks"; readonly view: ViewId; readonly id: number; readonly chunks: readonly Chunk[] }
+  /** Answered when the receiver has the contents on disk. `error` is empty on success. */
+  | {
+      readonly kind: "obtain-contents";
+      readonly view: ViewId;
+      readonly id: number;
+      readonly contents: readonly ContentRef[];
+    }
+  | { readonly kind: "contents-obtained"; readonly view: ViewId; readonly id: number; readonly error: string }
+  /** Every member has this revision on disk, and it is in effect. Contents that only older ones name may be erased. */
+  | { readonly kind: "files-committed"; readonly view: ViewId; readonly version: RevisionVersion }
   /** Reloads and monitors the receiver's instances of a primitive. Answered by `reloaded`; `error` is empty on success. */
   | { readonly kind: "reload"; readonly view: ViewId; readonly id: number; readonly resource: ResourceId }
   | { readonly kind: "reloaded"; readonly view: ViewId; readonly id: number; readonly error: string }

@@ -3,13 +3,15 @@
  *
  *   - `record.json`: the core's record.
  *   - `originals/`: the file that was at each path before it became managed.
- *   - `replaced/PATH/TIME`: the latest contents that a rollout has overwritten and that the cluster did not know.
+ *   - `replaced/PATH/TIME-vVERSION`: the latest contents that the cluster did not know, and overwrote with VERSION.
  *
- * The copies can hold private keys, so they are kept only while their path is in the record.
+ * The copies can hold private keys, so they are kept only while their path is in the record, and those of a secret
+ * file only until VERSION is committed.
  */
 import { mkdir, readdir, readFile, rm, rmdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Values } from "../../core/cib/configuration.js";
+import type { ManagedFile } from "../../core/cib/managed-files.js";
 import { contentHash } from "../../formats/managed-files/content.js";
 import { replaceFile } from "../store/durable-file.js";
 import { createDirectories, type LocalFile } from "./install.js";
@@ -43,9 +45,9 @@ export class FileStore {
   }
 
   /** Returns the path of the copy. */
-  async keepReplaced({ path, content }: LocalFile): Promise<string> {
+  async keepReplaced({ path, content }: LocalFile, version: number): Promise<string> {
     const directory = join(this.directory, "replaced", path);
-    const copy = join(directory, new Date().toISOString());
+    const copy = join(directory, `${new Date().toISOString()}-v${version}`);
     await this.write(copy, content);
     for (const name of (await readdir(directory)).sort().slice(0, -KEPT_REPLACED_COPIES))
       await rm(join(directory, name), { recursive: true });
@@ -54,10 +56,26 @@ export class FileStore {
 
   /** Deletes the copies of all paths except these, and the temporary files of interrupted writes next to them. */
   async keepOnly(paths: readonly string[]): Promise<void> {
-    const originals = paths.map((path) => this.originalPath(path));
-    const directories = paths.map((path) => join(this.directory, "replaced", path));
-    await prune(join(this.directory, "originals"), (file) => originals.includes(file));
-    await prune(join(this.directory, "replaced"), (file) => directories.includes(dirname(file)));
+    const originals = new Set(paths.map((path) => this.originalPath(path)));
+    const directories = new Set(paths.map((path) => join(this.directory, "replaced", path)));
+    await prune(join(this.directory, "originals"), (file) => originals.has(file));
+    await prune(join(this.directory, "replaced"), (file) => directories.has(dirname(file)));
+  }
+
+  /** Deletes the originals of these committed files, and the replaced copies of those that are secret. */
+  async eraseSuperseded(files: readonly ManagedFile[]): Promise<void> {
+    const list = (directory: string) =>
+      readdir(directory).then(
+        (names) => names.map((name) => join(directory, name)),
+        (): string[] => [],
+      );
+    const originals = new Set(await list(join(this.directory, "originals")));
+    for (const { path, secret, version } of files) {
+      const copies = secret ? await list(join(this.directory, "replaced", path)) : [];
+      const superseded = copies.filter((copy) => Number(/-v(\d+)(\.new)?$/.exec(copy)?.[1] ?? 0) <= version);
+      if (originals.has(this.originalPath(path))) superseded.push(this.originalPath(path));
+      for (const copy of superseded) await rm(copy, { force: true });
+    }
   }
 
   private originalPath(path: string): string {

@@ -1,23 +1,26 @@
 /** Performs the core's tasks for managed files (core/protocol/file-tasks.ts). Runs in the executor worker. */
 import { readFile, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { FILE_LIMITS, type ManagedFile, withFiles, withoutContent } from "../../core/cib/managed-files.js";
+import { FILE_LIMITS, type ManagedFile, withFiles } from "../../core/cib/managed-files.js";
 import type { OperationSpec } from "../../core/cib/operation-spec.js";
 import { errorSummary } from "../../core/model/invariant.js";
 import { primitiveId, type ResourceId } from "../../core/model/names.js";
-import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
-import { contentHash } from "../../formats/managed-files/content.js";
+import type { ContentTask, FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
+import { containsPrivateKey, contentHash, toNodeFile } from "../../formats/managed-files/content.js";
+import { renderTemplate } from "../../formats/managed-files/template.js";
 import { oneLine } from "../executor/exit-reason.js";
 import { syncDirectory } from "../store/durable-file.js";
 import { groupId, userIds } from "../system/accounts.js";
 import { type InView, withCandidates } from "./candidate-view.js";
+import { ContentStore } from "./content-store.js";
 import { checkDestination } from "./destination.js";
+import { FileHashes } from "./file-hashes.js";
 import { FileStore } from "./file-store.js";
 import { installFiles, type LocalFile, removeLeftovers } from "./install.js";
 import { maskSecretContent } from "./secret-content.js";
 
 /** A larger file at a managed path is probably a mistake in the path, and is not overwritten. */
-const MAX_REPLACED_BYTES = 16 * FILE_LIMITS.fileBytes;
+const MAX_REPLACED_BYTES = 2 * FILE_LIMITS.fileBytes;
 
 export interface FileTaskHost {
   readonly runDirectory: string;
@@ -31,6 +34,10 @@ export interface FileTaskHost {
 
 export class FileTasks {
   private readonly store: FileStore;
+  private readonly contents: ContentStore;
+  /** Settles when all tasks of the content store so far have ended. */
+  private contentTasks: Promise<unknown> = Promise.resolve();
+  private readonly hashes = new FileHashes();
   private readonly reserved: readonly string[];
   private readonly workDirectory: string;
   /** The files of the last inspection, and those written since. */
@@ -40,6 +47,7 @@ export class FileTasks {
 
   constructor(private readonly host: FileTaskHost) {
     this.store = new FileStore(join(host.stateDirectory, "files"));
+    this.contents = new ContentStore(join(host.stateDirectory, "files", "contents"), host.warn);
     this.reserved = [host.runDirectory, host.stateDirectory, ...host.reserved];
     this.workDirectory = join(host.runDirectory, "candidates");
   }
@@ -50,23 +58,44 @@ export class FileTasks {
     return this.managed.filter(({ resources }) => resources.includes(primitive)).map(({ path }) => path);
   }
 
-  /** Only a `read` may overlap another call. Never rejects. */
+  /** See `FileTask` for the calls that may overlap. Never rejects. */
   async run(task: FileTask): Promise<FileTaskResult> {
     try {
-      if (task.kind === "read") return await this.readContent(task.path);
+      if (task.kind === "read") {
+        const file = await this.read(task.path);
+        return file ? { file: toNodeFile(file.content) } : {};
+      }
       if (task.kind === "inspect") return await this.inspect(task.files);
-      await (task.kind === "validate" ? this.validate(task) : this.write(task));
+      if (task.kind === "validate") await this.validate(task);
+      else if (task.kind === "write") await this.write(task);
+      else {
+        const result = this.contentTasks.then(() => this.runContentTask(task));
+        this.contentTasks = result.catch(() => undefined);
+        return await result;
+      }
       return {};
     } catch (error) {
-      return { error: oneLine(maskSecretContent(errorSummary(error), task.kind === "read" ? [] : task.files)) };
+      return { error: oneLine(errorSummary(error)) };
     }
   }
 
-  private async readContent(path: string): Promise<FileTaskResult> {
-    const file = await this.read(path);
-    if (file && file.content.length > FILE_LIMITS.fileBytes)
-      throw new Error(`${path} has ${file.content.length} bytes`);
-    return file ? { content: file.content.toString("base64") } : {};
+  private async runContentTask(task: ContentTask): Promise<FileTaskResult> {
+    if (task.kind === "read-chunks") return { chunks: await this.contents.readChunks(task.chunks) };
+    if (task.kind === "store-chunks") return this.contents.storeChunks(task.chunks);
+    const stored = new Set(await this.contents.sweep(task.keep && new Set(task.keep)));
+    for (const { path, hash } of task.committed) {
+      if (stored.has(hash)) continue;
+      const file = await this.read(path).catch(() => undefined);
+      if (file && contentHash(file.content) === hash)
+        await this.contents.store(file.content).then(
+          () => stored.add(hash),
+          () => undefined,
+        );
+    }
+    await this.store
+      .eraseSuperseded(task.committed)
+      .catch((error) => this.host.warn(`cannot erase a copy of a managed file: ${errorSummary(error)}`));
+    return { stored: [...stored] };
   }
 
   private async inspect(files: readonly ManagedFile[]): Promise<FileTaskResult> {
@@ -74,52 +103,88 @@ export class FileTasks {
     // A worker that was killed during a validation has left its candidates behind.
     await rm(this.workDirectory, { recursive: true, force: true }).catch(() => undefined);
     const drift: [string, string][] = [];
+    const safeDirectories = new Set<string>();
     for (const file of files) {
-      const difference = await this.findDifference(file).catch((error) => oneLine(errorSummary(error)));
+      const difference = await this.findDifference(file, safeDirectories).catch((error) =>
+        oneLine(errorSummary(error)),
+      );
       if (difference) drift.push([file.path, difference]);
     }
+    for (const directory of safeDirectories) await removeLeftovers(directory);
     const record = await this.store.readRecord();
     // Repeats a deletion that a power failure has undone. The record alone would not do, because it may be damaged.
     await this.store.keepOnly([...Object.keys(record), ...files.map(({ path }) => path)]).catch(() => undefined);
     return { record, drift: Object.fromEntries(drift) };
   }
 
-  private async findDifference(file: ManagedFile): Promise<string | undefined> {
-    const actual = await this.read(file.path);
-    await removeLeftovers(dirname(file.path));
-    if (!actual) return "the file is missing";
-    if (contentHash(actual.content) !== file.hash) return "the content differs";
-    this.knownHashes.set(file.path, file.hash);
+  /** Adds the file's directory to `safeDirectories` if it has passed `checkDestination`. */
+  private async findDifference(file: ManagedFile, safeDirectories: Set<string>): Promise<string | undefined> {
+    const { stats } = await checkDestination(file.path, this.reserved);
+    safeDirectories.add(dirname(file.path));
+    if (!stats) return "the file is missing";
+    const expected = file.template ? contentHash(await this.contentOf(file)) : file.hash;
+    if (stats.size > MAX_REPLACED_BYTES || (await this.hashes.of(file.path)) !== expected) return "the content differs";
+    this.knownHashes.set(file.path, expected);
     const { uid, gid } = await resolveOwner(file);
-    if (actual.uid !== uid || actual.gid !== gid) return `the owner is not ${file.owner}:${file.group}`;
-    return actual.mode === file.mode
-      ? undefined
-      : `the mode is ${actual.mode.toString(8)}, not ${file.mode.toString(8)}`;
+    if (stats.uid !== uid || stats.gid !== gid) return `the owner is not ${file.owner}:${file.group}`;
+    const mode = stats.mode & 0o7777;
+    return mode === file.mode ? undefined : `the mode is ${mode.toString(8)}, not ${file.mode.toString(8)}`;
   }
 
   private async validate({ files, operations }: Extract<FileTask, { kind: "validate" }>): Promise<void> {
-    const candidates = await Promise.all(files.map(toLocalFile));
+    const candidates = await this.toLocalFiles(files);
+    const secrets = candidates.filter((_, index) => files[index]?.secret);
+    const exposed = candidates.find((file) => !secrets.includes(file) && containsPrivateKey(file.content));
+    if (exposed) throw new Error(`${exposed.path} contains a private key, so it must be registered as secret`);
     for (const { path } of files) await this.read(path);
     if (operations.length === 0) return;
     await withCandidates(candidates, { workDirectory: this.workDirectory, reserved: this.reserved }, async (inView) => {
       for (const operation of operations) {
         const reason = await this.host.validate(operation, inView);
-        if (reason !== undefined) throw new Error(`${operation.resource}: ${reason}`);
+        if (reason === undefined) continue;
+        const masked = maskSecretContent(
+          reason,
+          files.map(({ path }) => path),
+          secrets.map(({ content }) => content),
+        );
+        throw new Error(`${operation.resource}: ${masked}`);
       }
     });
   }
 
+  private async toLocalFiles(files: readonly ManagedFile[]): Promise<LocalFile[]> {
+    const localFiles: LocalFile[] = [];
+    for (const file of files)
+      localFiles.push({
+        path: file.path,
+        content: await this.contentOf(file),
+        mode: file.mode,
+        ...(await resolveOwner(file)),
+      });
+    return localFiles;
+  }
+
+  /** The content that this node installs. */
+  private async contentOf({ path, hash, template }: ManagedFile): Promise<Buffer> {
+    const content = await this.contents.load(hash);
+    if (!content) throw new Error(`the stored content of ${path} is damaged or missing`);
+    return template ? renderTemplate(path, content, template.values) : content;
+  }
+
   private async write({ preserve, record, files, restore }: Extract<FileTask, { kind: "write" }>): Promise<void> {
-    const versions = await Promise.all(files.map(toLocalFile));
+    const versions = await this.toLocalFiles(files);
     await this.forgetAllExcept(Object.keys(record));
     for (const path of preserve) await this.store.saveOriginal(path, await this.read(path));
     await this.store.writeRecord(record);
-    await this.replace(versions);
-    this.managed = withFiles(this.managed, files.map(withoutContent));
+    for (const [index, file] of files.entries())
+      await this.keepUnknownContent(file.path, versions[index]?.content, file);
+    await this.install(versions);
+    this.managed = withFiles(this.managed, files);
     for (const path of restore) {
       const original = await this.store.readOriginal(path);
-      if (original === "absent") await this.remove(path);
-      else if (original !== "not-saved") await this.replace([original]);
+      if (original === "not-saved") continue;
+      await this.keepUnknownContent(path, original === "absent" ? undefined : original.content);
+      await (original === "absent" ? this.remove(path) : this.install([original]));
     }
   }
 
@@ -130,33 +195,33 @@ export class FileTasks {
     await this.store.keepOnly(paths);
     for (const path of dropped) {
       this.knownHashes.delete(path);
+      this.hashes.forget(path);
       // A path that is no longer safe is left alone.
       const destination = await checkDestination(path, this.reserved).catch(() => undefined);
       if (destination) await removeLeftovers(dirname(path));
     }
   }
 
-  private async replace(files: readonly LocalFile[]): Promise<void> {
-    for (const { path, content } of files) await this.keepUnknownContent(path, content);
+  private async install(files: readonly LocalFile[]): Promise<void> {
     await installFiles(files, this.reserved);
     for (const { path, content } of files) this.knownHashes.set(path, contentHash(content));
   }
 
   private async remove(path: string): Promise<void> {
     if (!(await this.read(path))) return;
-    await this.keepUnknownContent(path);
     await rm(path);
     await syncDirectory(dirname(path));
   }
 
   /** An edit that is being rolled out is saved too, because a rollback would leave no other copy of it. */
-  private async keepUnknownContent(path: string, replacement?: Buffer): Promise<void> {
+  private async keepUnknownContent(path: string, replacement?: Buffer, version?: ManagedFile): Promise<void> {
     const file = await this.read(path);
     if (!file || contentHash(file.content) === this.knownHashes.get(path)) return;
-    const copy = await this.store.keepReplaced(file);
+    const copy = await this.store.keepReplaced(file, version?.version ?? 0);
     this.knownHashes.set(path, contentHash(file.content));
     if (replacement?.equals(file.content)) return;
-    this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}`);
+    const until = version?.secret ? `, until version ${version.version} is committed` : "";
+    this.host.warn(`replacing ${path}, which is not the cluster's version: saved a copy as ${copy}${until}`);
   }
 
   /** Undefined if there is no file. Rejects if the path is unsafe. */
@@ -166,12 +231,6 @@ export class FileTasks {
     if (stats.size > MAX_REPLACED_BYTES) throw new Error(`${path} has ${stats.size} bytes: move it away first`);
     return { path, content: await readFile(path), uid: stats.uid, gid: stats.gid, mode: stats.mode & 0o7777 };
   }
-}
-
-async function toLocalFile(file: ManagedFile): Promise<LocalFile> {
-  const content = Buffer.from(file.content, "base64");
-  if (contentHash(content) !== file.hash) throw new Error(`the content of ${file.path} is damaged: push it again`);
-  return { path: file.path, content, mode: file.mode, ...(await resolveOwner(file)) };
 }
 
 /** Names are resolved on each node, because the ids of system accounts differ. */

@@ -86,7 +86,7 @@ export class AccessControl {
       return denied(name, "see the status", "read status");
     const tooLarge = sizeError("the request", request);
     if (tooLarge) return refused(tooLarge, "invalid");
-    const fileRefusal = checkFileRequest(caller, request, () => this.state().revision);
+    const fileRefusal = checkFileRequest(caller, request);
     if (fileRefusal) return fileRefusal;
     if (
       request.kind === "replace-configuration" &&

@@ -1,6 +1,8 @@
 /** Hashes the content of a managed file, and finds its private keys and certificates (RFC 7468). */
 import { createHash, createPrivateKey, X509Certificate } from "node:crypto";
 import type { FileData } from "../../core/cib/managed-files.js";
+import { CHUNK_BYTES, type Chunk, type ChunkRef } from "../../core/protocol/content-chunks.js";
+import type { NodeFile } from "../../core/protocol/file-tasks.js";
 
 const PRIVATE_KEY_HEADER = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----/;
 const CERTIFICATE_BLOCK = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
@@ -13,9 +15,17 @@ export function contentHash(content: Buffer): string {
 
 export function toFileData(content: Buffer): FileData {
   const expiries = [...content.toString("latin1").matchAll(CERTIFICATE_BLOCK)].flatMap(([pem]) => expiryOf(pem));
-  const data = { content: content.toString("base64"), hash: contentHash(content) };
+  const data = { hash: contentHash(content), size: content.length };
   // The server's certificate comes first. A chain may include an expired cross-signed root that no client needs.
   return expiries[0] === undefined ? data : { ...data, expires: expiries[0] };
+}
+
+export function chunkOf(content: Buffer, { hash, size, offset }: ChunkRef): Chunk {
+  return { hash, size, offset, data: content.subarray(offset, offset + CHUNK_BYTES).toString("base64") };
+}
+
+export function toNodeFile(content: Buffer): NodeFile {
+  return { hash: contentHash(content), ...(content.length <= CHUNK_BYTES && { content: content.toString("base64") }) };
 }
 
 /** Recognizes PEM anywhere in the content, and an unencrypted key in DER. */

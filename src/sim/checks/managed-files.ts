@@ -1,5 +1,7 @@
 /** The invariants of managed files (docs/internals/managed-files.md), and the fuzzer's rollouts. */
-import { findFile, type ManagedFiles, NO_FILES } from "../../core/cib/managed-files.js";
+
+import { forNode } from "../../core/cib/file-templates.js";
+import { allVersions, findFile, type ManagedFiles, NO_FILES } from "../../core/cib/managed-files.js";
 import { memberNames } from "../../core/membership/view.js";
 import type { NodeName, ResourceId } from "../../core/model/names.js";
 import type { Request } from "../../core/protocol/client-api.js";
@@ -18,7 +20,10 @@ export function rolloutRequest(
   return { kind: "roll-out-files", id, files, comment: `roll out ${id}` };
 }
 
-/** Empty if no rollout is in progress, the journal has the last outcome, and every member uses the current files. */
+/**
+ * Empty if no rollout is in progress, the journal has the last outcome, and every member uses the current files and has
+ * erased the replaced ones.
+ */
 export function fileProblems<State>(world: World<State>): readonly string[] {
   return dcStates(world).flatMap(({ self, view, revision: { files = NO_FILES } }) => {
     if (files.rollout) return [`the rollout ${files.rollout.id} has not finished`];
@@ -33,13 +38,20 @@ export function fileProblems<State>(world: World<State>): readonly string[] {
   });
 }
 
-function nodeProblems<State>(world: World<State>, { current }: ManagedFiles, node: NodeName): readonly string[] {
+function nodeProblems<State>(world: World<State>, managed: ManagedFiles, node: NodeName): readonly string[] {
+  const { current } = managed;
   const { files, active } = world.machine(node).resources;
   const problems = [...files.onDisk]
     .filter(([path, { version }]) => version !== undefined && !findFile(current, path))
     .map(([path]) => `${node} has kept ${path} from a failed rollout`);
-  for (const { path, hash, resources } of current) {
-    const isCurrent = (text = "") => fileData(text).hash === hash;
+  const named = allVersions(managed).map(({ hash }) => hash);
+  for (const { path, hash } of world.machine(node).disk.revisions.flatMap((each) => each.files?.current ?? []))
+    if (files.contents.has(hash) && !named.includes(hash))
+      problems.push(`${node} has not erased an old content of ${path}`);
+  for (const file of current) {
+    const { path, hash, resources } = file;
+    const isCurrent = (text: string | undefined) => files.isResultOf(forNode(file, node), text);
+    if (!files.contents.has(hash)) problems.push(`${node} has not stored the content of ${path}`);
     if (!isCurrent(files.onDisk.get(path)?.text)) problems.push(`${node} lacks the current ${path}`);
     for (const resource of resources)
       if (active.has(resource) && !isCurrent(files.loadedText(resource, path)))

@@ -9,8 +9,9 @@ import type { Scenario } from "./scenario.js";
 export function changeFile<State>({ world }: Scenario<State>, [node = "", change = "", text]: readonly string[]): void {
   const { files } = world.machine(node).resources;
   if (change === "read-only" || change === "writable") files.isReadOnly = change === "read-only";
+  else if (change === "store-full" || change === "store-free") files.isFull = change === "store-full";
   else if (text !== undefined) files.edit(change, text);
-  else throw new RangeError("usage: file NODE PATH TEXT | file NODE read-only|writable");
+  else throw new RangeError("usage: file NODE PATH TEXT | file NODE read-only|writable|store-full|store-free");
 }
 
 /** The last rollout's outcome, each machine's files with the state that the DC shows, and what has not converged. */

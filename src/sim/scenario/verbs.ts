@@ -64,7 +64,8 @@
  * Managed files (see world/files.ts for the words in TEXT that cause failures)
  *   crm file push ID RSC PATH=TEXT...         also: crm file rollback|repair ID PATH, crm file unregister PATH
  *   file NODE PATH TEXT                       edit a file by hand
- *   file NODE read-only|writable
+ *   file NODE read-only|writable              whether managed files can be installed
+ *   file NODE store-full|store-free           whether contents can be stored
  *   files                                     the last outcome, each node's files, and what has not converged
  *
  * The fuzzer's steps

@@ -8,6 +8,7 @@ import { MARK_PREFIX } from "../checks/invariants.js";
 import { Violation } from "../checks/violation.js";
 import { quoteIfNeeded } from "../trace-log.js";
 import type { DaemonLoop } from "./daemon-loop.js";
+import { contentRequests } from "./files.js";
 import type { Daemon } from "./machine.js";
 import { runClient } from "./retrying-client.js";
 import type { WorldState } from "./state.js";
@@ -26,6 +27,8 @@ export class Clients<State> {
     const { world } = this;
     if ("comment" in request) world.recordCause(node, { code: quoteIfNeeded(request.comment), text: request.comment });
     const finish = (result: AttemptResult, wasInDoubt = false) => this.#finish(node, label, result, wasInDoubt);
+    // The host stores contents in order, so the request need not wait for the answers.
+    for (const each of contentRequests(request)) this.#send(node, each, () => undefined);
     if (!retries) {
       this.#send(node, request, finish);
       return;

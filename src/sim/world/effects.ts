@@ -83,7 +83,7 @@ export class Effects<State> {
         this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
         return;
       case "run-file-task":
-        if (effect.task.kind !== "inspect") this.world.markActivity();
+        if (!["inspect", "sweep", "read-chunks"].includes(effect.task.kind)) this.world.markActivity();
         machine.resources.files.run(
           effect.task,
           () => machine.daemon === daemon,

@@ -7,9 +7,12 @@
  */
 import type { Values } from "../../core/cib/configuration.js";
 import type { FileData, ManagedFile } from "../../core/cib/managed-files.js";
-import { md5 } from "../../core/model/md5.js";
 import type { ResourceId } from "../../core/model/names.js";
-import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
+import type { Request } from "../../core/protocol/client-api.js";
+import { batchChunks, chunksOf, isLastChunk } from "../../core/protocol/content-chunks.js";
+import type { ContentTask, FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
+import { chunkOf, contentHash, toNodeFile } from "../../formats/managed-files/content.js";
+import { placeholdersIn, renderTemplate } from "../../formats/managed-files/template.js";
 import { Violation } from "../checks/violation.js";
 import type { Clock } from "./clock.js";
 
@@ -22,19 +25,30 @@ export interface StoredFile {
   readonly version?: number;
 }
 
-export function fileData(text: string): FileData {
-  return { content: btoa(text), hash: md5(text).repeat(2) };
+/** `text` is for the simulated client, which sends it ahead of the request. The core ignores it. */
+export function fileData(text: string): FileData & { readonly text: string } {
+  return { hash: contentHash(Buffer.from(text)), size: Buffer.byteLength(text), text };
 }
 
-function textOf({ content }: FileData): string {
-  return atob(content);
+/** The requests that send the contents of `request`, as far as they are from `fileData`. */
+export function contentRequests(request: Request): Request[] {
+  const updates = request.kind === "roll-out-files" ? request.files : [];
+  const chunks = updates.flatMap(({ data }) =>
+    data && "text" in data ? chunksOf(data).map((chunk) => chunkOf(Buffer.from(String(data.text)), chunk)) : [],
+  );
+  return batchChunks(chunks).map((batch) => ({ kind: "store-contents", chunks: batch }));
 }
 
 export class Files {
   readonly onDisk = new Map<string, StoredFile>();
+  /** The content store, by hash. */
+  readonly contents = new Map<string, Buffer>();
+  /** The content store accepts nothing. */
+  isFull = false;
   /** Writes of files fail. */
   isReadOnly = false;
   #record: Values = {};
+  readonly #partial = new Map<string, Buffer>();
   readonly #failed = new Set<string>();
   readonly #preserved = new Map<string, StoredFile | undefined>();
   /** The file contents that each resource loaded at its last start or reload. */
@@ -44,7 +58,8 @@ export class Files {
 
   /** The task takes several steps, and ends after any of them once `isAlive` is false. */
   run(task: FileTask, isAlive: () => boolean, done: (result: FileTaskResult) => void): void {
-    const steps = task.kind === "write" ? this.#writeSteps(task) : [];
+    const error = task.kind === "write" || task.kind === "validate" ? this.#findUnusable(task.files) : undefined;
+    const steps = error ? [() => error] : task.kind === "write" ? this.#writeSteps(task) : [];
     const next = () => {
       if (!isAlive()) return;
       const step = steps.shift();
@@ -91,18 +106,71 @@ export class Files {
   #result(task: FileTask): FileTaskResult {
     if (task.kind === "read") {
       const file = this.onDisk.get(task.path);
-      return file ? { content: btoa(file.text) } : {};
+      return file ? { file: toNodeFile(Buffer.from(file.text)) } : {};
     }
+    if (task.kind === "read-chunks" || task.kind === "store-chunks" || task.kind === "sweep")
+      return this.#runContentTask(task);
     if (task.kind === "write") return {};
     if (task.kind === "validate") {
-      const isRefused = task.operations.length > 0 && task.files.some((file) => textOf(file).includes("malformed"));
-      return isRefused || task.files.some(isInvalid) ? { error: "simulated: syntax error" } : {};
+      const isRefused = task.operations.length > 0 && this.#contain(task.files, "malformed");
+      return isRefused || this.#contain(task.files, "invalid") ? { error: "simulated: syntax error" } : {};
     }
-    const drifted = task.files.filter(({ path, hash }) => fileData(this.onDisk.get(path)?.text ?? "").hash !== hash);
+    const drifted = task.files.filter((file) => !this.isResultOf(file, this.onDisk.get(file.path)?.text));
     return {
       record: this.#record,
       drift: Object.fromEntries(drifted.map(({ path }) => [path, "the content differs"])),
     };
+  }
+
+  #runContentTask(task: ContentTask): FileTaskResult {
+    const { contents } = this;
+    if (task.kind === "read-chunks")
+      return {
+        chunks: task.chunks.flatMap((chunk) =>
+          contents.has(chunk.hash) ? chunkOf(contents.get(chunk.hash) as Buffer, chunk) : [],
+        ),
+      };
+    if (task.kind === "sweep") {
+      for (const [hash, content] of contents)
+        if (task.keep?.includes(hash) === false || contentHash(content) !== hash) contents.delete(hash);
+      for (const { path, hash } of task.committed) {
+        const installed = Buffer.from(this.onDisk.get(path)?.text ?? "");
+        if (!contents.has(hash) && !this.isFull && contentHash(installed) === hash) contents.set(hash, installed);
+      }
+      return { stored: [...contents.keys()] };
+    }
+    if (this.isFull) return { error: "simulated: no space left on device" };
+    for (const chunk of task.chunks) {
+      const content = this.#partial.get(chunk.hash) ?? Buffer.alloc(chunk.size);
+      content.write(chunk.data, chunk.offset, "base64");
+      this.#partial.set(chunk.hash, content);
+      if (!isLastChunk(chunk)) continue;
+      this.#partial.delete(chunk.hash);
+      if (contentHash(content) === chunk.hash) contents.set(chunk.hash, content);
+    }
+    return { stored: task.chunks.map(({ hash }) => hash).filter((hash) => contents.has(hash)) };
+  }
+
+  /** Whether `text` is what this machine installs for `file`, which has only this machine's values. */
+  isResultOf(file: ManagedFile, text: string | undefined): boolean {
+    return text !== undefined && (file.template ? text === this.#textOf(file) : fileData(text).hash === file.hash);
+  }
+
+  /** Undefined if the content or a value is missing. */
+  #textOf({ path, hash, template }: ManagedFile): string | undefined {
+    const content = this.contents.get(hash);
+    if (!content || !template) return content?.toString();
+    const isComplete = placeholdersIn(content).every((name) => Object.hasOwn(template.values, name));
+    return isComplete ? renderTemplate(path, content, template.values).toString() : undefined;
+  }
+
+  #findUnusable(files: readonly ManagedFile[]): string | undefined {
+    const unusable = files.find((file) => this.#textOf(file) === undefined);
+    return unusable && `simulated: the content or a value of ${unusable.path} is missing`;
+  }
+
+  #contain(files: readonly ManagedFile[], word: string): boolean {
+    return files.some((file) => this.#textOf(file)?.includes(word));
   }
 
   /** Each step returns an error, or nothing. */
@@ -112,7 +180,7 @@ export class Files {
     files,
     restore,
   }: Extract<FileTask, { kind: "write" }>): (() => string | undefined)[] {
-    if (files.some(isInvalid)) throw new Violation("installed a file that had failed validation", {});
+    if (this.#contain(files, "invalid")) throw new Violation("installed a file that had failed validation", {});
     const store = (path: string, file: StoredFile | undefined) => {
       if (this.isReadOnly) return `simulated: ${path} is read-only`;
       if (file) this.onDisk.set(path, file);
@@ -125,13 +193,9 @@ export class Files {
       return undefined;
     };
     const install = (file: ManagedFile) => () =>
-      store(file.path, { text: textOf(file), resources: file.resources, version: file.version });
+      store(file.path, { text: this.#textOf(file) ?? "", resources: file.resources, version: file.version });
     const putBack = (path: string) => () =>
       this.#preserved.has(path) ? store(path, this.#preserved.get(path)) : undefined;
     return [prepare, ...files.map(install), ...restore.map(putBack)];
   }
-}
-
-function isInvalid(file: ManagedFile): boolean {
-  return textOf(file).includes("invalid");
 }

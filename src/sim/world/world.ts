@@ -172,10 +172,11 @@ export class World<State> extends WorldState<State> {
 
   /** Applies `corrupt` to the disk of a node on which no daemon runs. */
   corruptDisk(node: NodeName, corrupt: (disk: Disk) => void): void {
-    const { daemon, disk } = this.machine(node);
+    const { daemon, disk, resources } = this.machine(node);
     if (daemon) throw new RangeError(`a daemon is running on ${node}; crash or kill it first`);
     const { revisions } = disk;
     corrupt(disk);
+    resources.files.contents.clear();
     this.invariants.diskLostData(node, revisions);
   }
 

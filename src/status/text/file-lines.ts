@@ -1,4 +1,5 @@
 /** The "Managed Files" section of the text status. It appears only during a rollout or if there is a problem. */
+import { listPaths } from "../../core/cib/managed-files.js";
 import type { DisplayOptions } from "../display-options.js";
 import { describeRolloutStep, fileProblems } from "../files.js";
 import { isNodeShown } from "../filter.js";
@@ -17,6 +18,6 @@ export function fileLines(model: StatusModel, options: DisplayOptions): Line[] {
 function rolloutLines({ state }: StatusModel): Line[] {
   const rollout = state.revision.files?.rollout;
   if (!rollout) return [];
-  const paths = rollout.files.map(({ path }) => path).join(", ");
+  const paths = listPaths(rollout.files.map(({ path }) => path));
   return [item(1, `rollout of ${paths}: ${describeRolloutStep(state, rollout.id)}`)];
 }

@@ -25,7 +25,7 @@ import { refusalCode, revisionVersion, stringMap } from "./common.js";
 import { configuration } from "./configuration.js";
 import { credentialChange, joinTokenInfo } from "./credentials.js";
 import { journalEntry } from "./journal.js";
-import { fileUpdate, managedFile, managedFiles } from "./managed-files.js";
+import { chunk, chunkRef, fileUpdate, managedFiles, nodeFile } from "./managed-files.js";
 import { etcdOptions, ticketOptions } from "./membership-config.js";
 import { operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
@@ -75,7 +75,8 @@ const requestBody = union<RequestBody>({
   "roll-out-files": { id: text, files: list(fileUpdate), comment: text },
   "unregister-files": { paths: list(text), comment: text },
   "read-node-file": { node: text, path: text },
-  "get-file": { path: text, previous: optional(flag) },
+  "store-contents": { chunks: list(chunk) },
+  "read-contents": { chunks: list(chunkRef) },
   cleanup: { resource: optional(text), node: optional(text), operation: optional(text) },
   refresh: { resource: optional(text), node: optional(text) },
   fence: { node: text, action: optional(fencingAction), tag: optional(text) },
@@ -138,8 +139,8 @@ export const response = union<Response>({
   history: { revisions: list(revision) },
   journal: { entries: list(journalEntry) },
   refused: { code: refusalCode, message: text },
-  file: { file: managedFile },
-  "node-file": { content: optional(text) },
+  contents: { chunks: list(chunk) },
+  "node-file": { file: optional(nodeFile) },
   "join-tokens": { tokens: list(joinTokenInfo) },
   operation: { timedOut: flag, rc: number, reason: text },
 });

@@ -1,24 +1,37 @@
 /** Codecs for managed files (proto/managed-files.proto). */
 import * as enums from "#enums";
 import type {
+  ContentRef,
   FileData,
   FileSettings,
+  FileTemplate,
   FileUpdate,
   ManagedFile,
   ManagedFiles,
   Rollout,
   RolloutResult,
 } from "../../core/cib/managed-files.js";
-import { count, enumeration, flag, list, number, optional, record, text } from "../codec.js";
+import type { Chunk, ChunkRef } from "../../core/protocol/content-chunks.js";
+import type { NodeFile } from "../../core/protocol/file-tasks.js";
+import { count, dictionary, enumeration, flag, list, number, optional, optionalItems, record, text } from "../codec.js";
 
 const settings = { owner: text, group: text, mode: count, secret: flag, resources: list(text) };
-const data = { content: text, hash: text, expires: optional(number) };
+const content = { hash: text, size: count };
+const data = {
+  ...content,
+  expires: optional(number),
+  template: optional(record<FileTemplate>({ values: dictionary(text) })),
+};
 
-export const managedFile = record<ManagedFile>({
+export const contentRef = record<ContentRef>(content);
+export const chunkRef = record<ChunkRef>({ ...content, offset: count });
+export const chunk = record<Chunk>({ ...content, offset: count, data: text });
+export const nodeFile = record<NodeFile>({ hash: text, content: optional(text) });
+
+const managedFile = record<ManagedFile>({
   path: text,
   ...settings,
   ...data,
-  size: count,
   version: count,
   rollout: text,
   author: text,
@@ -30,6 +43,7 @@ export const fileUpdate = record<FileUpdate>({
   settings: optional(record<FileSettings>(settings)),
   data: optional(record<FileData>(data)),
   previous: optional(flag),
+  keepPrevious: optional(flag),
 });
 
 const rolloutResult = record<RolloutResult>({
@@ -43,6 +57,6 @@ const rolloutResult = record<RolloutResult>({
 export const managedFiles = record<ManagedFiles>({
   current: list(managedFile),
   previous: list(managedFile),
-  rollout: optional(record<Rollout>({ id: text, files: list(managedFile) })),
+  rollout: optional(record<Rollout>({ id: text, files: list(managedFile), keepPrevious: optionalItems(list(text)) })),
   results: list(rolloutResult),
 });

@@ -34,6 +34,7 @@ import {
 import { request, response } from "./client-api.js";
 import { member, nameList, revisionVersion, stringMap, viewId } from "./common.js";
 import { journalEntry, journalNote, journalSpan } from "./journal.js";
+import { chunk, chunkRef, contentRef } from "./managed-files.js";
 import { etcdOptions, witnessOptions } from "./membership-config.js";
 import { fenceAgentResult, fenceAgentSpec, operationSpec } from "./operations.js";
 import { revision } from "./revision.js";
@@ -123,6 +124,11 @@ const sentMessage = union<SentMessage>({
   "read-traffic": { view: viewId, node: name, id: count, resource: text, since: number },
   "relayed-response": { view: viewId, node: name, id: count, response },
   "file-report": { view: viewId, report: optional(fileReport) },
+  "fetch-chunks": { view: viewId, id: count, chunks: list(chunkRef) },
+  chunks: { view: viewId, id: count, chunks: list(chunk) },
+  "obtain-contents": { view: viewId, id: count, contents: list(contentRef) },
+  "contents-obtained": { view: viewId, id: count, error: text },
+  "files-committed": { view: viewId, version: revisionVersion },
   reload: { view: viewId, id: count, resource: name },
   reloaded: { view: viewId, id: count, error: text },
   "machine-facts": { view: viewId, facts: machineFacts },

@@ -49,7 +49,6 @@ function site(
   const file = {
     ...settings,
     path: PATH,
-    content: "",
     hash: "",
     size: 1,
     version: 1,

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Executor } from "../../../src/daemon/executor/executor.js";
 import { installFiles } from "../../../src/daemon/files/install.js";
+import { chunkOf } from "../../../src/formats/managed-files/content.js";
 import { NO_CALLBACKS, testPaths } from "../../unit/daemon/executor/executor-fixture.js";
 import { makeCertificate } from "../../unit/daemon/files/certificate.js";
 import { localFile, managedFile } from "../../unit/daemon/files/local-file.js";
@@ -71,8 +72,11 @@ await inLab(import.meta.url, () => {
         timeoutMs: 60_000,
         params: { conf },
       };
-      const validate = async (...files: ReturnType<typeof managedFile>[]) =>
-        (await executor.runFileTask({ kind: "validate", files, operations: [operation] })).error;
+      const validate = async (...files: ReturnType<typeof managedFile>[]) => {
+        const chunks = files.map((file) => chunkOf(Buffer.from(file.text), { ...file, offset: 0 }));
+        await executor.runFileTask({ kind: "store-chunks", chunks });
+        return (await executor.runFileTask({ kind: "validate", files, operations: [operation] })).error;
+      };
       const { certificate, key } = makeCertificate("site", 1);
       const pem = { ...managedFile(join(directory, "tls/site.pem"), certificate + key), secret: true };
       const good = managedFile(conf, configuration(directory));

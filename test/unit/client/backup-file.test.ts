@@ -3,7 +3,10 @@ import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { type Backup, formatBackup, InvalidBackup, parseBackup } from "../../../src/client/backup-file.js";
 import { supportedLevel } from "../../../src/core/cib/feature-level.js";
+import { NO_FILES } from "../../../src/core/cib/managed-files.js";
+import { toFileData } from "../../../src/formats/managed-files/content.js";
 import { clusterState } from "../status/cluster-states.js";
+import { SITE_PEM } from "../status/file-states.js";
 
 const { revision, membership } = clusterState({});
 const BACKUP: Backup = {
@@ -14,6 +17,7 @@ const BACKUP: Backup = {
   keyId: "0123456789ab",
   nodeConfig: "cluster: web\n",
   revision: { ...revision, membership, secrets: { db: { password: "sécret" } } },
+  contents: {},
 };
 
 const parse = (text: string, passphrase?: string) =>
@@ -33,6 +37,15 @@ function rewritten(text: string, from: string, to: string): string {
 
 test("a backup is read as it was written", async () => {
   assert.deepEqual(await parse(formatBackup(BACKUP)), BACKUP);
+});
+
+test("a backup is refused unless it has the content of every file", async () => {
+  const file = { ...SITE_PEM, ...toFileData(Buffer.from("key")) };
+  const withContents = (contents: Backup["contents"]) =>
+    formatBackup({ ...BACKUP, revision: { ...BACKUP.revision, files: { ...NO_FILES, current: [file] } }, contents });
+  assert.deepEqual((await parse(withContents({ [file.hash]: btoa("key") }))).contents, { [file.hash]: btoa("key") });
+  for (const contents of [{}, { [file.hash]: btoa("other") }])
+    await assert.rejects(parse(withContents(contents)), /the content of \/etc\/site.pem does not match its hash/);
 });
 
 test("an encrypted backup reveals nothing, and needs its passphrase", async () => {

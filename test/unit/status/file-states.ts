@@ -6,7 +6,7 @@ import { CONFIGURATION, clusterState } from "./cluster-states.js";
 
 export const SITE_PEM: ManagedFile = {
   ...{ path: "/etc/site.pem", owner: "root", group: "root", mode: 0o600, secret: true, resources: ["haproxy"] },
-  ...{ content: "", hash: "c0ffee".repeat(10), size: 900, expires: Date.parse("2030-01-15T00:00:00Z") },
+  ...{ hash: "c0ffee".repeat(10), size: 900, expires: Date.parse("2030-01-15T00:00:00Z") },
   ...{ version: 2, rollout: "second", author: "root", time: 0 },
 };
 

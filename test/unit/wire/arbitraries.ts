@@ -294,15 +294,23 @@ const credentialChange = oneOf<CredentialChange>({
 });
 
 const fileSettings = { owner: text, group: text, mode: fc.nat(0o777), secret: fc.boolean(), resources: texts };
-const fileData = { content: text, hash: text };
+const contentRef = { hash: text, size: count };
+const optionalFileData = { expires: number, template: fc.record({ values }) };
+const chunkRefs = fc.array(fc.record({ ...contentRef, offset: count }), few);
+const chunks = fc.array(fc.record({ ...contentRef, offset: count, data: text }), few);
 const managedFile = withOptional(
-  { path: text, ...fileSettings, ...fileData, size: count, version: count, rollout: text, author: text, time: number },
-  { expires: number },
+  { path: text, ...fileSettings, ...contentRef, version: count, rollout: text, author: text, time: number },
+  optionalFileData,
 );
 const fileList = fc.array(managedFile, few);
 const fileUpdate = withOptional(
   { path: text },
-  { settings: fc.record(fileSettings), data: withOptional(fileData, { expires: number }), previous: fc.boolean() },
+  {
+    settings: fc.record(fileSettings),
+    data: withOptional(contentRef, optionalFileData),
+    previous: fc.boolean(),
+    keepPrevious: fc.boolean(),
+  },
 );
 const rolloutOutcome = fc.constantFrom("committed", "rejected", "rolled-back");
 const rolloutResult = fc.record({ id: text, paths: texts, outcome: rolloutOutcome, reason: text, time: number });
@@ -319,7 +327,7 @@ const revision: fc.Arbitrary<Revision> = withOptional(
     credentials,
     files: withOptional(
       { current: fileList, previous: fileList, results: fc.array(rolloutResult, few) },
-      { rollout: fc.record({ id: text, files: fileList }) },
+      { rollout: withOptional({ id: text, files: fileList }, { keepPrevious: texts }) },
     ),
     secrets: fc.constant({ db: { password: "x" } }),
   },
@@ -502,7 +510,8 @@ const requestBody = oneOf<Request>({
   "roll-out-files": fc.record({ id: text, files: fc.array(fileUpdate, few), comment: text }),
   "unregister-files": fc.record({ paths: texts, comment: text }),
   "read-node-file": fc.record({ node: text, path: text }),
-  "get-file": withOptional({ path: text }, { previous: fc.boolean() }),
+  "store-contents": fc.record({ chunks }),
+  "read-contents": fc.record({ chunks: chunkRefs }),
   "get-join-tokens": fc.record({}),
   "get-traffic": fc.record({ resource: text, node: text, since: number }),
   "check-readiness": fc.record({}),
@@ -687,8 +696,8 @@ const response = oneOf<Response>({
   history: fc.record({ revisions: fc.array(revision, few) }),
   journal: fc.record({ entries: fc.array(journalEntry, few) }),
   refused: fc.record(refusal),
-  file: fc.record({ file: managedFile }),
-  "node-file": withOptional({}, { content: text }),
+  contents: fc.record({ chunks }),
+  "node-file": withOptional({}, { file: withOptional({ hash: text }, { content: text }) }),
   "join-tokens": fc.record({ tokens: fc.array(fc.record(tokenInfo), few) }),
   operation: fc.record({ timedOut: fc.boolean(), rc: number, reason: text }),
 });
@@ -785,6 +794,11 @@ export const peerMessage = oneOf<SentMessage>({
   "relayed-response": fc.record({ view: viewId, node: name, id: count, response }),
   "file-report": withOptional({ view: viewId }, { report: fileReport }),
   reload: fc.record({ view: viewId, id: count, resource: name }),
+  "fetch-chunks": fc.record({ view: viewId, id: count, chunks: chunkRefs }),
+  chunks: fc.record({ view: viewId, id: count, chunks }),
+  "obtain-contents": fc.record({ view: viewId, id: count, contents: fc.array(fc.record(contentRef), few) }),
+  "contents-obtained": fc.record({ view: viewId, id: count, error: text }),
+  "files-committed": fc.record({ view: viewId, version }),
   reloaded: fc.record({ view: viewId, id: count, error: text }),
   "machine-facts": fc.record({ view: viewId, facts: machineFacts }),
   "machine-facts-stored": fc.record({ view: viewId, facts: machineFacts }),

@@ -65,6 +65,7 @@ async function collectBackup(session: Session): Promise<Backup> {
   if (missing !== undefined)
     throw new CommandError(ExitCode.notPermitted, `cannot read the secret ${missing}; no backup was written`);
   if (!quorate) session.warn(`${self} has no quorum, so other nodes may have a newer configuration than this backup`);
+  const { files, contents } = await collectFiles(session, revision.files);
   return {
     created: Date.now(),
     version,
@@ -72,27 +73,29 @@ async function collectBackup(session: Session): Promise<Backup> {
     cluster,
     keyId: await localKeyId(config),
     nodeConfig: await readText(DEFAULT_PATHS.configFile),
-    revision: {
-      ...revision,
-      membership,
-      ...(revision.files && { files: await withContents(session, revision.files) }),
-    },
+    revision: { ...revision, membership, ...(files && { files }) },
+    contents,
   };
 }
 
 /** Leaves out a rollout in progress, which may yet fail, and the results of earlier ones. */
-async function withContents(session: Session, files: ManagedFiles): Promise<ManagedFiles> {
-  const fetchAll = async (kind: "current" | "previous") => {
-    const fetched: ManagedFile[] = [];
-    for (const { path, rollout } of files[kind]) {
-      const file = await session.managedFile(path, kind === "previous");
-      if (file.rollout !== rollout)
-        throw new CommandError(ExitCode.outdated, `${path} changed during the backup; run the command again`);
-      fetched.push(file);
-    }
-    return fetched;
+async function collectFiles(session: Session, files: ManagedFiles | undefined) {
+  const contents: Record<string, string> = {};
+  const save = async (file: ManagedFile) => {
+    contents[file.hash] = (await session.contents.read(file)).toString("base64");
   };
-  return { current: await fetchAll("current"), previous: await fetchAll("previous"), results: [] };
+  for (const file of files?.current ?? []) await save(file);
+  const previous: ManagedFile[] = [];
+  for (const file of files?.previous ?? []) {
+    try {
+      await save(file);
+      previous.push(file);
+    } catch (error) {
+      if (!(error instanceof CommandError) || error.exitCode !== ExitCode.temporary) throw error;
+      session.warn(`the backup lacks the previous version of ${file.path}, which this node does not have`);
+    }
+  }
+  return { files: files && { current: files.current, previous, results: [] }, contents };
 }
 
 async function verify(call: Invocation): Promise<number> {

@@ -1,4 +1,5 @@
 /** Describes what a restore overwrites in a cluster that is already in use. Performs no I/O. */
+import { isSameData } from "../../../core/cib/file-changes.js";
 import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
 import type { Revision } from "../../../core/cib/revision.js";
 import { formatChanges } from "../../operations/change-lines.js";
@@ -28,7 +29,7 @@ function fileChanges(current: readonly ManagedFile[], restored: readonly Managed
   const describe = (file: ManagedFile) => {
     const existing = findFile(current, file.path);
     if (!existing) return [`+ file ${file.path}`];
-    if (existing.hash !== file.hash)
+    if (!isSameData(existing, file))
       return [`~ file ${file.path}: version ${existing.version} is overwritten, and cannot be rolled back to`];
     return settings(existing) === settings(file) ? [] : [`~ file ${file.path}: its owner, mode or resources change`];
   };

@@ -272,6 +272,7 @@ async function applyPlan({ session, line }: Invocation, backup: Backup, plan: Re
   const { configuration, membershipEdits } = plan;
   const { version, secrets = {}, files } = backup.revision;
   const comment = session.options.comment ?? `${line} (revision ${formatVersion(version)} of ${backup.cluster})`;
+  for (const content of Object.values(backup.contents)) session.contents.add(Buffer.from(content, "base64"));
   await session.request(
     { kind: "restore-backup", configuration, secrets, ...(files && { files }), comment },
     { question },

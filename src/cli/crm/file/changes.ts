@@ -1,10 +1,18 @@
 /** The commands of `crm file` that change something. */
 import { resolve } from "node:path";
-import { type FileSettings, type FileUpdate, findFile } from "../../../core/cib/managed-files.js";
+import { isSameData } from "../../../core/cib/file-changes.js";
+import { fileState } from "../../../core/cib/file-status.js";
+import {
+  type FileData,
+  type FileSettings,
+  type FileTemplate,
+  type FileUpdate,
+  findFile,
+  listPaths,
+} from "../../../core/cib/managed-files.js";
 import { deepEqual } from "../../../core/model/deep-equal.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
-import { toFileData } from "../../../formats/managed-files/content.js";
-import { fileRows } from "../../../status/files.js";
+import { fileProblems } from "../../../status/files.js";
 import { CommandError, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { requireResource } from "../../operations/object-names.js";
@@ -14,6 +22,7 @@ import { clusterState, managedFiles, requireFile, selectFiles } from "./paths.js
 import { rollOut } from "./rollout.js";
 import { applyOptions, defaultSettings, protectSecret, settingsOf } from "./settings.js";
 import { assignSources, readContent } from "./sources.js";
+import { applyTemplateOptions, checkValues, templateOfEdit } from "./templates.js";
 
 export async function addFiles(call: Invocation): Promise<number> {
   const { args, options, session } = call;
@@ -23,14 +32,21 @@ export async function addFiles(call: Invocation): Promise<number> {
   for (const [index, sources] of assignSources(paths, options.from).entries()) {
     const path = paths[index] ?? "";
     const current = findFile(managedFiles(state), path);
-    const content = await readNewContent(state, path, sources);
+    if (options.literal === true && current?.template && sources.length === 0)
+      throw usageError(`--literal needs --from, because ${path} differs between the nodes`);
+    const template = applyTemplateOptions(current?.template, options);
+    const content = await readNewContent(session, state, path, sources);
     const requested = applyOptions(current ? settingsOf(current) : await defaultSettings(path, sources), options);
     const settings = secure(session, path, requested, content);
     if (options.mode !== undefined && settings.mode !== requested.mode)
       throw usageError(`${path} is secret, so others must have no access: use --mode ${settings.mode.toString(8)}`);
     const resources = settings.resources.map((id) => requireResource(state, id));
     if (resources.length === 0) session.warn(`without --resource, nothing validates ${path} or is reloaded for it`);
-    updates.push({ path, settings: { ...settings, resources }, data: toFileData(content) });
+    updates.push({
+      path,
+      settings: { ...settings, resources },
+      data: addContent(session, state, path, content, template),
+    });
   }
   return rollOut(call, updates);
 }
@@ -44,13 +60,22 @@ export async function pushFiles(call: Invocation): Promise<number> {
     files.map(({ path }) => path),
     options.from,
   );
+  const outdated = fileProblems(state, Date.now()).flatMap(({ kind, path }) =>
+    kind === "outdated" && args.length > 0 ? path : [],
+  );
   const updates: FileUpdate[] = [];
   for (const [index, file] of files.entries()) {
-    const content = await readNewContent(state, file.path, sources[index] ?? []);
-    const data = toFileData(content);
-    if (data.hash === file.hash) continue;
+    const content = await readNewContent(session, state, file.path, sources[index] ?? []);
+    const data = addContent(session, state, file.path, content, file.template);
+    // The same content is sent again if a node is outdated, because the cluster may have lost it.
+    if (isSameData(data, file) && !outdated.includes(file.path)) continue;
     const settings = secure(session, file.path, settingsOf(file), content);
-    updates.push({ path: file.path, data, ...(!deepEqual(settings, settingsOf(file)) && { settings }) });
+    updates.push({
+      path: file.path,
+      data,
+      ...(options.keepPrevious === true && { keepPrevious: true }),
+      ...(!deepEqual(settings, settingsOf(file)) && { settings }),
+    });
   }
   if (updates.length === 0) {
     session.info(files.length > 0 ? "nothing to push: the cluster already has this content" : "no files are managed");
@@ -86,19 +111,35 @@ export async function removeFiles({ args, line, session }: Invocation): Promise<
   const state = await clusterState(session);
   const paths = args.map((name) => requireFile(state, name).path);
   await session.request({ kind: "unregister-files", paths, comment: session.options.comment ?? line });
-  session.info(`no longer managed, but still on the nodes: ${paths.join(" ")}`);
+  session.info(`no longer managed, but still on the nodes: ${listPaths(paths, " ")}`);
   return ExitCode.ok;
 }
 
 /** The file of a node that has not caught up is an old version, and pushing it would undo a rollout. */
-function readNewContent(state: ClusterState, path: string, sources: readonly string[]): Promise<Buffer> {
-  const local = fileRows(state)
-    .find((row) => row.path === path)
-    ?.nodes.find(({ node }) => node === state.self);
-  if (sources.length > 0 || !local || local.state === "current" || local.state === "drifted")
-    return readContent(path, sources);
+async function readNewContent(
+  session: Session,
+  state: ClusterState,
+  path: string,
+  sources: readonly string[],
+): Promise<Buffer> {
+  const { files } = state.revision;
+  const file = findFile(managedFiles(state), path);
+  if (sources.length > 0 || !files || !file) return readContent(path, sources);
+  if (["current", "drifted"].includes(fileState(files, file, state.status, state.self).state))
+    return templateOfEdit(session, state, file, await readContent(path, sources));
   const reason = `${state.self} does not have the cluster's current version of ${path}`;
   throw new CommandError(ExitCode.temporary, `${reason}: try again later, use another node, or use --from`);
+}
+
+function addContent(
+  session: Session,
+  state: ClusterState,
+  path: string,
+  content: Buffer,
+  template: FileTemplate | undefined,
+): FileData {
+  if (template) checkValues(session, state, path, content, template);
+  return { ...session.contents.add(content), ...(template && { template }) };
 }
 
 function secure(session: Session, path: string, settings: FileSettings, content: Buffer): FileSettings {

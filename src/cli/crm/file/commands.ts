@@ -19,6 +19,13 @@ export const FILE: Commands = {
       { flags: "--owner <user[:group]>", summary: "The owner on all nodes (default: as on this node, or root)." },
       { flags: "--mode <mode>", summary: "The permissions in octal (default: as on this node)." },
       { flags: "--secret", summary: "Never show the content. Files with a private key are always secret." },
+      { flags: "--template", summary: "Replace {{NAME}} with a per-node value, and {{node}} with the node's name." },
+      {
+        flags: "--set <assignment...>",
+        summary: "A value, as NODE:NAME=VALUE, or NAME=VALUE for all other nodes. Implies --template.",
+      },
+      { flags: "--unset <key...>", summary: "Remove the value of NODE:NAME or NAME." },
+      { flags: "--literal", summary: "Stop treating the file as a template." },
     ],
     run: addFiles,
   },
@@ -26,14 +33,24 @@ export const FILE: Commands = {
     arguments: "[path...]",
     summary:
       "Roll out the files changed on this node: validate everywhere, reload the standbys first, and roll back on failure.",
-    options: [FROM_OPTION],
+    options: [
+      FROM_OPTION,
+      {
+        flags: "--keep-previous",
+        summary: "Keep the replaced version of a secret file for a rollback, instead of erasing it.",
+      },
+    ],
     run: pushFiles,
   },
   list: { arguments: "", summary: "List the managed files and their state on each node.", run: listFiles },
   show: {
     arguments: "<path>",
     summary: "Print the cluster's version of a file, unless it is secret.",
-    options: [{ flags: "--previous", summary: "Print the version before it." }],
+    options: [
+      { flags: "--previous", summary: "Print the version before it." },
+      { flags: "--node <node>", summary: "Print a template with the values of this node." },
+      { flags: "--values", summary: "Print the values of a template instead." },
+    ],
     run: showFile,
   },
   diff: {

@@ -2,14 +2,19 @@
 
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { noPreviousVersion } from "../../../core/cib/file-changes.js";
+import { valuesOn } from "../../../core/cib/file-templates.js";
 import { findFile, type ManagedFile } from "../../../core/cib/managed-files.js";
 import { describeRolloutEvent } from "../../../core/journal/rollout-text.js";
+import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { renderTemplate } from "../../../formats/managed-files/template.js";
 import { type FileRow, fileProblems, fileRows, formatExpiry } from "../../../status/files.js";
 import { formatDate } from "../../../status/text/date.js";
-import { CommandError } from "../../common/command-error.js";
+import { CommandError, noSuchObject, usageError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import { exactValue } from "../../common/output.js";
 import { compareVersions, type FileVersion } from "../../operations/file-differences.js";
+import { requireNode } from "../../operations/object-names.js";
 import type { Session } from "../../operations/session.js";
 import { formatTable } from "../columns.js";
 import type { Invocation } from "../command.js";
@@ -40,9 +45,19 @@ function listCells({ path, version, owner, group, mode, secret, resources, expir
 }
 
 export async function showFile({ args, options, session }: Invocation): Promise<number> {
-  const { path } = requireFile(await clusterState(session), args[0] ?? "");
-  const { content, secret } = await fetchVersion(session, path, options.previous === true);
-  if (secret) throw new CommandError(ExitCode.notPermitted, `${path} is secret: read it on a node's disk instead`);
+  const state = await clusterState(session);
+  const current = requireFile(state, args[0] ?? "");
+  const file = options.previous === true ? previousVersion(state, current) : current;
+  const { path } = file;
+  const stored = await session.contents.read(file);
+  if (file.secret) throw new CommandError(ExitCode.notPermitted, `${path} is secret: read it on a node's disk instead`);
+  if (options.values === true) {
+    if (options.node !== undefined) throw usageError("--values cannot be combined with --node");
+    session.print(valueLines(file));
+    return ExitCode.ok;
+  }
+  const content =
+    options.node === undefined ? stored : renderFor(file, stored, requireNode(state, String(options.node)));
   const text = content.toString();
   if (!Buffer.from(text).equals(content))
     throw new CommandError(ExitCode.data, `${path} is not UTF-8 text: read it on a node's disk instead`);
@@ -55,13 +70,7 @@ export async function diffFiles({ args, options, session }: Invocation): Promise
   const hasPrevious = ({ path }: ManagedFile) => findFile(state.revision.files?.previous ?? [], path) !== undefined;
   const files = selectFiles(state, args).filter((file) => !options.previous || args.length > 0 || hasPrevious(file));
   const lines: string[] = [];
-  for (const { path } of files) {
-    const current = await fetchVersion(session, path, false);
-    const differences = options.previous
-      ? compareVersions(path, await fetchVersion(session, path, true), current)
-      : compareVersions(path, current, await localVersion(path, state.self));
-    lines.push(...differences);
-  }
+  for (const file of files) lines.push(...(await (options.previous ? lastChange : localChange)(session, state, file)));
   session.print(lines);
   return lines.length === 0 ? ExitCode.ok : ExitCode.error;
 }
@@ -80,9 +89,51 @@ export async function showHistory({ args, session }: Invocation): Promise<number
   return ExitCode.ok;
 }
 
-async function fetchVersion(session: Session, path: string, previous: boolean): Promise<FileVersion> {
-  const { version, content, secret } = await session.managedFile(path, previous);
-  return { label: `version ${version}`, content: Buffer.from(content, "base64"), secret };
+async function lastChange(session: Session, state: ClusterState, file: ManagedFile): Promise<string[]> {
+  const previous = previousVersion(state, file);
+  const [before, after] = [await fetchVersion(session, previous), await fetchVersion(session, file)];
+  const values = (version: FileVersion, each: ManagedFile) => ({
+    ...version,
+    content: Buffer.from(
+      valueLines(each)
+        .map((line) => `${line}\n`)
+        .join(""),
+    ),
+  });
+  return [
+    ...compareVersions(file.path, before, after),
+    ...compareVersions(`values of ${file.path}`, values(before, previous), values(after, file)),
+  ];
+}
+
+async function localChange(session: Session, { self }: ClusterState, file: ManagedFile): Promise<string[]> {
+  const current = await fetchVersion(session, file);
+  const expected = { ...current, content: renderFor(file, current.content, self) };
+  return compareVersions(file.path, expected, await localVersion(file.path, self));
+}
+
+function previousVersion({ revision }: ClusterState, file: ManagedFile): ManagedFile {
+  const previous = findFile(revision.files?.previous ?? [], file.path);
+  if (previous) return previous;
+  throw noSuchObject(noPreviousVersion(file));
+}
+
+async function fetchVersion(session: Session, file: ManagedFile): Promise<FileVersion> {
+  return { label: `version ${file.version}`, content: await session.contents.read(file), secret: file.secret };
+}
+
+function renderFor({ path, template }: ManagedFile, content: Buffer, node: string): Buffer {
+  try {
+    return template ? renderTemplate(path, content, valuesOn(template, node)) : content;
+  } catch (error) {
+    throw new CommandError(ExitCode.data, (error as Error).message);
+  }
+}
+
+function valueLines({ template }: ManagedFile): string[] {
+  return Object.entries(template?.values ?? {})
+    .map(([key, value]) => `${key}=${value}`)
+    .sort();
 }
 
 async function localVersion(path: string, node: string): Promise<FileVersion> {

@@ -1,6 +1,6 @@
 /** Starts a rollout, and reports its progress and outcome. The cluster finishes it even if the command is interrupted. */
 import { randomUUID } from "node:crypto";
-import type { FileUpdate } from "../../../core/cib/managed-files.js";
+import { type FileUpdate, listPaths } from "../../../core/cib/managed-files.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
 import { describeRolloutStep, fileProblems, fileRows } from "../../../status/files.js";
 import { RequestError } from "../../common/command-error.js";
@@ -18,7 +18,7 @@ export async function rollOut({ line, session }: Invocation, files: readonly Fil
   const paths = files.map(({ path }) => path);
   const request = { kind: "roll-out-files", id, files, comment: session.options.comment ?? line } as const;
   await afterOtherRollouts(session, paths, () => session.request(request));
-  session.info(`rolling out ${paths.join(" ")}`);
+  session.info(`rolling out ${listPaths(paths, " ")}`);
   const state = await followRollout(session, id);
   const result = state.revision.files?.results.find((each) => each.id === id);
   if (result?.outcome === "committed") {
@@ -53,7 +53,7 @@ async function afterOtherRollouts(
       // The other rollout may have ended since the refusal.
       const otherPaths = files?.rollout?.files.map(({ path }) => path) ?? files?.results.at(-1)?.paths;
       if (!otherPaths || otherPaths.some((path) => paths.includes(path))) throw error;
-      const subject = `the rollout of ${otherPaths.join(" ")}`;
+      const subject = `the rollout of ${listPaths(otherPaths, " ")}`;
       session.info(`waiting for ${subject}`);
       await waitUntilQuiet(session, ({ revision }) =>
         revision.files?.rollout ? `${subject} is still in progress; nothing was changed` : undefined,

@@ -28,7 +28,7 @@ export async function readContent(path: string, sources: readonly string[]): Pro
   }
   const content = sources.length > 0 ? Buffer.concat(parts) : await readLocalFile(path);
   if (content.length <= FILE_LIMITS.fileBytes) return content;
-  const limit = `${FILE_LIMITS.fileBytes / 1024} KiB`;
+  const limit = `${FILE_LIMITS.fileBytes / 2 ** 20} MiB`;
   throw new CommandError(
     ExitCode.data,
     `${path} is too large: the limit for a managed file is ${limit}; copy it with \`crm cluster copy\` instead`,

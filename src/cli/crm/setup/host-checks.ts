@@ -44,8 +44,10 @@ export async function compareProxyFiles(session: Session, state: ClusterState, p
   const copies = await readCopies(session, state, path).catch(() => []);
   const local = copies.find(({ node }) => node === state.self);
   if (local?.kind !== "read") return;
-  const secret = findFile(state.revision.files?.current ?? [], path)?.secret === true;
-  const nodes = printDifferences(session, path, { label: `on ${state.self}`, content: local.content, secret }, copies);
+  const managed = findFile(state.revision.files?.current ?? [], path);
+  if (managed?.template) return;
+  const secret = managed?.secret === true;
+  const nodes = printDifferences(session, path, { ...local, label: `on ${state.self}`, secret }, copies);
   if (nodes.length === 0) return;
   session.warn(
     `${path} on ${nodes.join(", ")} differs from the file on ${state.self}, so a failover changes what clients get; ` +

@@ -1,17 +1,20 @@
 /** Finds the copies of a file whose content a rollout would destroy, and prints how they differ. */
 import { fileState } from "../../../core/cib/file-status.js";
-import { type FileUpdate, findFile, NO_FILES } from "../../../core/cib/managed-files.js";
+import { valuesOn } from "../../../core/cib/file-templates.js";
+import { type FileData, type FileUpdate, findFile, NO_FILES } from "../../../core/cib/managed-files.js";
 import type { Impact } from "../../../core/impact/consequence.js";
 import { type NodeName, sortedKeys } from "../../../core/model/names.js";
 import type { ClusterState } from "../../../core/protocol/client-api.js";
+import { contentHash } from "../../../formats/managed-files/content.js";
+import { placeholdersIn, renderTemplate } from "../../../formats/managed-files/template.js";
 import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
-import { compareVersions, type FileVersion } from "../file-differences.js";
+import { compareVersions } from "../file-differences.js";
 import type { SessionServices } from "../session-services.js";
 
 /** A node's copy of a file. */
 export type NodeCopy = { readonly node: NodeName } & (
-  | { readonly kind: "read"; readonly content: Buffer }
+  | { readonly kind: "read"; readonly hash: string; readonly content: Buffer | undefined }
   | { readonly kind: "missing" }
   | { readonly kind: "unknown"; readonly reason: string }
 );
@@ -20,8 +23,14 @@ export type NodeCopy = { readonly node: NodeName } & (
 export function readCopies(session: SessionServices, { membership }: ClusterState, path: string): Promise<NodeCopy[]> {
   const read = async (node: NodeName): Promise<NodeCopy> => {
     try {
-      const content = await session.nodeFile(node, path);
-      return content ? { node, kind: "read", content } : { node, kind: "missing" };
+      const file = await session.nodeFile(node, path);
+      if (!file) return { node, kind: "missing" };
+      return {
+        node,
+        kind: "read",
+        hash: file.hash,
+        content: file.content === undefined ? undefined : Buffer.from(file.content, "base64"),
+      };
     } catch (error) {
       if (!(error instanceof CommandError) || error.exitCode === ExitCode.notPermitted) throw error;
       return { node, kind: "unknown", reason: error.message };
@@ -30,23 +39,57 @@ export function readCopies(session: SessionServices, { membership }: ClusterStat
   return Promise.all(sortedKeys(membership.nodes).map(read));
 }
 
+/** A content that copies are compared with. A large copy is known only by its hash. */
+interface Reference {
+  readonly label: string;
+  readonly hash: string;
+  readonly content: Buffer | undefined;
+  readonly secret: boolean;
+}
+
 /** Prints one diff for each distinct content among `copies` that differs from `reference`. Returns their nodes. */
 export function printDifferences(
   session: SessionServices,
   path: string,
-  reference: FileVersion,
+  reference: Reference,
   copies: readonly NodeCopy[],
 ): NodeName[] {
-  const others = copies
-    .filter((copy) => copy.kind === "read")
-    .filter(({ content }) => !content.equals(reference.content));
+  const others = copies.filter((copy) => copy.kind === "read").filter(({ hash }) => hash !== reference.hash);
   for (const copy of others) {
-    const same = others.filter(({ content }) => content.equals(copy.content));
+    const same = others.filter(({ hash }) => hash === copy.hash);
+    if (same[0] !== copy) continue;
     const label = `on ${same.map(({ node }) => node).join(", ")}`;
-    if (same[0] === copy)
-      session.print(compareVersions(path, reference, { label, content: copy.content, secret: false }));
+    session.print(
+      reference.content && copy.content
+        ? compareVersions(
+            path,
+            { ...reference, content: reference.content },
+            { label, content: copy.content, secret: false },
+          )
+        : [`Files ${path} (${reference.label}) and (${label}) differ`],
+    );
   }
   return others.map(({ node }) => node);
+}
+
+/** The content that `node` installs. Undefined if a value of the template is missing, or this node lacks the content. */
+export async function contentOn(
+  session: SessionServices,
+  path: string,
+  data: FileData,
+  node: NodeName,
+): Promise<Buffer | undefined> {
+  try {
+    const content = await session.contents.read({ path, ...data });
+    if (!data.template) return content;
+    const values = valuesOn(data.template, node);
+    return placeholdersIn(content).every((name) => Object.hasOwn(values, name))
+      ? renderTemplate(path, content, values)
+      : undefined;
+  } catch (error) {
+    if (error instanceof CommandError && error.exitCode === ExitCode.temporary) return undefined;
+    throw error;
+  }
 }
 
 /**
@@ -61,26 +104,40 @@ export async function overwrittenFiles(
   const { path, data, settings, previous } = update;
   const files = state.revision.files ?? NO_FILES;
   const managed = findFile(files.current, path);
-  const newContent = Buffer.from(data?.content ?? "", "base64");
   const copies = await readCopies(session, state, path);
-  const local = copies.find(({ node }) => node === state.self);
-  const secret = settings?.secret === true || managed?.secret === true;
-  const reference = managed
-    ? { label: `version ${managed.version}`, content: Buffer.from((await session.managedFile(path)).content, "base64") }
-    : local?.kind === "read"
-      ? { label: `on ${state.self}`, content: local.content }
-      : { label: "new", content: newContent };
-  const atRisk = copies.filter((copy) => {
-    if (data && copy.kind === "read" && copy.content.equals(newContent)) return false;
+  const isResultOf = async (source: FileData | undefined, copy: NodeCopy) => {
+    if (!source || copy.kind !== "read") return false;
+    const content = source.template && (await contentOn(session, path, source, copy.node));
+    return copy.hash === source.hash || (content !== undefined && copy.hash === contentHash(content));
+  };
+  const atRisk: NodeCopy[] = [];
+  for (const copy of copies) {
     // A node that has not caught up has an older version of the cluster's, which is no loss.
-    return !managed || ["current", "drifted"].includes(fileState(files, managed, state.status, copy.node).state);
-  });
+    if (managed && !["current", "drifted"].includes(fileState(files, managed, state.status, copy.node).state)) continue;
+    if (!(await isResultOf(data, copy)) && !(await isResultOf(managed, copy))) atRisk.push(copy);
+  }
+  const secret = settings?.secret === true || managed?.secret === true;
+  const local = copies.find(({ node }) => node === state.self);
+  const source = managed ?? data;
+  const differing: NodeName[] = [];
+  if (!managed && local?.kind === "read" && !data?.template)
+    differing.push(...printDifferences(session, path, { ...local, label: `on ${state.self}`, secret }, atRisk));
+  else if (source) {
+    const read = atRisk.filter((copy) => copy.kind === "read");
+    const label = managed ? `version ${managed.version}` : "new";
+    // Each node has a different result of a template.
+    for (const group of source.template ? read.map((copy) => [copy]) : [read]) {
+      if (!group[0]) continue;
+      const isKnown = !managed && local?.kind === "read" && group[0].hash === local.hash;
+      const content = await contentOn(session, path, source, group[0].node);
+      if (!isKnown)
+        differing.push(...printDifferences(session, path, { label, hash: source.hash, content, secret }, group));
+    }
+  }
   const severity = data || previous ? "dangerous" : "requested";
   const difference = `differs from ${managed ? "the cluster's version" : `the file on ${state.self}`}`;
   return [
-    ...printDifferences(session, path, { ...reference, secret }, atRisk).map(
-      (node) => ({ kind: "overwrite-file", path, node, difference, severity }) as const,
-    ),
+    ...differing.map((node) => ({ kind: "overwrite-file", path, node, difference, severity }) as const),
     ...atRisk.flatMap((copy) => {
       if (copy.kind !== "unknown") return [];
       return {

@@ -3,14 +3,15 @@
  * DC says so. Catching up, installing and rolling back are therefore one procedure: write, reload, monitor, record.
  */
 import type { RolloutVerdict } from "../../cib/conditions.js";
+import { forNode } from "../../cib/file-templates.js";
 import {
+  listPaths,
   type ManagedFile,
   type ManagedFiles,
   NO_FILES,
   type Rollout,
   resourcesOf,
   withFiles,
-  withoutContent,
 } from "../../cib/managed-files.js";
 import { isFailedOperation, isProbe } from "../../cib/operation-result.js";
 import { deepEqual } from "../../model/deep-equal.js";
@@ -23,8 +24,9 @@ import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
 import { currentQuorum, newestRevision } from "../context/queries.js";
 import { computePlan } from "../executor/takeover-plan.js";
 import { recheck } from "../readiness/checks.js";
+import { findUnstored, runTask, sweepSoon, updateContents } from "./contents.js";
 import type { StepContext } from "./context.js";
-import { planInstallation } from "./record.js";
+import { type InstallationPlan, planInstallation } from "./record.js";
 import { activeInstances, advanceReloads, queueReload } from "./reload.js";
 import { buildReport, sendReport } from "./report.js";
 import type { Installation, Reload } from "./state.js";
@@ -39,11 +41,13 @@ export function updateFiles(context: StepContext): void {
   const { state } = context;
   if (state.fenced) return;
   for (let ended = advanceReloads(context); ended; ended = advanceReloads(context)) onReloadEnded(context, ended);
+  updateContents(context);
   // Without files in the revision, a record remains only if the revision that registered them was orphaned.
   const files = newestRevision(state).files ?? (state.files.record && NO_FILES);
   if (!files) return;
   if (files.rollout) checkResourceFailures(context, files.rollout);
-  if (!state.files.job) startNextJob(context, files);
+  const isIdle = state.files.idleWith === files && context.now.mono < state.files.inspectAt;
+  if (!state.files.job && !isIdle) startNextJob(context, files);
   sendReport(context);
 }
 
@@ -56,6 +60,7 @@ export function inspectFilesNow(context: StepContext): void {
 
 function startNextJob(context: StepContext, files: ManagedFiles): void {
   const { record, inspectAt, verdict, failure } = context.state.files;
+  if (context.state.files.idleWith) setFilesState(context, { idleWith: undefined });
   const { rollout } = files;
   const release = context.state.status.nodes[context.self]?.conditions?.installing;
   const isReleased = rollout?.id === release && verdict?.id === release && verdict?.state === "valid";
@@ -67,18 +72,25 @@ function startNextJob(context: StepContext, files: ManagedFiles): void {
     return;
   }
   // Until the node has joined, its revision may be an old one.
-  if (!currentQuorum(context.state) || (record && startInstallation(context, files, wanted, candidates))) return;
+  if (!currentQuorum(context.state)) return;
+  const plan = record && planInstallation(files, wanted, record);
+  const unstored = plan && findUnstored(context.state, plan.task.files);
+  if (record && !unstored && startInstallation(context, plan, candidates)) return;
   if (isInspectionDue) inspect(context, wanted);
   // After a failed write, the report depends on what the inspection finds.
   if (isInspectionDue && failure) return;
   if (verdict && verdict.id !== rollout?.id) setFilesState(context, { verdict: undefined, installedAt: undefined });
-  if (rollout && !context.state.files.verdict && !isInspectionDue) validate(context, rollout);
-  const report = buildReport(context.state, wanted);
+  // The validator needs the other files too, so it waits for them while there is hope.
+  const isCatchingUp = unstored !== undefined && context.state.files.contents.error === undefined;
+  if (rollout && !context.state.files.verdict && !isInspectionDue && !isCatchingUp) validate(context, rollout);
+  const report = buildReport(context.state, wanted, unstored);
   if (!deepEqual(report, context.state.files.report)) setFilesState(context, { report });
+  const isIdle = !plan && !rollout && !failure && !isInspectionDue && !context.state.files.staleResource;
+  if (isIdle) setFilesState(context, { idleWith: files });
 }
 
 function inspect(context: StepContext, wanted: readonly ManagedFile[]): void {
-  const files = wanted.map(withoutContent);
+  const files = wanted.map((file) => forNode(file, context.self));
   setFilesState(context, {
     job: { kind: "inspect", correlationId: runTask(context, { kind: "inspect", files }), files },
   });
@@ -90,32 +102,43 @@ function validate(context: StepContext, { id, files }: Rollout): void {
     setVerdict(context, { id, state: "invalid", reason: failure?.error ?? "" });
     return;
   }
+  // A node that has joined during the rollout must fetch the contents first.
+  if (findUnstored(context.state, files)) {
+    const { error, search, job } = context.state.files.contents;
+    if (error !== undefined && !search && !job)
+      setVerdict(context, { id, state: "invalid", reason: `cannot get the contents: ${error}` });
+    return;
+  }
   // A resource that is stopped or in maintenance will start with these files later.
   const { targets } = computePlan(context, "eventually");
   const operations = resourcesOf(files).flatMap((resource) => getOwn(targets, resource)?.spec ?? []);
-  const correlationId = runTask(context, { kind: "validate", files, operations });
+  const correlationId = runTask(context, {
+    kind: "validate",
+    files: files.map((file) => forNode(file, context.self)),
+    operations,
+  });
   setFilesState(context, { job: { kind: "validate", correlationId, rollout: id } });
 }
 
 function startInstallation(
   context: StepContext,
-  files: ManagedFiles,
-  wanted: readonly ManagedFile[],
+  plan: InstallationPlan | undefined,
   rollout: Rollout | undefined,
 ): boolean {
   const { record = {}, failure } = context.state.files;
-  const plan = planInstallation(files, wanted, record);
   if (!plan && !failure?.record) return false;
   if (failure && context.now.mono < failure.retryAt && deepEqual(failure.record, plan?.record ?? record)) return false;
   // If only storing the record has failed, that is repeated.
-  const task = plan?.task ?? recordTask(record);
+  const task = plan
+    ? { ...plan.task, files: plan.task.files.map((file) => forNode(file, context.self)) }
+    : recordTask(record);
   const installation = { record: plan?.record ?? record, resources: plan?.resources ?? [], rollout: rollout?.id };
   const job = { kind: "write", correlationId: runTask(context, task), installation } as const;
   setFilesState(context, { job, record: task.record });
   const paths = [...task.files.map(({ path }) => path), ...task.restore];
   const versions = task.files.map((file) => file.rollout);
   if (paths.length > 0 && !failure)
-    context.trace("info", "config.files-installing", { paths, versions }, `installing ${paths.join(", ")}`);
+    context.trace("info", "config.files-installing", { paths, versions }, `installing ${listPaths(paths)}`);
   return true;
 }
 
@@ -125,6 +148,8 @@ export function handleFileTaskResult(context: StepContext, correlationId: number
   const { mono, wall } = context.now;
   const error = result.error?.slice(0, MAX_REASON_LENGTH);
   setFilesState(context, { job: undefined });
+  // A write may have found a damaged content, or made a copy of a secret file.
+  if (job.kind === "write") sweepSoon(context);
   if (job.kind === "validate") {
     setVerdict(context, { id: job.rollout, state: error === undefined ? "valid" : "invalid", reason: error ?? "" });
   } else if (job.kind === "inspect" && error !== undefined) {
@@ -224,10 +249,4 @@ function setVerdict(context: StepContext, verdict: RolloutVerdict): void {
 
 function recordTask(record: Installation["record"]): Extract<FileTask, { kind: "write" }> {
   return { kind: "write", preserve: [], record, files: [], restore: [] };
-}
-
-function runTask(context: StepContext, task: FileTask): number {
-  const correlationId = context.allocateCorrelationId();
-  context.emit({ kind: "run-file-task", correlationId, task });
-  return correlationId;
 }

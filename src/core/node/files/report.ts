@@ -14,9 +14,13 @@ import { installedVersions } from "./record.js";
 import { activeInstances } from "./reload.js";
 import { setFilesState } from "./writer.js";
 
-/** `wanted` are the versions that the node should have. */
-export function buildReport(state: NodeState, wanted: readonly ManagedFile[]): FileReport {
-  const { record = {}, inspected, drift: differences, failure, staleResource, verdict } = state.files;
+/** `wanted` are the versions that the node should have. It is waiting for the content of `unstored`. */
+export function buildReport(
+  state: NodeState,
+  wanted: readonly ManagedFile[],
+  unstored: ManagedFile | undefined,
+): FileReport {
+  const { record = {}, inspected, drift: differences, failure, staleResource, verdict, contents } = state.files;
   const recorded = installedVersions(record);
   const installed: Record<string, string> = {};
   const drift: Record<string, string> = {};
@@ -29,7 +33,8 @@ export function buildReport(state: NodeState, wanted: readonly ManagedFile[]): F
     if (isInspected && difference !== undefined) drift[path] = difference;
   }
   const isStale = staleResource?.specs.some((spec) => activeInstances(state, staleResource.resource).includes(spec));
-  const error = failure?.error ?? (isStale ? staleResource?.error : undefined);
+  const lack = unstored && contents.error && `cannot get the content of ${unstored.path}: ${contents.error}`;
+  const error = (lack || failure?.error) ?? (isStale ? staleResource?.error : undefined);
   return { installed, drift, ...(error && { error }), ...(verdict && { rollout: verdict }) };
 }
 

@@ -1,29 +1,20 @@
-/** The requests that read and change managed files, and `reload`. */
-import { beginRollout, findReloadTarget, notManaged, unregisterFiles } from "../../cib/file-changes.js";
-import { findFile, NO_FILES } from "../../cib/managed-files.js";
+/** The requests that change managed files, and `reload`. */
+import { beginRollout, findReloadTarget, unregisterFiles } from "../../cib/file-changes.js";
+import { NO_FILES } from "../../cib/managed-files.js";
 import { memberNames } from "../../membership/view.js";
 import type { NodeName } from "../../model/names.js";
 import type { Refusal } from "../../model/refusal.js";
-import type { QueuedRequest, Request, RequestOrigin, Response } from "../../protocol/client-api.js";
+import type { QueuedRequest, Request, RequestOrigin } from "../../protocol/client-api.js";
 import { standbysFirst } from "../../scheduler/reload-order.js";
 import { findWriteObstacle, proposeRevision } from "../config/commit.js";
-import { newestRevision } from "../context/queries.js";
 import { replyToClient } from "../context/reply.js";
 import { currentSchedulerInput } from "../controller/scheduler-input.js";
 import { findFeatureObstacle } from "../peers/compatibility.js";
-import type { NodeState, StepContext } from "./context.js";
+import type { StepContext } from "./context.js";
 import type { ReloadRequest } from "./state.js";
 import { setFilesDcState } from "./writer.js";
 
 const MAX_RELOAD_REQUESTS = 16;
-
-export function getFile(state: NodeState, { path, previous }: Extract<Request, { kind: "get-file" }>): Response {
-  const files = newestRevision(state).files ?? NO_FILES;
-  if (!findFile(files.current, path)) return { kind: "refused", ...notManaged(path) };
-  const file = findFile(previous ? files.previous : files.current, path);
-  if (file) return { kind: "file", file };
-  return { kind: "refused", code: "no-such-object", message: `${path} has no previous version` };
-}
 
 export function changeFiles(
   context: StepContext,

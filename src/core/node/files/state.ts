@@ -2,17 +2,21 @@
 
 import type { FileReport, RolloutVerdict } from "../../cib/conditions.js";
 import type { Values } from "../../cib/configuration.js";
-import type { ManagedFile, ManagedFiles, RolloutResult } from "../../cib/managed-files.js";
+import type { ContentRef, ManagedFile, ManagedFiles, RolloutResult } from "../../cib/managed-files.js";
 import type { OperationSpec } from "../../cib/operation-spec.js";
-import type { Revision } from "../../cib/revision.js";
+import type { Revision, RevisionVersion } from "../../cib/revision.js";
 import type { ClusterStatus } from "../../cib/status.js";
 import type { NodeName, ResourceId } from "../../model/names.js";
 import type { ViewId } from "../../model/view-id.js";
-import type { RequestOrigin } from "../../protocol/client-api.js";
+import type { QueuedRequest, RequestOrigin } from "../../protocol/client-api.js";
+import type { ChunkRef } from "../../protocol/content-chunks.js";
 
 export interface FilesSlice {
-  /** The running tasks of `read-node-file` requests. */
-  readonly reads: readonly { readonly correlationId: number; readonly view: ViewId; readonly client: RequestOrigin }[];
+  readonly contents: ContentsState;
+  /** The running tasks that answer a request of a client or of another member. */
+  readonly served: readonly { readonly correlationId: number; readonly requester: Requester }[];
+  /** The files for which nothing is left to do until the next inspection. Spares each step a look at all of them. */
+  readonly idleWith: ManagedFiles | undefined;
   /** The record of installed versions on disk (record.ts). Undefined until it has been read. */
   readonly record: Values | undefined;
   readonly job: FileJob | undefined;
@@ -35,6 +39,54 @@ export interface FilesSlice {
   readonly sent: { readonly report: FileReport | undefined; readonly view: ViewId } | undefined;
   /** The first is in progress. */
   readonly reloads: readonly Reload[];
+}
+
+export type Requester =
+  | { readonly kind: "client"; readonly id: number }
+  | { readonly kind: "relayed"; readonly view: ViewId; readonly client: RequestOrigin }
+  | { readonly kind: "member"; readonly view: ViewId; readonly node: NodeName; readonly id: number };
+
+/** This node's content store (contents.ts). All times are monotonic. */
+export interface ContentsState {
+  /** The hashes of the contents on disk. Undefined until the first sweep. */
+  readonly stored: readonly string[] | undefined;
+  readonly sweepAt: number;
+  /** The revision that was the newest when the last sweep began. */
+  readonly sweptFor: Revision | undefined;
+  /** The last `files-committed` message. */
+  readonly committed: { readonly view: ViewId; readonly version: RevisionVersion } | undefined;
+  /** Contents that are kept for a request in progress, although no revision names them. */
+  readonly reserved: readonly { readonly hash: string; readonly until: number }[];
+  /** The unanswered `obtain-contents` messages. */
+  readonly demands: readonly Demand[];
+  readonly job: ContentJob | undefined;
+  readonly search: Search | undefined;
+  /** Why the last search left a content missing. */
+  readonly error: string | undefined;
+}
+
+export interface Demand {
+  readonly view: ViewId;
+  readonly id: number;
+  readonly contents: readonly ContentRef[];
+  readonly until: number;
+}
+
+type ContentJob =
+  | { readonly kind: "sweep"; readonly id: number }
+  | { readonly kind: "fetch"; readonly id: number; readonly chunks: readonly ChunkRef[]; readonly until: number }
+  | { readonly kind: "store"; readonly id: number; readonly chunks: readonly ChunkRef[] };
+
+/** One pass over the other members of a view, in which each is asked for the contents that are still missing. */
+export interface Search {
+  readonly view: ViewId;
+  /** The first is being asked. */
+  readonly peers: readonly NodeName[];
+  /** The hashes that the first peer could not supply. */
+  readonly skipped: readonly string[];
+  /** The next chunk of a content that the first peer has supplied in part. */
+  readonly next?: ChunkRef | undefined;
+  readonly error?: string | undefined;
 }
 
 type FileJob =
@@ -77,6 +129,14 @@ export interface FilesDcSlice {
   /** The results that the journal is known to have, and the monotonic time at which this DC first examined them. */
   readonly journaledResults: { readonly results?: ManagedFiles["results"]; readonly since: number } | undefined;
   readonly reloadRequests: readonly ReloadRequest[];
+  /** The requests that wait for the members in `waitingFor` to store their contents. */
+  readonly distributions: readonly {
+    readonly id: number;
+    readonly queued: QueuedRequest;
+    readonly waitingFor: readonly NodeName[];
+  }[];
+  /** The last revision for which no `files-committed` is owed. */
+  readonly announced: Revision | undefined;
 }
 
 interface RolloutWait {
@@ -96,7 +156,19 @@ export interface ReloadRequest {
 }
 
 export const INITIAL_FILES_STATE: FilesSlice = {
-  reads: [],
+  contents: {
+    stored: undefined,
+    sweepAt: Number.POSITIVE_INFINITY,
+    sweptFor: undefined,
+    committed: undefined,
+    reserved: [],
+    demands: [],
+    job: undefined,
+    search: undefined,
+    error: undefined,
+  },
+  served: [],
+  idleWith: undefined,
   record: undefined,
   job: undefined,
   inspected: [],
@@ -116,4 +188,6 @@ export const INITIAL_FILES_DC_STATE: FilesDcSlice = {
   rolloutWait: undefined,
   journaledResults: undefined,
   reloadRequests: [],
+  distributions: [],
+  announced: undefined,
 };

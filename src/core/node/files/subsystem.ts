@@ -1,14 +1,16 @@
 /** Installs managed files and reloads resources. The DC drives rollouts, and keeps resources off outdated nodes. */
 
 import type { Subsystem } from "../context/subsystem.js";
+import { handleChunks, handleContentTaskResult, handleDemand, noteCommitted } from "./contents.js";
 import type { NodeState } from "./context.js";
+import { announceCommittedFiles } from "./distribution.js";
 import { handleFileTaskResult, inspectFilesNow, updateFiles } from "./member.js";
 import { markOutdatedNodes } from "./outdated-nodes.js";
 import { handleReloadResult, queueReload } from "./reload.js";
-import { finishFileRead, startFileRead } from "./remote-reads.js";
 import { handleFileReport } from "./report.js";
 import { handleReloaded } from "./requests.js";
 import { advanceRollout } from "./rollout.js";
+import { finishServedTask, serve } from "./served-tasks.js";
 import { INITIAL_FILES_DC_STATE, INITIAL_FILES_STATE } from "./state.js";
 
 export const FILES = {
@@ -18,14 +20,23 @@ export const FILES = {
   initialDcState: () => INITIAL_FILES_DC_STATE,
   inputs: {
     "file-task-finished": (context, { correlationId, result }) => {
-      finishFileRead(context, correlationId, result);
+      finishServedTask(context, correlationId, result);
+      handleContentTaskResult(context, correlationId, result);
       handleFileTaskResult(context, correlationId, result);
     },
     "operation-finished": (context, { correlationId, result }) => handleReloadResult(context, correlationId, result),
   },
+  messages: {
+    "fetch-chunks": (context, { view, id, chunks }, { node }) =>
+      serve(context, { kind: "member", view, node, id }, { kind: "read-chunks", chunks }),
+    chunks: handleChunks,
+  },
   messagesFromDc: {
     "check-readiness": inspectFilesNow,
-    "read-file": startFileRead,
+    "read-file": (context, { view, node, id, path }) =>
+      serve(context, { kind: "relayed", view, client: { node, id } }, { kind: "read", path }),
+    "obtain-contents": handleDemand,
+    "files-committed": noteCommitted,
     reload: (context, { resource, view, id }) => queueReload(context, resource, { view, id }),
   },
   messagesToDc: {
@@ -36,6 +47,7 @@ export const FILES = {
     if (context.state.dc?.phase !== "ready") return;
     markOutdatedNodes(context);
     advanceRollout(context);
+    announceCommittedFiles(context);
   },
   finish: updateFiles,
 } as const satisfies Subsystem<NodeState>;

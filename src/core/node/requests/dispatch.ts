@@ -13,8 +13,9 @@ import { confirmCurrentRevision, findWriteObstacle, isWriting } from "../config/
 import { changeCredentials } from "../config/credentials.js";
 import { cancelWaitForAll, changeMembership } from "../config/reconfiguration.js";
 import { attributeChangeError } from "../controller/attribute-dampening.js";
-import { relayFileRead } from "../files/remote-reads.js";
+import { distributeContents, needsDistribution } from "../files/distribution.js";
 import { changeFiles, reloadResource } from "../files/requests.js";
+import { relayFileRead } from "../files/served-tasks.js";
 import { checkReadiness } from "../readiness/dc.js";
 import { relayResourceCheck } from "../readiness/proposals.js";
 import { changeStatus } from "../replication/broadcast.js";
@@ -58,16 +59,23 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "read-node-file") refuse(context, client, relayFileRead(context, client, request));
   else if (request.kind === "get-traffic") refuse(context, client, relayTrafficQuery(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);
-  else if (request.validateOnly) validateRequest(context, client, () => executeRequest(context, queued, request));
+  else if (request.validateOnly)
+    answerValidation(
+      context,
+      client,
+      dryRun(context, () => executeRequest(context, queued, request)),
+    );
+  else if (needsDistribution(context, queued) && !dryRun(context, () => executeRequest(context, queued, request)))
+    distributeContents(context, queued);
   else runJournaled(context, queued, () => executeRequest(context, queued, request));
 }
 
 /** Runs the real handler and undoes everything that it did, so that validation cannot differ from execution. */
-function validateRequest(context: StepContext, client: RequestOrigin, execute: () => Refusal | undefined): void {
+function dryRun(context: StepContext, execute: () => Refusal | undefined): Refusal | undefined {
   const rollBack = context.savepoint();
   const refusal = execute();
   rollBack();
-  answerValidation(context, client, refusal);
+  return refusal;
 }
 
 function confirmApplied(context: StepContext, client: RequestOrigin, request: Request): Refusal | undefined {
@@ -114,7 +122,8 @@ function executeRequest(
     case "get-history":
     case "get-journal":
     case "get-join-tokens":
-    case "get-file":
+    case "store-contents":
+    case "read-contents":
     case "query-device":
     case "force-operation":
       return { code: "invalid", message: `${request.kind} is a local request and cannot be sent to the DC` };

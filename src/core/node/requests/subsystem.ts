@@ -2,6 +2,7 @@
 
 import { replyToClient } from "../context/reply.js";
 import type { Subsystem } from "../context/subsystem.js";
+import { recordObtained } from "../files/distribution.js";
 import type { NodeState } from "./context.js";
 import { handleDcRequest } from "./dispatch.js";
 import { relayResponse } from "./forwarding.js";
@@ -19,6 +20,10 @@ export const REQUESTS = {
     "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
   },
   messagesToDc: {
+    "contents-obtained": (context, message, from) => {
+      const queued = recordObtained(context, from.node, message);
+      if (queued) handleDcRequest(context, queued);
+    },
     "relayed-response": (context, { node, id, response }) => replyToClient(context, { node, id }, response),
     request: (context, { id, author, request }, from) =>
       handleDcRequest(context, { from: from.node, id, author, request }),

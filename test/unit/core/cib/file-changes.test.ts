@@ -26,24 +26,24 @@ function refusal(files: ManagedFiles, ...updates: FileUpdate[]): string {
 const file = (path: string, text: string, bytes = text.length) => ({
   path,
   settings,
-  data: fileData(text.padEnd(bytes)),
+  data: { ...fileData(text), size: bytes },
 });
 
 it("enforces the size limits to the byte", () => {
   const { fileBytes } = FILE_LIMITS;
-  assert.match(refusal(NO_FILES, file("/a", "", fileBytes + 1)), /limit for a managed file is 256 KiB/);
-  const full = commit(NO_FILES, file("/a", "", fileBytes), file("/b", "", fileBytes));
-  assert.match(refusal(full, file("/c", "x")), /the limit is 512 KiB/);
+  assert.match(refusal(NO_FILES, file("/a", "", fileBytes + 1)), /limit for a managed file is 16 MiB/);
+  const full = commit(NO_FILES, ...["/a", "/b", "/c", "/d"].map((path) => file(path, "", fileBytes)));
+  assert.match(refusal(full, file("/e", "x")), /the limit is 64 MiB/);
   assert.equal(refusal(full, file("/a", "new", fileBytes)), "accepted");
 });
 
 it("drops the oldest previous versions when they exceed the limit", () => {
   let files = NO_FILES;
-  for (const path of ["/c", "/b", "/a"])
+  for (const path of ["/e", "/d", "/c", "/b", "/a"])
     files = commit(commit(files, file(path, "large", FILE_LIMITS.fileBytes)), file(path, "small"));
   assert.deepEqual(
     files.previous.map(({ path }) => path),
-    ["/b", "/a"],
+    ["/d", "/c", "/b", "/a"],
   );
 });
 
@@ -57,6 +57,17 @@ it("keeps the previous version when only the settings change, and hides it with 
       [1, true],
     ],
   );
+});
+
+it("keeps a replaced secret only on request, and until the next rollout of the file", () => {
+  const key = (text: string) => ({ ...file("/key", text), settings: { ...settings, secret: true } });
+  const previousOf = (files: ManagedFiles) => files.previous.map(({ version }) => version);
+  const first = commit(NO_FILES, key("one"));
+  assert.deepEqual(previousOf(commit(first, key("two"))), []);
+  const kept = commit(first, { ...key("two"), keepPrevious: true });
+  assert.deepEqual(previousOf(commit(kept, file("/other", "x"))), [1]);
+  assert.deepEqual(previousOf(commit(kept, { path: "/key", previous: true })), [2]);
+  assert.deepEqual(previousOf(commit(kept, { path: "/key" })), []);
 });
 
 it("refuses bad input", () => {

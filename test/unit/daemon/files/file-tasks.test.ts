@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { generateKeyPairSync } from "node:crypto";
 import {
   chmodSync,
   existsSync,
@@ -12,9 +13,11 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import type { FileTask } from "../../../../src/core/protocol/file-tasks.js";
+import { CHUNK_BYTES, chunksOf } from "../../../../src/core/protocol/content-chunks.js";
+import type { FileTask, FileTaskResult } from "../../../../src/core/protocol/file-tasks.js";
 import { FileTasks } from "../../../../src/daemon/files/file-tasks.js";
 import { validationOperation } from "../../../../src/daemon/files/validator.js";
+import { chunkOf, toFileData } from "../../../../src/formats/managed-files/content.js";
 import { temporaryDirectory } from "../temporary-directory.js";
 import { managedFile } from "./local-file.js";
 
@@ -23,13 +26,33 @@ function setUp(context: TestContext) {
   const host = { runDirectory: join(own, "run"), stateDirectory: own, reserved: [] };
   const open = () => new FileTasks({ ...host, validate: async () => undefined, warn: () => undefined });
   const tasks = open();
-  const write = (task: Partial<Extract<FileTask, { kind: "write" }>>, using = tasks) =>
-    using.run({ preserve: [], record: {}, files: [], restore: [], ...task, kind: "write" });
+  const upload = async (content: Buffer) => {
+    for (const chunk of chunksOf(toFileData(content)))
+      await tasks.run({ kind: "store-chunks", chunks: [chunkOf(content, chunk)] });
+  };
+  const write = async (task: Partial<Extract<FileTask, { kind: "write" }>>, using = tasks) => {
+    for (const file of task.files ?? []) if ("text" in file) await upload(Buffer.from(String(file.text)));
+    return using.run({ preserve: [], record: {}, files: [], restore: [], ...task, kind: "write" });
+  };
+  const filesWith = (part: string) =>
+    readdirSync(own, { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"))
+      .filter((text) => text.includes(part) || text.includes(btoa(part)));
   const copiesOf = (path: string) => {
     const copies = join(own, "files/replaced", path);
     return existsSync(copies) ? readdirSync(copies).map((name) => readFileSync(join(copies, name), "utf8")) : [];
   };
-  return { at: (name: string) => join(directory, name), store: join(own, "files"), tasks, open, write, copiesOf };
+  return {
+    at: (name: string) => join(directory, name),
+    store: join(own, "files"),
+    tasks,
+    open,
+    upload,
+    write,
+    copiesOf,
+    filesWith,
+  };
 }
 
 test("an inspection after a restart returns the record and the drift, and removes leftovers", async (context) => {
@@ -76,13 +99,9 @@ test("an edit is saved before it is overwritten, also if it was pushed and then 
 });
 
 test("no copy of a file outlives its entry in the record", async (context) => {
-  const { at, store, open, write, copiesOf } = setUp(context);
+  const { at, store, open, write, copiesOf, filesWith } = setUp(context);
   const [key, conf] = [at("key"), at("conf")];
-  const stored = () =>
-    readdirSync(store, { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map((entry) => readFileSync(join(entry.parentPath, entry.name), "utf8"))
-      .filter((text) => text.includes("old key") || text.includes(btoa("old key")));
+  const stored = () => filesWith("old key");
   const register = async () => {
     writeFileSync(key, "old key");
     const files = [managedFile(key, "new key"), managedFile(conf, "theirs")];
@@ -104,12 +123,82 @@ test("no copy of a file outlives its entry in the record", async (context) => {
 });
 
 test("damaged content and unknown accounts are refused", async (context) => {
-  const { at, tasks, write } = setUp(context);
-  const file = managedFile(at("conf"), "one");
-  assert.match((await write({ files: [{ ...file, content: "AAAA" }] })).error ?? "", /is damaged/);
+  const { at, store, tasks, upload, write } = setUp(context);
+  const { text, ...file } = managedFile(at("conf"), "one");
+  await upload(Buffer.from(text));
+  writeFileSync(join(store, "contents", file.hash), "two");
+  assert.match((await write({ files: [file] })).error ?? "", /is damaged/);
+  await upload(Buffer.from(text));
   const { error } = await tasks.run({ kind: "validate", files: [{ ...file, owner: "no-such-user" }], operations: [] });
   assert.match(error ?? "", /no-such-user, does not exist/);
   assert.ok(!existsSync(file.path));
+});
+
+test("a content is stored only if all its chunks match its hash", async (context) => {
+  const { tasks } = setUp(context);
+  const content = Buffer.alloc(2 * CHUNK_BYTES + 1, "map\n");
+  const data = toFileData(content);
+  const chunks = chunksOf(data).map((chunk) => chunkOf(content, chunk));
+  const store = async (indexes: readonly number[]) => {
+    let result: FileTaskResult = {};
+    for (const index of indexes)
+      result = await tasks.run({ kind: "store-chunks", chunks: chunks.slice(index, index + 1) });
+    return result;
+  };
+  assert.match((await store([0, 2])).error ?? "", /does not match its hash/);
+  assert.deepEqual(await tasks.run({ kind: "read-chunks", chunks }), { chunks: [] });
+  assert.deepEqual(await store([0, 0, 1, 2]), { stored: [data.hash] });
+  assert.deepEqual(await tasks.run({ kind: "read-chunks", chunks: chunksOf(data) }), { chunks });
+});
+
+test("a sweep erases a replaced key and its copies, but only once the new one is committed", async (context) => {
+  const { at, tasks, write, filesWith } = setUp(context);
+  const [first, second] = ["first key", "second key"].map((text, index) => ({
+    ...managedFile(at("key"), text),
+    secret: true,
+    version: index + 1,
+  }));
+  assert.ok(first && second);
+  writeFileSync(first.path, "original key");
+  await write({ preserve: [first.path], files: [first] });
+  await write({ files: [second] });
+  const copies = () => ["original key", "first key", "second key"].map((text) => filesWith(text).length);
+  await tasks.run({ kind: "sweep", committed: [] });
+  assert.deepEqual(copies(), [2, 1, 1]);
+  await tasks.run({ kind: "sweep", keep: [second.hash], committed: [second] });
+  assert.deepEqual(copies(), [0, 0, 1]);
+});
+
+test("a sweep replaces a damaged content with the installed file", async (context) => {
+  const { at, store, tasks, write } = setUp(context);
+  const file = managedFile(at("conf"), "one");
+  await write({ files: [file] });
+  writeFileSync(join(store, "contents", file.hash), "two");
+  assert.deepEqual(await tasks.run({ kind: "sweep", committed: [] }), { stored: [] });
+  assert.deepEqual(await tasks.run({ kind: "sweep", committed: [file] }), { stored: [file.hash] });
+});
+
+test("a template is installed and inspected with the node's values", async (context) => {
+  const { at, tasks, write } = setUp(context);
+  const file = { ...managedFile(at("conf"), "bind {{ip}} # é"), template: { values: { node: "lb1", ip: "$& é" } } };
+  await write({ files: [file] });
+  assert.equal(readFileSync(file.path, "utf8"), "bind $& é # é");
+  assert.deepEqual((await tasks.run({ kind: "inspect", files: [file] })).drift, {});
+  const { error } = await write({ files: [{ ...file, template: { values: { node: "lb1" } } }] });
+  assert.match(error ?? "", /\{\{ip\}\} in .* has no value for lb1/);
+});
+
+test("a private key is accepted only in a secret file", async (context) => {
+  const { at, tasks, upload } = setUp(context);
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const pem = Buffer.from(`# comment\n${privateKey.export({ type: "sec1", format: "pem" })}`);
+  for (const content of [pem, privateKey.export({ type: "pkcs8", format: "der" })]) {
+    await upload(content);
+    const file = { ...managedFile(at("key"), ""), ...toFileData(content) };
+    const validate = (secret: boolean) => tasks.run({ kind: "validate", files: [{ ...file, secret }], operations: [] });
+    assert.deepEqual(await validate(true), {});
+    assert.match((await validate(false)).error ?? "", /must be registered as secret/);
+  }
 });
 
 test("the unit of a known server is validated by our agent, and other units are not validated", () => {

@@ -10,9 +10,10 @@ export function localFile(path: string, text: string): LocalFile {
   return { path, content: Buffer.from(text), uid, gid, mode: 0o644 };
 }
 
-export function managedFile(path: string, text: string): ManagedFile {
+/** `text` lets a test put the content into the store. */
+export function managedFile(path: string, text: string): ManagedFile & { readonly text: string } {
   const group = execFileSync("id", ["-gn"], { encoding: "utf8" }).trim();
   const settings = { owner: userInfo().username, group, mode: 0o644, secret: false, resources: ["web"] };
   const origin = { version: 1, rollout: "first", author: "root", time: 0 };
-  return { path, ...settings, ...toFileData(Buffer.from(text)), size: text.length, ...origin };
+  return { path, ...settings, ...toFileData(Buffer.from(text)), text, ...origin };
 }

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { generateKeyPairSync } from "node:crypto";
 import { test } from "node:test";
 import { PUBLIC_PROJECTION, projectResponse } from "../../../../src/core/access/projection.js";
-import type { FileUpdate } from "../../../../src/core/cib/managed-files.js";
+import { type FileUpdate, NO_FILES } from "../../../../src/core/cib/managed-files.js";
 import type { Request } from "../../../../src/core/protocol/client-api.js";
 import { AccessControl } from "../../../../src/daemon/ipc/access-control.js";
-import { toFileData } from "../../../../src/formats/managed-files/content.js";
 import { fileRows } from "../../../../src/status/files.js";
 import { SITE_PEM, stateWithFile } from "../../status/file-states.js";
 
@@ -26,7 +24,8 @@ test("only root may read or change managed files, even without ACLs", () => {
   const requests: Request[] = [
     push({ path }),
     { kind: "unregister-files", paths: [path], comment: "" },
-    { kind: "get-file", path },
+    { kind: "read-contents", chunks: [] },
+    { kind: "store-contents", chunks: [] },
     { kind: "read-node-file", node: "lb1", path },
   ];
   for (const request of requests) {
@@ -35,24 +34,12 @@ test("only root may read or change managed files, even without ACLs", () => {
   }
 });
 
-test("a private key is accepted only in a secret file, and content only with its hash", () => {
-  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const encodings = [
-    Buffer.from(`# comment\n${privateKey.export({ type: "sec1", format: "pem" })}`),
-    privateKey.export({ type: "pkcs8", format: "der" }),
-  ];
-  for (const data of encodings.map(toFileData)) {
-    assert.equal(authorize(push({ path: SITE_PEM.path, data })), "allowed");
-    const settings = { ...SITE_PEM, secret: false };
-    assert.match(authorize(push({ path: SITE_PEM.path, data, settings })), /must be registered as secret/);
-    assert.match(authorize(push({ path: SITE_PEM.path, data: { ...data, hash: "0" } })), /does not match its hash/);
-  }
-});
-
-test("other users get no hashes, and the public view has the states but no validator output", () => {
+test("other users get no hashes or values, and the public view has the states but no validator output", () => {
+  const current = [{ ...SITE_PEM, hash: "", template: { values: { password: "c0ffee" } } }];
   const responses = [
     { kind: "state", state },
     { kind: "history", revisions: [state.revision] },
+    { kind: "history", revisions: [{ ...state.revision, files: { ...NO_FILES, current } }] },
   ] as const;
   for (const response of responses) {
     assert.match(JSON.stringify(access.filterResponse(root, response)), /c0ffee/);

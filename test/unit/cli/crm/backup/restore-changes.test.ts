@@ -6,7 +6,7 @@ import { parseCrmText } from "../../../../../src/formats/crm/parser.js";
 
 function file(path: string, hash: string, mode = 0o644): ManagedFile {
   const settings = { owner: "root", group: "root", mode, secret: false, resources: [] };
-  return { ...settings, path, hash, content: "", size: 0, version: 2, rollout: "", author: "", time: 0 };
+  return { ...settings, path, hash, size: 0, version: 2, rollout: "", author: "", time: 0 };
 }
 
 function content(text: string, password: string, current: readonly ManagedFile[]) {

@@ -37,7 +37,11 @@ function plan(
   assert.ok(parsed.kind === "ok", JSON.stringify(parsed));
   const revision = { ...NO_REVISION, configuration: parsed.configuration, membership: saved };
   const backup = { created: 0, version: "", node: "", cluster: "web", keyId: "", nodeConfig: "", revision };
-  const result = planRestore(backup, target, { nodes: parseNodeMap(nodes, saved), keepFencing, stopped: false });
+  const result = planRestore({ ...backup, contents: {} }, target, {
+    nodes: parseNodeMap(nodes, saved),
+    keepFencing,
+    stopped: false,
+  });
   return {
     ...result,
     text: printCrmText(result.configuration, nodeIdsByName(target)),

@@ -1,0 +1,84 @@
+/**
+ * The tasks that a node runs for others: it stores and reads chunks for its clients, reads chunks for other members, and
+ * reads a file from its disk (`read-node-file`), so that a command can show what a rollout would overwrite.
+ */
+import { isContentHash } from "../../cib/file-changes.js";
+import { FILE_LIMITS } from "../../cib/managed-files.js";
+import { memberNames } from "../../membership/view.js";
+import type { Refusal } from "../../model/refusal.js";
+import type { Request, RequestOrigin, Response } from "../../protocol/client-api.js";
+import { batchChunks, type ChunkRef } from "../../protocol/content-chunks.js";
+import type { FileTask, FileTaskResult } from "../../protocol/file-tasks.js";
+import { reserveContents, runTask } from "./contents.js";
+import type { StepContext } from "./context.js";
+import type { Requester } from "./state.js";
+import { setFilesState } from "./writer.js";
+
+/** For clients. A member asks for one batch at a time, and would take a refusal for a lack of the content. */
+const MAX_RUNNING = 16;
+
+/** The DC relays the request and its response, and stores nothing. */
+export function relayFileRead(
+  context: StepContext,
+  client: RequestOrigin,
+  { node, path }: Extract<Request, { kind: "read-node-file" }>,
+): Refusal | undefined {
+  const { view } = context.dc;
+  if (!memberNames(view).includes(node)) return { code: "invalid", message: `${node} is not online` };
+  context.send([node], { kind: "read-file", view: view.id, ...client, path });
+  return undefined;
+}
+
+export function serveContentRequest(
+  context: StepContext,
+  id: number,
+  request: Extract<Request, { kind: "store-contents" | "read-contents" }>,
+): void {
+  const isValid = ({ hash, size, offset }: ChunkRef) =>
+    isContentHash(hash) && size <= FILE_LIMITS.fileBytes && offset <= size;
+  if (!request.chunks.every(isValid) || batchChunks<ChunkRef>(request.chunks).length > 1) {
+    context.reply(id, { kind: "refused", code: "invalid", message: "the chunks are invalid, or too large" });
+  } else if (request.kind === "store-contents") {
+    reserveContents(context, request.chunks);
+    serve(context, { kind: "client", id }, { kind: "store-chunks", chunks: request.chunks });
+  } else serve(context, { kind: "client", id }, { kind: "read-chunks", chunks: request.chunks });
+}
+
+export function serve(context: StepContext, requester: Requester, task: FileTask): void {
+  const { served } = context.state.files;
+  if (requester.kind !== "member" && served.length >= MAX_RUNNING)
+    respond(context, requester, {
+      kind: "refused",
+      code: "try-again",
+      message: `${context.self} is reading too many files`,
+    });
+  else setFilesState(context, { served: [...served, { correlationId: runTask(context, task), requester }] });
+}
+
+/** Ignores the results of other tasks. */
+export function finishServedTask(
+  context: StepContext,
+  correlationId: number,
+  { error, file, chunks }: FileTaskResult,
+): void {
+  const { served } = context.state.files;
+  const task = served.find((each) => each.correlationId === correlationId);
+  if (!task) return;
+  const { requester } = task;
+  setFilesState(context, { served: served.filter((each) => each !== task) });
+  if (requester.kind === "member") {
+    const { node, view, id } = requester;
+    context.send([node], { kind: "chunks", view, id, chunks: chunks ?? [] });
+  } else if (error !== undefined) respond(context, requester, { kind: "refused", code: "failed", message: error });
+  else if (requester.kind === "relayed") respond(context, requester, { kind: "node-file", ...(file && { file }) });
+  else respond(context, requester, chunks ? { kind: "contents", chunks } : { kind: "done", message: "" });
+}
+
+function respond(context: StepContext, requester: Exclude<Requester, { kind: "member" }>, response: Response): void {
+  if (requester.kind === "client") {
+    context.reply(requester.id, response);
+    return;
+  }
+  const { view, client } = requester;
+  context.send([view.node], { kind: "relayed-response", view, ...client, response });
+}
