@@ -7,6 +7,7 @@
  */
 import { lookup } from "node:dns/promises";
 import { hostname } from "node:os";
+import { CopiedFiles } from "../../../agents/keepalived-files.js";
 import type { MembershipConfig } from "../../../core/cib/membership-config.js";
 import { isNodeName } from "../../../core/model/names.js";
 import { formatImportNotes, type ImportNote } from "../../../formats/common/import-notes.js";
@@ -19,7 +20,6 @@ import { ALERT_AGENTS } from "../../common/installation.js";
 import { detectFormat, readText } from "../../operations/configuration-text.js";
 import { reportDeclined, type Session } from "../../operations/session.js";
 import type { Invocation } from "../command.js";
-import { readIncludedFiles, readScript } from "./keepalived-files.js";
 import { loadText } from "./load.js";
 import { readForPreview } from "./offline.js";
 
@@ -58,6 +58,7 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
   const { importKeepalived } = await import("../../../formats/keepalived/translation.js");
   const { printWithSources } = await import("../../../formats/cluster-yaml/parser.js");
   const quorum = call.options.apply ? (await session.pendingChanges.state()).membership.quorum : undefined;
+  const { include, readScript } = new CopiedFiles();
   const {
     configuration,
     membership,
@@ -66,7 +67,7 @@ async function importKeepalivedFiles(call: Invocation, files: readonly InputFile
     notes,
     files: managedFiles,
   } = importKeepalived(assignFilesToNodes(files), {
-    include: readIncludedFiles,
+    include,
     readScript,
     alertAgents: ALERT_AGENTS,
     needsMajority: quorum !== undefined && !quorum.twoNode,

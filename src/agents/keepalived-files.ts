@@ -1,19 +1,39 @@
 /** Reads the files that a keepalived.conf refers to: included files and scripts. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { compilePattern } from "../../../core/model/pattern.js";
-import type { TextFile } from "../../../formats/keepalived/statements.js";
+import { compilePattern } from "../core/model/pattern.js";
+import type { ReadScript } from "../formats/keepalived/script-analysis.js";
+import type { TextFile } from "../formats/keepalived/statements.js";
 
 const MAX_FILE_BYTES = 1024 * 1024;
 const SEARCH_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/** Reads the files that match a glob (`*`, `?`, `[...]`), sorted by name. The glob is relative to `configFile`. */
-export function readIncludedFiles(pattern: string, configFile: string): readonly TextFile[] {
-  const copies = readMatchingFiles(resolve(dirname(configFile), localCopy(pattern, configFile)));
-  return copies.length > 0 ? copies : readMatchingFiles(resolve(dirname(configFile), pattern));
+/**
+ * Reads from copies of /etc/keepalived. The folder of each main file stands for /etc/keepalived, in that file and in all
+ * files that it includes.
+ */
+export class CopiedFiles {
+  /** The folder of the main file, by included file. */
+  private readonly roots = new Map<string, string>();
+
+  /** Implements `ReadingContext.include`. */
+  readonly include = (pattern: string, includingFile: string): readonly TextFile[] => {
+    const root = this.rootOf(includingFile);
+    const copies = readMatchingFiles(resolve(dirname(includingFile), localCopy(pattern, root)));
+    const files = copies.length > 0 ? copies : readMatchingFiles(resolve(dirname(includingFile), pattern));
+    for (const { file } of files) this.roots.set(file, root);
+    return files;
+  };
+
+  readonly readScript: ReadScript = (command, configFile) => readScript(command, this.rootOf(configFile));
+
+  private rootOf(file: string): string {
+    return this.roots.get(file) ?? dirname(file);
+  }
 }
 
-function readMatchingFiles(pattern: string): readonly TextFile[] {
+/** Reads the text files that match an absolute glob (`*`, `?`, `[...]`), sorted by name. */
+export function readMatchingFiles(pattern: string): readonly TextFile[] {
   return expandGlob(pattern).flatMap((file) => {
     const text = readTextFile(file);
     return text === undefined ? [] : [{ file, text }];
@@ -44,22 +64,21 @@ function matchingEntries(folder: string, component: string): readonly string[] {
   }
 }
 
-/** Implements `ReadScript`. For a command such as `sh FILE`, returns the text of that file. */
-export function readScript(command: string, configFile: string): string | undefined {
+/** Returns what `ReadScript` does. For `sh FILE`, that is the text of the file. `root` stands for /etc/keepalived. */
+export function readScript(command: string, root = "/etc/keepalived"): string | undefined {
   const [, path] = /^\s*(?:(?:\S*\/)?(?:ba|da)?sh\s+(?=\/))?["']?([^\s"']+)/.exec(command) ?? [];
   if (path === undefined) return undefined;
   const candidates = path.includes("/")
-    ? [localCopy(path, configFile), path].filter(isAbsolute)
+    ? [localCopy(path, root), path].filter(isAbsolute)
     : SEARCH_PATH.map((folder) => join(folder, path));
   const file = candidates.find((candidate) => existsSync(candidate));
   if (file === undefined) return undefined;
   return readTextFile(file) ?? (SEARCH_PATH.includes(dirname(file)) ? "" : undefined);
 }
 
-/** The files may have been copied from another machine, so the folder of `configFile` stands for /etc/keepalived. */
-function localCopy(path: string, configFile: string): string {
+function localCopy(path: string, root: string): string {
   const [, relativePath] = /^\/etc\/keepalived\/(.*)$/s.exec(path) ?? [];
-  return relativePath === undefined ? path : resolve(dirname(configFile), relativePath);
+  return relativePath === undefined ? path : resolve(root, relativePath);
 }
 
 /** Returns undefined if the file is missing, too large or binary. */

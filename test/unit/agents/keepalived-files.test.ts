@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import { CopiedFiles } from "../../../src/agents/keepalived-files.js";
+
+test("an included file finds other files and scripts in its own node's copy", (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "keepalived-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const { include, readScript } = new CopiedFiles();
+  for (const node of ["lb1", "lb2"]) {
+    for (const name of ["conf.d/site.conf", "instances/a.conf", "check.sh"]) {
+      mkdirSync(dirname(join(folder, node, name)), { recursive: true });
+      writeFileSync(join(folder, node, name), `${node} ${name}`);
+    }
+    const [site] = include("/etc/keepalived/conf.d/*.conf", join(folder, node, "keepalived.conf"));
+    const [nested] = include("/etc/keepalived/instances/*.conf", site?.file ?? "");
+    assert.equal(nested?.text, `${node} instances/a.conf`);
+    assert.equal(readScript("/etc/keepalived/check.sh now", nested.file), `${node} check.sh`);
+    assert.equal(include("../conf.d/site.conf", nested.file)[0]?.text, `${node} conf.d/site.conf`);
+  }
+});
