@@ -41,12 +41,20 @@ function covers({ local: wide, isIpv6Only }: TcpSocket, { local: narrow }: TcpSo
 export function checkUnit(name: string): string | undefined {
   if (name === "none" || !existsSync("/run/systemd/system")) return undefined;
   const unit = `${name.replace(/\.service$/, "")}.service`;
-  const isLink = (path: string) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
-  const isWanted = (existsSync(UNITS) ? readdirSync(UNITS, { withFileTypes: true }) : []).some(
-    (entry) => /\.(wants|requires)$/.test(entry.name) && !entry.isFile() && isLink(`${UNITS}/${entry.name}/${unit}`),
-  );
-  const isEnabled = isWanted && !statSync(`${UNITS}/${unit}`, { throwIfNoEntry: false })?.isCharacterDevice();
+  const isEnabled = isWantedUnit(unit);
   const states = [isEnabled && "enabled", isLink(`/run/systemd/units/invocation:${unit}`) && "active"].filter(Boolean);
   if (states.length === 0) return undefined;
   return `${unit} is ${states.join(" and ")}, but the cluster manages this service: run 'systemctl disable --now ${unit}'`;
+}
+
+/** Whether systemd starts the unit at boot. */
+export function isWantedUnit(unit: string): boolean {
+  const isWanted = (existsSync(UNITS) ? readdirSync(UNITS, { withFileTypes: true }) : []).some(
+    (entry) => /\.(wants|requires)$/.test(entry.name) && !entry.isFile() && isLink(`${UNITS}/${entry.name}/${unit}`),
+  );
+  return isWanted && !statSync(`${UNITS}/${unit}`, { throwIfNoEntry: false })?.isCharacterDevice();
+}
+
+function isLink(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 }

@@ -29,7 +29,7 @@ import type { Session } from "../../operations/session.js";
 import type { Command, Invocation } from "../command.js";
 import { SETUP_HINT } from "../setup/hint.js";
 import { STAGE_ADVICE } from "./init.js";
-import { chooseAddresses, machineName } from "./local-identity.js";
+import { chooseAddresses, machineName, refuseVirtualAddresses } from "./local-identity.js";
 import { membershipChangeRequest } from "./membership-requests.js";
 import {
   configStep,
@@ -82,6 +82,7 @@ async function join(call: Invocation): Promise<number> {
   const addresses = interfaces
     ? await chooseAddresses(interfaces)
     : await findSourceAddresses(token).catch(rethrowAsCommandError);
+  await refuseVirtualAddresses(addresses);
   const joiner = { node: machineName(), addresses };
   const log: ProgressLog = options.quiet === true ? () => undefined : (info) => session.info(info);
 

@@ -1,0 +1,60 @@
+/**
+ * Work on programs that run outside the cluster, for a takeover from keepalived and the way back
+ * (docs/internals/keepalived-takeover.md). Only root may request it.
+ */
+
+import type { NodeName } from "../model/names.js";
+import type { ViewId } from "../model/view-id.js";
+
+export const HOST_PROXIES = ["haproxy", "nginx"] as const;
+export const HOST_PROGRAMS = ["keepalived", ...HOST_PROXIES] as const;
+export type HostProxy = (typeof HOST_PROXIES)[number];
+export type HostProgram = (typeof HOST_PROGRAMS)[number];
+
+/** The tasks that change nothing. Each returns JSON. */
+export const HOST_QUERIES = ["report", "read-files", "read-script", "find-duplicates"] as const;
+export const HOST_CHANGES = ["retire", "restore", "announce"] as const;
+
+/**
+ * | Task              | Subject                   | Result                                                       |
+ * |-------------------|---------------------------|--------------------------------------------------------------|
+ * | `report`          |                           | `HostReport`                                                 |
+ * | `read-files`      | An absolute glob          | A list of `{ file, text }`                                   |
+ * | `read-script`     | A command                 | The text of its program, or null if there is none            |
+ * | `find-duplicates` | Addresses, between spaces | Those that both the node and another machine have. IPv4 only |
+ * | `retire`          | A `HostProgram`           | Records how it runs, and then stops and disables it          |
+ * | `restore`         | A `HostProgram`           | Runs it as recorded. Does nothing if it has not been retired |
+ * | `announce`        | Addresses, between spaces | Announces those that the node has                            |
+ */
+export type HostTaskName = (typeof HOST_QUERIES)[number] | (typeof HOST_CHANGES)[number];
+
+/** A task that the DC relays to a member. `node` received the request as `id`. */
+export interface HostTask {
+  readonly kind: "run-host-task";
+  readonly view: ViewId;
+  readonly node: NodeName;
+  readonly id: number;
+  readonly task: HostTaskName;
+  readonly subject: string;
+}
+
+export type HostTaskResult = { readonly kind: "done" | "failed"; readonly message: string };
+
+export interface HostReport {
+  /** The addresses on all interfaces. */
+  readonly addresses: readonly string[];
+  readonly programs: Readonly<Record<HostProgram, ProgramReport>>;
+}
+
+export interface ProgramReport {
+  /** The command line of each main process that the cluster has not started. */
+  readonly commands: readonly (readonly string[])[];
+  /** The configuration files that these commands read. An empty directory is left out. */
+  readonly configurations: readonly string[];
+  /** The systemd unit of that name starts at boot. */
+  readonly isEnabled: boolean;
+  /** Present while the program is retired: the command line that it ran with. */
+  readonly retiredCommand?: readonly string[] | undefined;
+  /** The TCP listeners of all processes of that name, as `ADDRESS:PORT`. */
+  readonly listeners: readonly string[];
+}

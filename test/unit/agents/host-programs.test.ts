@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { test } from "node:test";
+import { configurationPaths, readCommand } from "../../../src/agents/host-programs.js";
+
+test("the configuration is found in every spelling of its option", () => {
+  for (const words of ["-f /a", "-f/a", "--use-file /a", "--use-file=/a"])
+    assert.deepEqual(configurationPaths("keepalived", ["keepalived", "--dont-fork", ...words.split(" ")]), ["/a"]);
+  assert.deepEqual(configurationPaths("haproxy", ["haproxy", "-f", "/a", "-f", "/b"]), ["/a", "/b"]);
+  assert.deepEqual(configurationPaths("nginx", ["nginx"]), ["/etc/nginx/nginx.conf"]);
+});
+
+test("the command of nginx is recovered from its title", async (context) => {
+  const child = spawn("cat", [], { argv0: "nginx: master process nginx -g daemon on; master_process on; -c /a" });
+  context.after(() => child.kill());
+  await once(child, "spawn");
+  assert.deepEqual(readCommand(child.pid ?? 0), ["nginx", "-g", "daemon on; master_process on;", "-c", "/a"]);
+});
