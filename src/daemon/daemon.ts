@@ -322,6 +322,7 @@ export class Daemon {
       send: (to, message) => messages.send(to, message),
       persist: (record) => store.persist(record),
       runOperation: (operation) => components.gate.around(operation, () => executor.runOperation(operation)),
+      runHostTask: (task) => executor.runHostTask(task),
       readTraffic: (resource, since) => executor.readTraffic(resource, since),
       checkReadiness: (operation) => executor.checkReadiness(operation),
       runFileTask: (task) => executor.runFileTask(task),

@@ -43,6 +43,7 @@ import type {
   WitnessKeyUpdate,
   WitnessQueryOutcome,
 } from "../core/protocol/host-io.js";
+import type { HostTask, HostTaskResult } from "../core/protocol/host-tasks.js";
 import type { PeerMessage } from "../core/protocol/peer-messages.js";
 import type { Preflight } from "../core/protocol/preflight.js";
 import type { Traffic } from "../core/protocol/traffic.js";
@@ -60,6 +61,7 @@ export interface EffectHost {
   /** Resolves with an error message, or undefined on success. Never rejects. */
   readonly persist: (record: DiskRecord) => Promise<string | undefined>;
   readonly runOperation: (operation: OperationRun) => Promise<OperationResult>;
+  readonly runHostTask: (task: HostTask) => Promise<HostTaskResult>;
   readonly readTraffic: (resource: ResourceId, since: number) => Promise<Traffic | undefined>;
   readonly checkReadiness: (operation: OperationSpec | undefined) => Promise<ReadinessResult>;
   readonly runFileTask: (task: FileTask) => Promise<FileTaskResult>;
@@ -227,6 +229,11 @@ export class Loop {
       case "read-traffic":
         this.inputWhenDone(host.readTraffic(effect.query.resource, effect.query.since), (traffic) => {
           return { kind: "traffic-read", query: effect.query, traffic };
+        });
+        break;
+      case "run-host-task":
+        this.inputWhenDone(host.runHostTask(effect.task), (result) => {
+          return { kind: "host-task-finished", task: effect.task, result };
         });
         break;
       case "probe-network":

@@ -52,8 +52,14 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   history: "transition save",
 };
 
-/** The first two need a machine that is in no cluster, and share `runSteps`. The last one needs a shell, as below. */
-const WITHOUT_EXAMPLE = ["cluster join", "cluster restore", "configure commit"];
+const WITHOUT_EXAMPLE = [
+  // These need a machine that is in no cluster, and share `runSteps`.
+  ...["cluster join", "cluster restore"],
+  // This needs a shell, as below.
+  "configure commit",
+  // These need keepalived. test/lab/keepalived-takeover.test.ts makes their dry runs.
+  ...["setup from-keepalived", "setup to-keepalived"],
+];
 
 const isRoot = process.getuid?.() === 0;
 let cluster: SimulatedCluster;

@@ -61,7 +61,7 @@ const OTHER_GUIDES: Readonly<Record<string, string>> = {
   "load-balancer.md": "creates this cluster",
   "lvs.md": "needs IPVS: test/vm/lvs.test.ts",
   "managed-files.md": "managed-files.test.ts",
-  "migrate-from-keepalived.md": "keepalived.test.ts",
+  "migrate-from-keepalived.md": "keepalived-takeover.test.ts",
   "migrate-from-pacemaker.md": "pacemaker-takeover.test.ts",
   "monitoring.md": "systemd-web.test.ts",
   "nodes.md": "the last step of this test",

@@ -1,5 +1,5 @@
 /**
- * Runs a keepalived pair through a series of events, takes it over as docs/how-to/migrate-from-keepalived.md describes,
+ * Runs a keepalived pair through a series of events, imports it by hand (docs/how-to/migrate-from-keepalived.md),
  * repeats the events, and goes back. Both stacks must choose the same holders and run the same notify commands.
  */
 import assert from "node:assert/strict";

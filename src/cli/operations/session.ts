@@ -182,17 +182,36 @@ export class Session implements SessionServices {
     await this.review(changes, this.isLive || changes.some(({ kind }) => kind === "stop-nodes"), confirmation);
   }
 
+  /**
+   * Approves a plan that takes several steps, each of which depends on the result of the last. `changes` describe its
+   * end result. `explained` are the primitives for which the command has shown its own plan, so that the prediction
+   * covers only the others. Returns the function that sends the steps' requests, which are not reviewed again.
+   */
+  async approveSteps(changes: readonly Request[], explained: readonly string[], confirmation: Confirmation) {
+    for (const change of changes) await this.validate(change);
+    await this.review(changes, true, confirmation, explained);
+    return (request: Request): Promise<string> => {
+      this.approved.add(request);
+      return this.request(request);
+    };
+  }
+
   /** Approves a change outside the cluster's state. `description` is an imperative phrase. */
   async approveLocal(description: string, confirmation?: Confirmation): Promise<void> {
     await this.approve([{ kind: "local", description }], confirmation);
   }
 
-  private async review(changes: readonly Change[], isLive: boolean, confirmation?: Confirmation): Promise<void> {
+  private async review(
+    changes: readonly Change[],
+    isLive: boolean,
+    confirmation?: Confirmation,
+    explained: readonly string[] = [],
+  ): Promise<void> {
     if (this.options.isQuery) throw new Error("a command that is listed as a query tried to make a change");
     const mayHaveImpact = isLive && changes.some((change) => this.isPredicted(change));
     if (mayHaveImpact || confirmation || this.options.dryRun) {
       const { review } = await import("./changes/review.js");
-      const impact = await review(this, { changes, isLive, confirmation, reported: this.impact });
+      const impact = await review(this, { changes, isLive, confirmation, reported: this.impact, explained });
       this.impact = [...this.impact, ...impact];
     }
     for (const change of changes) this.approved.add(change);

@@ -65,6 +65,8 @@ export function requiredAccess(request: NonEditRequest): RequiredAccess {
     case "unregister-files":
     case "store-contents":
     case "read-contents":
+    case "inspect-host":
+    case "change-host":
     case "read-node-file":
     case "get-join-tokens":
     case "switch-ticket":

@@ -105,6 +105,8 @@ export function applyChange(state: ClusterState, change: Change, now: number): C
     case "store-contents":
     case "read-contents":
     case "get-traffic":
+    case "inspect-host":
+    case "change-host":
     case "read-node-file":
     case "query-device":
     case "check-readiness":

@@ -26,6 +26,7 @@ import type { RefusalCode } from "../model/refusal.js";
 import type { MembershipEdit } from "../quorum/membership-edits.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
 import type { NodeFile } from "./file-tasks.js";
+import type { HOST_CHANGES, HOST_QUERIES } from "./host-tasks.js";
 import type { Traffic } from "./traffic.js";
 
 export type Request = RequestBody & {
@@ -62,6 +63,8 @@ export const REQUEST_CLASSES: Readonly<
   "store-contents": "read",
   "read-node-file": "read",
   "get-traffic": "read",
+  "inspect-host": "read",
+  "change-host": "idempotent",
   "query-device": "read",
   "check-readiness": "read",
   "check-resource": "read",
@@ -158,6 +161,19 @@ export type RequestBody =
   | { readonly kind: "read-node-file"; readonly node: NodeName; readonly path: string }
   /** Returns the traffic through a proxy on one member, with its history after `since` (milliseconds since 1970). */
   | { readonly kind: "get-traffic"; readonly resource: ResourceId; readonly node: NodeName; readonly since: number }
+  /** Runs a task (host-tasks.ts) on a member. The message of the response is its result. Only root may send these. */
+  | {
+      readonly kind: "inspect-host";
+      readonly node: NodeName;
+      readonly task: (typeof HOST_QUERIES)[number];
+      readonly subject: string;
+    }
+  | {
+      readonly kind: "change-host";
+      readonly node: NodeName;
+      readonly task: (typeof HOST_CHANGES)[number];
+      readonly subject: string;
+    }
   /** Clears failures and reprobes the failed resources. An absent `resource` or `node` means all of them. */
   | {
       readonly kind: "cleanup";

@@ -31,6 +31,7 @@ import type { SchedulerJob, SchedulerResult } from "../planner/scheduler-job.js"
 import type { WitnessRequest, WitnessResponse } from "../witness/messages.js";
 import type { Request, Response } from "./client-api.js";
 import type { FileTask, FileTaskResult } from "./file-tasks.js";
+import type { HostTask, HostTaskResult } from "./host-tasks.js";
 import type { PeerMessage, StorageHealth, TrafficQuery } from "./peer-messages.js";
 import type { Preflight } from "./preflight.js";
 import type { Traffic } from "./traffic.js";
@@ -61,6 +62,7 @@ export type NodeInput =
   | { readonly kind: "worker-failed"; readonly reason: string }
   | { readonly kind: "readiness-checked"; readonly correlationId: number; readonly result: ReadinessResult }
   | { readonly kind: "traffic-read"; readonly query: TrafficQuery; readonly traffic: Traffic | undefined }
+  | { readonly kind: "host-task-finished"; readonly task: HostTask; readonly result: HostTaskResult }
   | { readonly kind: "network-probed"; readonly correlationId: number; readonly result: NetworkProbeResult }
   | { readonly kind: "file-task-finished"; readonly correlationId: number; readonly result: FileTaskResult }
   | { readonly kind: "persisted"; readonly correlationId: number; readonly error?: string }
@@ -128,6 +130,8 @@ export type NodeEffect =
   | { readonly kind: "probe-network"; readonly correlationId: number; readonly probe: NetworkProbe }
   /** Reads the figures that a proxy's monitor has kept. Answered with `traffic-read`. */
   | { readonly kind: "read-traffic"; readonly query: TrafficQuery }
+  /** Answered with `host-task-finished`. */
+  | { readonly kind: "run-host-task"; readonly task: HostTask }
   | { readonly kind: "run-fence-agent"; readonly correlationId: number; readonly run: FenceAgentSpec }
   /** Runs `runSchedulerJob`, on any thread. Completed by `scheduler-finished`. */
   | { readonly kind: "run-scheduler"; readonly correlationId: number; readonly job: SchedulerJob }

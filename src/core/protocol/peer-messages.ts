@@ -23,6 +23,7 @@ import type { NodeName, ResourceId } from "../model/names.js";
 import type { ViewId } from "../model/view-id.js";
 import type { Request, Response } from "./client-api.js";
 import type { Chunk, ChunkRef } from "./content-chunks.js";
+import type { HostTask } from "./host-tasks.js";
 import type { Preflight } from "./preflight.js";
 
 export type PeerMessage =
@@ -68,6 +69,7 @@ export type PeerMessage =
     }
   /** The DC relays a `get-traffic` request in the same way. */
   | TrafficQuery
+  | HostTask
   /** A member's answer to a relayed request. */
   | {
       readonly kind: "relayed-response";

@@ -18,6 +18,7 @@ import type {
   OperationRun,
   ReadinessResult,
 } from "../../core/protocol/host-io.js";
+import type { HostTask, HostTaskResult } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import type { Logger } from "../log.js";
 import { RestartingWorker } from "../workers/restarting-worker.js";
@@ -68,6 +69,13 @@ export class ExecutorProxy {
     return this.worker
       .use((worker) => worker.call("checkReadiness", spec))
       .catch((error) => ({ ...interrupted(error), method: "none", kind: "not-run" }));
+  }
+
+  /** Never rejects. */
+  runHostTask(task: HostTask): Promise<HostTaskResult> {
+    return this.worker
+      .use((worker) => worker.call("runHostTask", task))
+      .catch((error: unknown) => ({ kind: "failed", message: errorSummary(error) }));
   }
 
   /** Never rejects. */

@@ -15,6 +15,7 @@ export interface ExecutorService
     | "runOperation"
     | "checkReadiness"
     | "readTraffic"
+    | "runHostTask"
     | "runFileTask"
     | "runFenceAgent"
     | "announceAddresses"
@@ -43,6 +44,7 @@ export function runExecutorWorker(): void {
     runOperation: (operation) => requireExecutor().runOperation(operation),
     checkReadiness: (operation) => requireExecutor().checkReadiness(operation),
     readTraffic: (resource, since) => requireExecutor().readTraffic(resource, since),
+    runHostTask: (task) => requireExecutor().runHostTask(task),
     runFileTask: (task) => requireExecutor().runFileTask(task),
     runFenceAgent: (run) => requireExecutor().runFenceAgent(run),
     announceAddresses: () => requireExecutor().announceAddresses(),

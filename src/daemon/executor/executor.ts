@@ -36,10 +36,12 @@ import type { ResourceId } from "../../core/model/names.js";
 import { OcfRc } from "../../core/model/ocf.js";
 import type { FileTask, FileTaskResult } from "../../core/protocol/file-tasks.js";
 import type { OperationResult, OperationRun, ReadinessResult } from "../../core/protocol/host-io.js";
+import type { HostTask, HostTaskResult } from "../../core/protocol/host-tasks.js";
 import type { Traffic } from "../../core/protocol/traffic.js";
 import type { InView } from "../files/candidate-view.js";
 import { FileTasks } from "../files/file-tasks.js";
 import { validationOperation } from "../files/validator.js";
+import { runHostTask } from "../takeover/host-tasks.js";
 import { AddressWatch, type WatchedAddress } from "./address-watch.js";
 import { AgentAttributes, type AttributeWriter } from "./agent-attributes.js";
 import { setLauncherLockFile } from "./agent-launcher.js";
@@ -165,6 +167,11 @@ export class Executor {
       if (this.queues.get(spec.resource) === result) this.queues.delete(spec.resource);
     });
     return result;
+  }
+
+  /** Never rejects. */
+  runHostTask(task: HostTask): Promise<HostTaskResult> {
+    return runHostTask(task, this.directories);
   }
 
   readTraffic(resource: ResourceId, since: number): Traffic | undefined {

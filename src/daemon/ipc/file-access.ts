@@ -17,6 +17,8 @@ const ROOT_ONLY: Partial<Record<Request["kind"], string>> = {
   "store-contents": "change managed files",
   "read-contents": "read managed files",
   "read-node-file": "read managed files",
+  "inspect-host": "inspect the programs of a node",
+  "change-host": "change the programs of a node",
 };
 
 /** Undefined if the request may go on. */

@@ -218,7 +218,8 @@ class StatementReader {
   private parameterValue(parameter: string, file: string): string | undefined {
     const builtIns: Readonly<Record<string, string>> = {
       ...{ _HASH: "#", _BANG: "!", _INSTANCE: this.context.node },
-      _PWD: file.includes("/") ? file.replace(/\/[^/]*$/, "") : ".",
+      // A file that was read from a node is named NODE:PATH.
+      _PWD: file.includes("/") ? file.replace(/^[\w.-]+:(?=\/)|\/[^/]*$/g, "") : ".",
     };
     return this.parameters.get(parameter) ?? getOwn(builtIns, parameter);
   }

@@ -23,9 +23,10 @@ import { addMailAlert, addNotifiers } from "./notifications.js";
 import { Placement, type PlacementContext } from "./placement.js";
 import { addManagedProxy } from "./programs.js";
 import { monitorOperation } from "./rules.js";
+import { RunningProxy } from "./running-proxy.js";
 import type { ReadScript } from "./script-analysis.js";
 import { type NodeSettings, readSettings } from "./settings.js";
-import { type ReadingContext, readStatements, type TextFile } from "./statements.js";
+import { type ReadingContext, readStatements, type Statement, type TextFile } from "./statements.js";
 
 export interface NodeFile extends TextFile {
   readonly node: NodeName;
@@ -38,6 +39,11 @@ export interface ImportContext {
   /** The cluster is known to have a witness or more than two nodes. */
   readonly needsMajority?: boolean;
   readonly include: ReadingContext["include"];
+  /**
+   * For a takeover: the proxy that the caller adds to the configuration, or `none` if it stays outside the cluster. If
+   * absent, the import adds HAProxy where that is safe.
+   */
+  readonly proxy?: string;
 }
 
 export interface ImportedCluster {
@@ -50,6 +56,12 @@ export interface ImportedCluster {
   readonly notes: readonly ImportNote[];
   /** Syntax errors. If there are any, the configuration is incomplete. */
   readonly problems: readonly Problem[];
+  /** The resource of each instance or sync group, and whether it needs `ImportContext.proxy`. */
+  readonly units: readonly { readonly id: string; readonly usesProxy: boolean }[];
+  /** A notify script that controls `ImportContext.proxy`. */
+  readonly proxyScript?: Statement;
+  /** The entries of all `unicast_peer` blocks. */
+  readonly peers: readonly Statement[];
 }
 
 export function importKeepalived(files: readonly NodeFile[], context: ImportContext): ImportedCluster {
@@ -58,6 +70,10 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
     new Map(files.map(({ file, node }) => [file, files.length > 1 ? node : baseName(file)])),
   );
   const parsed: NodeStatements[] = [];
+  const proxy =
+    context.proxy && context.proxy !== "none"
+      ? new RunningProxy(context.proxy, builder, context.readScript)
+      : undefined;
   const nodes = files.map((file) => {
     const statements = readStatements(file, {
       node: file.node,
@@ -68,16 +84,21 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
     });
     parsed.push({ node: file.node, statements });
     builder.notes.push(...checkKeywords(statements));
-    return readSettings(statements, file.node, (note) => builder.notes.push(note));
+    const settings = readSettings(statements, file.node, (note) => builder.notes.push(note));
+    return proxy?.removeChecks(settings) ?? settings;
   });
   const { readScript, alertAgents, needsMajority } = context;
   const checks = new CheckResources(builder, readScript);
   const placementContext = { builder, checks, readScript, isSingleFile: nodes.length === 1 };
   const units = findFailoverUnits(nodes, builder);
   const addressOwners = new Map<string, string>();
-  const unitsById = new Map(units.map((unit) => [addUnit(unit, addressOwners, placementContext, alertAgents), unit]));
+  const served = proxy?.servedUnits(units) ?? [];
+  const named = (unit: FailoverUnit) => (unit === served[0] ? { ...unit, name: loadBalancerName(unit) } : unit);
+  const unitsById = new Map(
+    units.map((unit) => [addUnit(named(unit), addressOwners, placementContext, alertAgents), unit]),
+  );
   if (nodes.length > 1) checks.restrictToTrackingNodes();
-  addManagedProxy(nodes, unitsById, builder, readScript);
+  if (context.proxy === undefined) addManagedProxy(nodes, unitsById, builder, readScript);
   const managedFiles = addLvs(parsed, [...unitsById.keys()], builder);
   if (units[0]) noteQuorum(units[0], needsMajority || nodes.length > 2, builder);
   const configuration = builder.build(nodes.length);
@@ -87,8 +108,15 @@ export function importKeepalived(files: readonly NodeFile[], context: ImportCont
     sources: builder.sources,
     notes: builder.notes,
     problems,
-    ...defined({ membership: inferMembership(nodes) }),
+    units: [...unitsById].map(([id, unit]) => ({ id, usesProxy: served.includes(unit) })),
+    peers: nodes.flatMap(({ peers }) => peers),
+    ...defined({ membership: inferMembership(nodes), proxyScript: proxy?.findControllingScript(nodes) }),
   };
+}
+
+/** The id that `crm setup load-balancer` gives to the address. */
+function loadBalancerName({ routers }: FailoverUnit): string {
+  return routers[0]?.[0].instance.addresses[0]?.ip.includes(":") ? "lb-vip6" : "lb-vip";
 }
 
 /** Returns the id of the unit's resource. */

@@ -82,6 +82,11 @@ export class Effects<State> {
       case "read-traffic":
         this.loop.deliver(daemon, { kind: "traffic-read", query: effect.query, traffic: undefined });
         return;
+      case "run-host-task": {
+        const result = { kind: "failed", message: "a simulated machine has no other programs" } as const;
+        this.loop.deliver(daemon, { kind: "host-task-finished", task: effect.task, result });
+        return;
+      }
       case "run-file-task":
         if (!["inspect", "sweep", "read-chunks"].includes(effect.task.kind)) this.world.markActivity();
         machine.resources.files.run(

@@ -3,6 +3,7 @@
 import * as enums from "#enums";
 import type { Edit } from "../../core/cib/editing/edits.js";
 import type { Request, RequestAttempt, RequestBody, Response } from "../../core/protocol/client-api.js";
+import { HOST_CHANGES, HOST_QUERIES } from "../../core/protocol/host-tasks.js";
 import type { Traffic, TrafficSample } from "../../core/protocol/traffic.js";
 import type { MembershipEdit } from "../../core/quorum/membership-edits.js";
 import {
@@ -90,6 +91,8 @@ const requestBody = union<RequestBody>({
   "switch-ticket": { ticket: text, site: text, force: flag },
   "cancel-wait-for-all": {},
   "get-join-tokens": {},
+  "inspect-host": { node: text, task: enumeration(enums.HostTask, HOST_QUERIES), subject: text },
+  "change-host": { node: text, task: enumeration(enums.HostTask, HOST_CHANGES), subject: text },
   "get-traffic": { resource: text, node: text, since: number },
   "check-readiness": {},
   "check-resource": { node: text, operation: operationSpec },

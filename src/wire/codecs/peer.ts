@@ -8,6 +8,7 @@ import type { EtcdTest } from "../../core/etcd/connection-test.js";
 import type { PowerCommandOrigin } from "../../core/fencing/agent-call.js";
 import type { LastSeen } from "../../core/lease/takeover.js";
 import type { ViewId } from "../../core/model/view-id.js";
+import { HOST_CHANGES, HOST_QUERIES } from "../../core/protocol/host-tasks.js";
 import type {
   MemberReport,
   PeerExitReport,
@@ -121,6 +122,13 @@ const sentMessage = union<SentMessage>({
   "check-readiness": { view: viewId, round: count },
   "check-resource": { view: viewId, node: name, id: count, operation: operationSpec },
   "read-file": { view: viewId, node: name, id: count, path: text },
+  "run-host-task": {
+    view: viewId,
+    node: name,
+    id: count,
+    task: enumeration(enums.HostTask, [...HOST_QUERIES, ...HOST_CHANGES]),
+    subject: text,
+  },
   "read-traffic": { view: viewId, node: name, id: count, resource: text, since: number },
   "relayed-response": { view: viewId, node: name, id: count, response },
   "file-report": { view: viewId, report: optional(fileReport) },

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { copyFileSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
-import { configurationPaths, readCommand } from "../../../src/agents/host-programs.js";
+import { configurationPaths, findProcesses, readCommand } from "../../../src/agents/host-programs.js";
 
 test("the configuration is found in every spelling of its option", () => {
   for (const words of ["-f /a", "-f/a", "--use-file /a", "--use-file=/a"])
@@ -16,4 +19,15 @@ test("the command of nginx is recovered from its title", async (context) => {
   context.after(() => child.kill());
   await once(child, "spawn");
   assert.deepEqual(readCommand(child.pid ?? 0), ["nginx", "-g", "daemon on; master_process on;", "-c", "/a"]);
+});
+
+test("a process with another name is found by its program, even after an upgrade has replaced that", async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), "programs-"));
+  copyFileSync("/bin/sh", join(folder, "keepalived"));
+  symlinkSync("keepalived", join(folder, "keepalived_vrrp"));
+  const child = spawn(join(folder, "keepalived_vrrp"), [], { argv0: "sh" });
+  context.after(() => child.kill());
+  await once(child, "spawn");
+  rmSync(folder, { recursive: true });
+  assert.ok(findProcesses("keepalived").includes(child.pid ?? 0));
 });

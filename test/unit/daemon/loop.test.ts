@@ -33,6 +33,7 @@ function setUp(change: Partial<EffectHost> = {}) {
     persist: (record) => new Promise((done) => writes.put({ record, done })),
     runOperation: () => Promise.reject(new Error("unexpected operation")),
     probeNetwork: () => new Promise(() => undefined),
+    runHostTask: async () => ({ kind: "done", message: "" }),
     readTraffic: async () => undefined,
     checkReadiness: () => new Promise(() => undefined),
     runFileTask: async () => ({}),

@@ -35,6 +35,7 @@ import type { JournalEvent } from "../../../src/core/journal/event.js";
 import type { Heartbeat } from "../../../src/core/membership/heartbeat.js";
 import { assumePublic } from "../../../src/core/model/public-text.js";
 import type { ClusterState, CredentialChange, Request, Response } from "../../../src/core/protocol/client-api.js";
+import { HOST_CHANGES, HOST_QUERIES } from "../../../src/core/protocol/host-tasks.js";
 import type { MembershipEdit } from "../../../src/core/quorum/membership-edits.js";
 import type { JoinFrame } from "../../../src/wire/codecs/join.js";
 import type { SentMessage } from "../../../src/wire/codecs/peer.js";
@@ -513,6 +514,8 @@ const requestBody = oneOf<Request>({
   "store-contents": fc.record({ chunks }),
   "read-contents": fc.record({ chunks: chunkRefs }),
   "get-join-tokens": fc.record({}),
+  "inspect-host": fc.record({ node: text, task: fc.constantFrom(...HOST_QUERIES), subject: text }),
+  "change-host": fc.record({ node: text, task: fc.constantFrom(...HOST_CHANGES), subject: text }),
   "get-traffic": fc.record({ resource: text, node: text, since: number }),
   "check-readiness": fc.record({}),
   "check-resource": fc.record({ node: text, operation: operationSpec }),
@@ -790,6 +793,13 @@ export const peerMessage = oneOf<SentMessage>({
   "check-readiness": fc.record({ view: viewId, round: count }),
   "check-resource": fc.record({ view: viewId, node: name, id: count, operation: operationSpec }),
   "read-file": fc.record({ view: viewId, node: name, id: count, path: text }),
+  "run-host-task": fc.record({
+    view: viewId,
+    node: name,
+    id: count,
+    task: fc.constantFrom(...HOST_QUERIES, ...HOST_CHANGES),
+    subject: text,
+  }),
   "read-traffic": fc.record({ view: viewId, node: name, id: count, resource: text, since: number }),
   "relayed-response": fc.record({ view: viewId, node: name, id: count, response }),
   "file-report": withOptional({ view: viewId }, { report: fileReport }),

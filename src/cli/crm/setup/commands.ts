@@ -22,4 +22,21 @@ export const SETUP: Commands = {
     ],
     run: async (call) => (await import("./load-balancer.js")).setUpLoadBalancer(call),
   },
+  "from-keepalived": {
+    arguments: "",
+    summary:
+      "Take over the addresses and the proxy from a running keepalived on all nodes. Rolls back if a step fails.",
+    options: [
+      {
+        flags: "--proxy <program>",
+        summary: "The proxy that the cluster will manage: haproxy, nginx or none (default: the one that runs).",
+      },
+    ],
+    run: async (call) => (await import("./keepalived/take-over.js")).takeOver(call),
+  },
+  "to-keepalived": {
+    arguments: "",
+    summary: "Undo from-keepalived: start keepalived and the proxy as they ran before, and delete the resources.",
+    run: async (call) => (await import("./keepalived/give-back.js")).returnToKeepalived(call),
+  },
 };

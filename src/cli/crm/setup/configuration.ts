@@ -23,7 +23,7 @@ import { CommandError } from "../../common/command-error.js";
 import { ExitCode } from "../../common/exit-codes.js";
 import type { AddressFamily, LoadBalancerOptions } from "./options.js";
 
-const DESCRIPTION = "created by crm setup load-balancer";
+export const DESCRIPTION = "created by crm setup load-balancer";
 
 export interface LoadBalancer {
   readonly configuration: Configuration;
@@ -57,6 +57,12 @@ export function planLoadBalancer(current: Configuration, options: LoadBalancerOp
     constraints: replaceById(current.constraints, constraintIds, constraints),
   };
   return { configuration, vips, proxy: clone.child };
+}
+
+/** The proxy of a new load balancer with the default name, and the constraints that tie other resources to it. */
+export function planProxy(proxy: LoadBalancerOptions["proxy"], config: string | undefined, ids: readonly string[]) {
+  const clone = buildClone([], "lb-proxies", { name: "lb", proxy, config });
+  return { clone, constraints: ids.flatMap((id) => constraintsFor([id], clone.id)) };
 }
 
 /** The addresses of an address resource, in canonical form. */
@@ -118,7 +124,11 @@ function buildVip(own: readonly Resource[], family: AddressFamily, { name, nic }
   };
 }
 
-function buildClone(own: readonly Resource[], id: string, options: LoadBalancerOptions): Clone & { child: Primitive } {
+function buildClone(
+  own: readonly Resource[],
+  id: string,
+  options: Pick<LoadBalancerOptions, "name" | "proxy" | "config">,
+): Clone & { child: Primitive } {
   const base = ownOrNewPrimitive(own, `${options.name}-proxy`, options.proxy, {});
   const child = {
     ...base,

@@ -22,12 +22,21 @@ interface Finding {
 
 /** Prints the results. Throws CommandError if a check fails, unless the command is forced. */
 export async function checkHosts(session: Session, state: ClusterState, plan: LoadBalancer): Promise<void> {
-  const nodes = sortedKeys(state.membership.nodes);
   const resources = [...plan.vips, plan.proxy].map((resource) => withProposal(resource, state, plan));
+  await runHostChecks(session, state, () => resources);
+}
+
+/** Like `checkHosts`, for resources whose parameters are complete. */
+export async function runHostChecks(
+  session: Session,
+  state: ClusterState,
+  resourcesOn: (node: NodeName) => readonly Primitive[],
+): Promise<void> {
+  const nodes = sortedKeys(state.membership.nodes);
   const checkNode = async (node: NodeName): Promise<Finding[]> => {
     if (state.status.nodes[node]?.state !== "member")
       return [{ node, severity: "FAILED", text: "the node is offline: run 'crm cluster start' on it" }];
-    return (await Promise.all(resources.map((resource) => checkResource(session, node, resource)))).flat();
+    return (await Promise.all(resourcesOn(node).map((resource) => checkResource(session, node, resource)))).flat();
   };
   const findings = (await Promise.all(nodes.map(checkNode))).flat();
   session.print(["Checks:", ...nodes.flatMap((node) => formatFindings(node, findings)), ""]);

@@ -20,7 +20,7 @@ export interface Mode {
 const ADD_WITNESS = "crm cluster init qdevice --qnetd-hostname HOST";
 
 /** Throws CommandError if the quorum options rule out a failover. */
-export function describeMode(state: ClusterState, { configuration, vips }: LoadBalancer): Mode {
+export function describeMode(state: ClusterState, { configuration, vips }: Omit<LoadBalancer, "proxy">): Mode {
   const { membership } = state;
   const nodes = sortedKeys(membership.nodes);
   if (nodes.length === 1) {

@@ -19,6 +19,8 @@ export interface Proposal {
   readonly confirmation: Confirmation | undefined;
   /** The consequences that earlier changes of the same command have reported. */
   readonly reported: Impact;
+  /** The primitives whose consequences are left out, because the command has described them itself. */
+  readonly explained: readonly string[];
 }
 
 /** Returns the impact if the changes may be made. Otherwise throws CommandError, or CommandEnded after a dry run. */
@@ -28,7 +30,8 @@ export async function review(session: SessionServices, proposal: Proposal): Prom
   // A prediction is wasted if the question cannot be answered with yes.
   const mayAgree = !no && (session.terminal.isTty || yes || force);
   if (confirmation && !dryRun && !mayAgree) await ask(session, confirmation);
-  const impact = isLive ? await assess(session, changes) : [];
+  const predicted = isLive ? await assess(session, changes) : [];
+  const impact = predicted.filter((each) => !("resource" in each && proposal.explained.includes(each.resource)));
   const known = new Set(proposal.reported.map((each) => JSON.stringify(each)));
   const news = impact.filter((each) => !known.has(JSON.stringify(each)));
   const lines = (...severities: readonly Severity[]) =>

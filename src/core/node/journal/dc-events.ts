@@ -218,6 +218,8 @@ function describeRequest(request: Request): CommandSummary {
         names: [ticket, ...words, ...remove.map((name) => `-${name}`), ...(cleanup ? ["cleanup"] : [])],
       };
     }
+    case "change-host":
+      return { ...base, node: request.node, names: [request.task, request.subject] };
     case "force-operation":
       return { ...base, resource: request.resource, names: [request.operation] };
     case "set-status-attributes": {

@@ -27,6 +27,7 @@ import type { StepContext } from "./context.js";
 import { findEarlierAttempt, isValidRead } from "./deduplication.js";
 import { clearFencingHistory, confirmFenced, fenceNode } from "./fencing.js";
 import { guardRequest } from "./guard.js";
+import { relayHostTask } from "./host-tasks.js";
 import { clearResourceHistory, failResource, type MoveRequest, moveResource, restartResource } from "./resources.js";
 import { changeTicket } from "./tickets.js";
 import { relayTrafficQuery } from "./traffic.js";
@@ -58,6 +59,7 @@ function beginRequest(context: StepContext, queued: QueuedRequest): void {
   else if (request.kind === "check-resource") refuse(context, client, relayResourceCheck(context, client, request));
   else if (request.kind === "read-node-file") refuse(context, client, relayFileRead(context, client, request));
   else if (request.kind === "get-traffic") refuse(context, client, relayTrafficQuery(context, client, request));
+  else if (request.kind === "inspect-host") refuse(context, client, relayHostTask(context, client, request));
   else if (request.kind === "move") moveResource(context, queued, request);
   else if (request.validateOnly)
     answerValidation(
@@ -113,7 +115,9 @@ function executeRequest(
   queued: QueuedRequest,
   request: Exclude<
     Request,
-    MoveRequest | ConfirmRequest | { kind: "check-readiness" | "check-resource" | "read-node-file" | "get-traffic" }
+    | MoveRequest
+    | ConfirmRequest
+    | { kind: "check-readiness" | "check-resource" | "read-node-file" | "get-traffic" | "inspect-host" }
   >,
 ): Refusal | undefined {
   const client = requestClient(queued);
@@ -129,6 +133,8 @@ function executeRequest(
       return { code: "invalid", message: `${request.kind} is a local request and cannot be sent to the DC` };
     case "replace-configuration":
       return replaceConfiguration(context, queued, request);
+    case "change-host":
+      return relayHostTask(context, client, request);
     case "restore-backup":
       return restoreBackup(context, queued, request);
     case "edit":

@@ -6,6 +6,7 @@ import { recordObtained } from "../files/distribution.js";
 import type { NodeState } from "./context.js";
 import { handleDcRequest } from "./dispatch.js";
 import { relayResponse } from "./forwarding.js";
+import { answerHostTask } from "./host-tasks.js";
 import { INITIAL_REQUESTS_DC_STATE, INITIAL_REQUESTS_STATE } from "./state.js";
 import { answerTrafficQuery } from "./traffic.js";
 
@@ -14,10 +15,11 @@ export const REQUESTS = {
 
   initialState: () => INITIAL_REQUESTS_STATE,
   initialDcState: () => INITIAL_REQUESTS_DC_STATE,
-  inputs: { "traffic-read": answerTrafficQuery },
+  inputs: { "traffic-read": answerTrafficQuery, "host-task-finished": answerHostTask },
   messagesFromDc: {
     response: (context, { id, response }) => relayResponse(context, id, response),
     "read-traffic": (context, query) => context.emit({ kind: "read-traffic", query }),
+    "run-host-task": (context, task) => context.emit({ kind: "run-host-task", task }),
   },
   messagesToDc: {
     "contents-obtained": (context, message, from) => {

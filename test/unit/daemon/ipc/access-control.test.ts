@@ -94,6 +94,18 @@ test("only root may restore a backup, with or without ACLs", () => {
   }
 });
 
+test("only root may inspect or change a node's programs, with or without ACLs", () => {
+  for (const request of [
+    { kind: "inspect-host", node: "lb1", task: "read-files", subject: "/etc/shadow" },
+    { kind: "change-host", node: "lb1", task: "retire", subject: "keepalived" },
+  ] as const) {
+    for (const control of [access, new AccessControl(() => clusterState({ configuration: CONFIGURATION }))]) {
+      const decide = (name: string) => control.authorize({ name }, request).kind;
+      assert.deepEqual([decide("root"), decide("max")], ["allowed", "refused"]);
+    }
+  }
+});
+
 test("an edit is forwarded as the complete checked configuration with its base revision", () => {
   const decision = access.authorize(joe, { kind: "edit", edit: stopEdit("g-web"), comment: "stop" });
   assert.ok(decision.kind === "allowed" && decision.request.kind === "replace-configuration");

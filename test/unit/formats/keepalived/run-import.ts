@@ -10,15 +10,17 @@ export interface ImportFixtures {
   readonly scripts?: Readonly<Record<string, string>>;
   /** File contents by include pattern. */
   readonly included?: Readonly<Record<string, string>>;
+  readonly proxy?: string;
 }
 
 export function runImport(
   files: readonly NodeFile[],
-  { scripts = {}, included = {} }: ImportFixtures = {},
+  { scripts = {}, included = {}, proxy }: ImportFixtures = {},
 ): ImportedCluster {
   return importKeepalived(files, {
     include: (file) => (included[file] === undefined ? [] : [{ file, text: included[file] }]),
     readScript: (command) => (command.startsWith("/") ? scripts[command.split(" ")[0] ?? ""] : ""),
     alertAgents: "/usr/lib/quorate/alert-agents",
+    ...(proxy && { proxy }),
   });
 }

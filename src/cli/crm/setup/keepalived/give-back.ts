@@ -1,0 +1,218 @@
+/**
+ * `crm setup to-keepalived`, which is also the rollback of a takeover. It starts from what it finds on the nodes, so it
+ * can follow any step of a takeover, or an interrupted run of its own.
+ *
+ * keepalived removes its addresses when it starts, and then waits for three advertisements. One node therefore keeps the
+ * addresses until keepalived has claimed them on another.
+ */
+import type { Configuration, Resource } from "../../../../core/cib/configuration.js";
+import { primitivesOf } from "../../../../core/cib/configuration.js";
+import { removeObjects } from "../../../../core/cib/editing/removal.js";
+import type { ClusterState } from "../../../../core/protocol/client-api.js";
+import { HOST_PROGRAMS, HOST_PROXIES } from "../../../../core/protocol/host-tasks.js";
+import { LVS_FILE } from "../../../../formats/keepalived/lvs.js";
+import { ExitCode } from "../../../common/exit-codes.js";
+import { formatChanges } from "../../../operations/change-lines.js";
+import type { Invocation } from "../../command.js";
+import {
+  type Host,
+  importFromHosts,
+  inspectHost,
+  inspectHosts,
+  offlineNodes,
+  refusal,
+  requireLiveCluster,
+} from "./hosts.js";
+import { holdersOf } from "./plan.js";
+import { addressesIn, idsIn, runningNodes, Steps, section, TAG } from "./steps.js";
+
+export async function returnToKeepalived({ session, line: comment }: Invocation): Promise<number> {
+  requireLiveCluster(session);
+  const { force } = session.options;
+  const state = await session.state();
+  const offline = offlineNodes(state).join(", ");
+  if (offline && !force) throw refusal(`${offline} is offline: start it, or use --force and repeat the command later`);
+  const hosts = await inspectHosts(session, state);
+  const { configuration: current, version: base } = state.revision;
+  const retired = HOST_PROGRAMS.filter((program) => hosts.some(({ programs }) => programs[program].retiredCommand));
+  if (retired.length === 0 && taggedResources(current).length === 0)
+    throw refusal("the cluster has not taken over with `crm setup from-keepalived`");
+  const imported = await importFromHosts(session, hosts.filter(usesKeepalived), { proxy: "none" });
+  const addresses = addressesIn(imported.configuration.resources);
+  const lost = addressesIn(taggedResources(current)).filter((address) => !addresses.includes(address));
+  if (lost.length > 0 && !force)
+    throw refusal(`keepalived's configuration lacks ${lost.join(", ")}: add that on every node, or use --force`);
+  const { last, others } = splitHosts(hosts, addresses);
+  const hasReceiver = others.some(usesKeepalived);
+  const restart = (list: readonly Host[]) =>
+    `Start and enable ${retired.toReversed().join(" and ")} on ${nodesOf(list).join(", ")}.`;
+  const configuration = withoutTakeover(current);
+  session.print([
+    ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
+    ...section("Steps:", [
+      `Move all addresses to ${last.node}, and stop the resources on the other nodes.`,
+      ...(hasReceiver
+        ? [
+            restart(others.filter(usesKeepalived)),
+            "Wait until keepalived has claimed the addresses. This closes open connections.",
+          ]
+        : ["No other node can serve, so the addresses are unavailable until keepalived has started."]),
+      `Stop the resources on ${last.node}, and delete them.`,
+      restart([last]),
+    ]),
+  ]);
+  const send = await session.approveSteps(
+    [{ kind: "replace-configuration", configuration, base, comment }],
+    idsIn(taggedResources(current)),
+    {
+      question: "Do you want to go back to keepalived",
+    },
+  );
+  const steps = new Steps(session, send, comment);
+  await steps.runOrRollBack(
+    () => giveBack(steps, addresses, { mayInterrupt: force }),
+    () => resume(steps, hosts),
+    "the cluster is still in charge",
+  );
+  const now = await inspectHosts(session, await session.state());
+  session.print(
+    addresses.map((address) => `keepalived has ${address} on ${holdersOf(now, address).join(", ") || "no node yet"}.`),
+  );
+  return ExitCode.ok;
+}
+
+/** `addresses` are keepalived's. With `mayInterrupt`, it goes on even if no node serves them in the meantime. */
+export async function giveBack(
+  steps: Steps,
+  addresses: readonly string[],
+  { mayInterrupt }: { mayInterrupt: boolean },
+) {
+  const { session } = steps;
+  const attempt = (step: Promise<unknown>) =>
+    step.catch((error: Error) => {
+      if (!mayInterrupt) throw error;
+      session.warn(error.message);
+    });
+  const state = await session.state();
+  const hosts = await inspectHosts(session, state);
+  const { last, others } = splitHosts(hosts, addresses);
+  const resources = taggedResources(state.revision.configuration);
+  const ids = resources.map(({ id }) => id);
+  const units = resources.filter(({ kind }) => kind !== "clone").map(({ id }) => id);
+  // A probe would take a proxy that has not been retired for the cluster's own.
+  const unprobed = {
+    kind: "ban",
+    resources: resources.filter(isProxy).map(({ id }) => id),
+    nodes: nodesOf(hosts.filter(({ programs }) => !HOST_PROXIES.some((program) => programs[program].retiredCommand))),
+  } as const;
+  const banOn = (list: readonly Host[]) =>
+    steps.restrict({ kind: "ban", resources: ids, nodes: nodesOf(list) }, unprobed);
+
+  if (isRetired(last) && others.length > 0) {
+    session.info(`moving the addresses to ${last.node}`);
+    await attempt(steps.evacuate(units, nodesOf(others), unprobed));
+    await banOn(others);
+    await steps.settle(haveStopped(ids, others));
+  }
+  const receivers = others.filter(usesKeepalived);
+  if (receivers.some(isRetired)) session.info(`starting keepalived on ${nodesOf(receivers).join(", ")}`);
+  await attempt(restoreAll(steps, others));
+  if (isRetired(last) && receivers.length > 0) await attempt(waitForClaim(steps, receivers, addresses));
+
+  await banOn(hosts);
+  await steps.waitFor(haveStopped(units, hosts));
+  // The cluster may have announced an address after keepalived did.
+  if (isRetired(last)) await steps.changeHosts(nodesOf(others), "announce", addresses.join(" "));
+  await steps.settle(haveStopped(ids, hosts));
+  await releaseFiles(steps, resources);
+  await steps.configure((current) => withoutTakeover(current));
+  await steps.settle();
+  if (isRetired(last)) session.info(`starting keepalived on ${last.node}`);
+  await restoreAll(steps, hosts);
+}
+
+function haveStopped(ids: readonly string[], hosts: readonly Host[]) {
+  return (state: ClusterState) => {
+    const active = ids.find((id) => runningNodes(state, id).some((node) => nodesOf(hosts).includes(node)));
+    return active && `${active} does not stop`;
+  };
+}
+
+/** Undoes an incomplete `giveBack`. `before` are the hosts as they were at its start. */
+async function resume(steps: Steps, before: readonly Host[]): Promise<void> {
+  const { revision } = await steps.session.state();
+  const resources = taggedResources(revision.configuration);
+  if (resources.length === 0) throw new Error("the resources have been deleted already");
+  for (const program of HOST_PROGRAMS) {
+    const hosts = before.filter(({ programs }) => programs[program].retiredCommand);
+    await steps.changeHosts(nodesOf(hosts), "retire", program);
+  }
+  // keepalived may have left addresses behind, which only a probe finds.
+  for (const { id } of resources.filter(({ kind }) => kind !== "clone"))
+    await steps.request({ kind: "refresh", resource: id });
+  await steps.restrict();
+  await steps.settle();
+}
+
+/** The proxy starts first, because keepalived's checks look for it. */
+async function restoreAll(steps: Steps, hosts: readonly Host[]): Promise<void> {
+  for (const program of HOST_PROGRAMS.toReversed()) {
+    const retired = hosts.filter(({ programs }) => programs[program].retiredCommand);
+    await steps.changeHosts(nodesOf(retired), "restore", program);
+  }
+}
+
+async function waitForClaim(steps: Steps, receivers: readonly Host[], addresses: readonly string[]): Promise<void> {
+  await steps.waitFor(async () => {
+    const hosts = await Promise.all(receivers.map(({ node }) => inspectHost(steps.session, node)));
+    const missing = addresses.filter((address) => holdersOf(hosts, address).length === 0);
+    if (missing.length === 0) return undefined;
+    return `keepalived on ${nodesOf(receivers).join(", ")} has not claimed ${missing.join(", ")}: check its log`;
+  });
+}
+
+/** The files stay on the nodes. */
+async function releaseFiles(steps: Steps, resources: readonly Resource[]): Promise<void> {
+  const ids = idsIn(resources);
+  const { files } = (await steps.session.state()).revision;
+  const paths = (files?.current ?? [])
+    .filter((file) => file.resources.length > 0 || file.path === LVS_FILE)
+    .filter((file) => file.resources.every((id) => ids.includes(id)))
+    .map(({ path }) => path);
+  if (paths.length > 0) await steps.request({ kind: "unregister-files", paths, comment: steps.comment });
+}
+
+/** `last` has the most addresses, and keeps serving until keepalived does. */
+function splitHosts(hosts: readonly Host[], addresses: readonly string[]) {
+  const count = (host: Host) => addresses.filter((address) => host.addresses.includes(address)).length;
+  const last = hosts.reduce((best, host) => (count(host) > count(best) ? host : best));
+  return { last, others: hosts.filter((host) => host !== last) };
+}
+
+function taggedResources({ tags, resources }: Configuration): Resource[] {
+  const members = tags?.find(({ id }) => id === TAG)?.members ?? [];
+  return resources.filter(({ id }) => members.includes(id));
+}
+
+/** Also removes the alerts about these resources. */
+function withoutTakeover(current: Configuration): Configuration {
+  const ids = idsIn(taggedResources(current));
+  const alerts = (current.alerts ?? []).filter(({ attributes }) => ids.includes(attributes.service ?? ""));
+  return removeObjects(current, [TAG, ...ids, ...alerts.map(({ id }) => id)]).configuration;
+}
+
+function isProxy(resource: Resource): boolean {
+  return primitivesOf(resource).some(({ agent }) => HOST_PROXIES.some((program) => program === agent.type));
+}
+
+function isRetired({ programs }: Host): boolean {
+  return programs.keepalived.retiredCommand !== undefined;
+}
+
+function usesKeepalived(host: Host): boolean {
+  return isRetired(host) || host.programs.keepalived.commands.length > 0;
+}
+
+function nodesOf(hosts: readonly Host[]): string[] {
+  return hosts.map(({ node }) => node);
+}

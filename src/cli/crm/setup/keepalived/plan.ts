@@ -1,0 +1,237 @@
+/** Decides what a takeover from keepalived adds to the configuration, and refuses what it cannot take over safely. */
+import { DEFAULT_CONFIGURATIONS, optionValues } from "../../../../agents/host-programs.js";
+import type { Clone, Configuration, Primitive, Resource } from "../../../../core/cib/configuration.js";
+import { removeObjects } from "../../../../core/cib/editing/removal.js";
+import { effectiveValues } from "../../../../core/cib/options/attribute-sets.js";
+import { changeOptions } from "../../../../core/cib/options/changes.js";
+import { canonicalAddress } from "../../../../core/model/ip-address.js";
+import type { NodeName } from "../../../../core/model/names.js";
+import { INFINITY } from "../../../../core/model/score.js";
+import type { ClusterState } from "../../../../core/protocol/client-api.js";
+import {
+  HOST_PROGRAMS,
+  HOST_PROXIES,
+  type HostProxy,
+  type ProgramReport,
+} from "../../../../core/protocol/host-tasks.js";
+import type { ImportedCluster } from "../../../../formats/keepalived/translation.js";
+import { usageError } from "../../../common/command-error.js";
+import { objectIds } from "../../../operations/object-names.js";
+import type { Session } from "../../../operations/session.js";
+import { DESCRIPTION, planProxy } from "../configuration.js";
+import { type Host, importFromHosts, offlineNodes, readHostFile, refusal } from "./hosts.js";
+import { addressesIn, TAG } from "./steps.js";
+
+export interface Takeover {
+  /** The hosts on which keepalived runs. */
+  readonly hosts: readonly Host[];
+  readonly imported: ImportedCluster;
+  /** Only what the takeover adds. */
+  readonly additions: Configuration;
+  /** The resources that stand for an instance or a sync group. */
+  readonly units: readonly Resource[];
+  /** Absent if the proxy, if any, stays outside the cluster. */
+  readonly proxy?: ProxyTakeover;
+}
+
+export interface ProxyTakeover {
+  readonly program: HostProxy;
+  readonly clone: Clone & { readonly child: Primitive };
+  /** The units that run only with the proxy. */
+  readonly served: readonly string[];
+  /** The ids of the constraints that say so. */
+  readonly ties: readonly string[];
+}
+
+/** `choice` is the option `--proxy`. Throws CommandError if a takeover is not possible. */
+export async function planTakeover(session: Session, state: ClusterState, all: readonly Host[], choice: unknown) {
+  const hosts = selectHosts(session, state, all);
+  const needsMajority = !state.membership.quorum.twoNode;
+  let program = chooseProxy(session, hosts, choice);
+  let imported = await importFromHosts(session, hosts, { needsMajority, proxy: program ?? "none" });
+  if (program && imported.proxyScript) {
+    const { file, line } = imported.proxyScript.at;
+    const reason = `${file}:${line}: this script starts, stops or reloads ${program}`;
+    if (choice) throw refusal(`${reason}: remove that part and reload keepalived, or use --proxy none`);
+    session.warn(`${reason}, so the cluster will not manage ${program}`);
+    program = undefined;
+    imported = await importFromHosts(session, hosts, { needsMajority, proxy: "none" });
+  }
+  const takeover = buildTakeover(all, hosts, imported, program);
+  checkKeepalived(takeover, all);
+  refuseConflicts(state.revision.configuration, takeover);
+  await refuseOverwrites(session, all, takeover);
+  return takeover;
+}
+
+/** Adds the takeover's objects, except for `later`. Options that the cluster has already keep their values. */
+export function withTakeover(current: Configuration, { additions }: Takeover, later: readonly string[] = []) {
+  const merge = <T extends { id: string }>(items: readonly T[] = [], added: readonly T[] = []) => [
+    ...items,
+    ...added.filter(({ id }) => !items.some((item) => item.id === id)),
+  ];
+  const withDefaults = (section: "properties" | "rscDefaults") => {
+    const set = { ...effectiveValues(additions[section]) };
+    for (const name of Object.keys(effectiveValues(current[section]))) delete set[name];
+    return changeOptions(current[section], { set, remove: [] });
+  };
+  const merged = {
+    ...current,
+    properties: withDefaults("properties"),
+    rscDefaults: withDefaults("rscDefaults"),
+    resources: merge(current.resources, additions.resources),
+    constraints: merge(current.constraints, additions.constraints),
+    alerts: merge(current.alerts, additions.alerts),
+    tags: merge(additions.tags, current.tags),
+  };
+  return removeObjects(merged, later).configuration;
+}
+
+function selectHosts(session: Session, state: ClusterState, all: readonly Host[]): Host[] {
+  const [offline] = offlineNodes(state);
+  if (offline) throw refusal(`${offline} is offline: run 'crm cluster start' on it`);
+  for (const { node, programs } of all) {
+    const { commands, isEnabled } = programs.keepalived;
+    if (HOST_PROGRAMS.some((program) => programs[program].retiredCommand))
+      throw refusal(`the cluster has taken over on ${node} already: to undo that, run \`crm setup to-keepalived\``);
+    if (commands.length > 1)
+      throw refusal(`keepalived runs ${commands.length} times on ${node}, which is not supported`);
+    if (commands.length === 0 && isEnabled)
+      throw refusal(`keepalived is enabled on ${node}, but does not run: start it or disable it`);
+    const [id = node] = optionValues(commands[0] ?? [], ["-i", "--config-id"]);
+    if (id !== node)
+      throw refusal(`keepalived on ${node} has the configuration id ${id}: change it, and the @ lines, to ${node}`);
+  }
+  const hosts = all.filter(({ programs }) => programs.keepalived.commands.length > 0);
+  if (hosts.length === 0) throw refusal("keepalived does not run on any node: use `crm configure import` instead");
+  if (hosts.length === 1 && !session.options.force)
+    throw refusal(
+      `keepalived runs only on ${hosts[0]?.node}: add its peers to the cluster and start it there, or use --force if it has none`,
+    );
+  for (const { node } of all.filter((host) => !hosts.includes(host)))
+    session.warn(`keepalived does not run on ${node}, so that node will not get the addresses`);
+  return hosts;
+}
+
+function chooseProxy(session: Session, hosts: readonly Host[], choice: unknown): HostProxy | undefined {
+  if (choice === "none") return undefined;
+  const runs = ({ commands, listeners }: ProgramReport) => commands.length > 0 || listeners.length > 0;
+  const candidates = HOST_PROXIES.filter((program) =>
+    choice ? program === choice : hosts.some(({ programs }) => runs(programs[program])),
+  );
+  const [program, other] = candidates;
+  if (choice && !program) throw usageError(`--proxy must be ${HOST_PROXIES.join(", ")} or none`);
+  if (other) throw usageError(`both ${program} and ${other} run here: choose one with --proxy, or use --proxy none`);
+  const obstacle = program && findProxyObstacle(hosts, program);
+  if (obstacle && choice) throw refusal(`${obstacle}: repair that, or use --proxy none`);
+  if (obstacle) session.warn(`${obstacle}, so the cluster will not manage ${program}`);
+  return obstacle ? undefined : program;
+}
+
+function findProxyObstacle(hosts: readonly Host[], program: HostProxy): string | undefined {
+  if (hosts.length === 1) return `no other node can serve while ${program} restarts`;
+  for (const { node, programs } of hosts) {
+    const { length } = programs[program].commands;
+    if (length !== 1)
+      return `${program} has ${length === 0 ? "no" : "more than one"} master process of root on ${node}`;
+  }
+  const paths = proxyPaths(hosts, program);
+  if (paths.length === 1 && paths[0]?.startsWith("/")) return undefined;
+  return `${program} does not read one absolute path on all nodes, but ${paths.join(", ")}`;
+}
+
+function proxyPaths(hosts: readonly Host[], program: HostProxy): string[] {
+  return [...new Set(hosts.flatMap(({ programs }) => programs[program].configurations))];
+}
+
+function buildTakeover(
+  all: readonly Host[],
+  hosts: readonly Host[],
+  imported: ImportedCluster,
+  program: HostProxy | undefined,
+): Takeover {
+  const { configuration } = imported;
+  const isUnit = ({ id }: Resource) => imported.units.some((unit) => unit.id === id);
+  const served = imported.units.flatMap(({ id, usesProxy }) => (usesProxy ? id : []));
+  const others = all.filter((host) => !hosts.includes(host)).map(({ node }) => node);
+  const [path] = program ? proxyPaths(hosts, program) : [];
+  const proxy = program && planProxy(program, path === DEFAULT_CONFIGURATIONS[program] ? undefined : path, served);
+  const resources = [
+    ...(proxy ? [proxy.clone] : []),
+    ...configuration.resources.map((each) => (isUnit(each) ? adaptUnit(each) : each)),
+  ];
+  const additions = {
+    ...configuration,
+    properties: changeOptions(configuration.properties, { set: { "two-node-mode": "auto" }, remove: [] }),
+    resources,
+    constraints: [
+      ...configuration.constraints,
+      ...(proxy ? [...proxy.constraints, ...others.map((node) => ban(proxy.clone.id, node))] : []),
+    ],
+    tags: [{ id: TAG, members: resources.map(({ id }) => id) }],
+  };
+  const takeover = { hosts, imported, additions, units: resources.filter(isUnit) };
+  if (!proxy) return takeover;
+  return { ...takeover, proxy: { program, clone: proxy.clone, served, ties: proxy.constraints.map(({ id }) => id) } };
+}
+
+function ban(resource: string, node: NodeName) {
+  return {
+    kind: "location",
+    id: `${resource}-not-on-${node}`,
+    resource,
+    node,
+    score: -INFINITY,
+    discovery: "never",
+  } as const;
+}
+
+/** The imported scores assume no default stickiness. `crm setup load-balancer` recognises its address by the description. */
+function adaptUnit(unit: Resource): Resource {
+  const adapt = (primitive: Primitive): Primitive => {
+    const set = { "resource-stickiness": effectiveValues(primitive.meta)["resource-stickiness"] ?? "0" };
+    return { ...primitive, meta: changeOptions(primitive.meta, { set, remove: [] }) };
+  };
+  if (unit.kind === "group") return { ...unit, members: unit.members.map(adapt) };
+  if (unit.kind === "clone") return unit;
+  return { ...adapt(unit), ...(/^lb-vip6?$/.test(unit.id) && { description: DESCRIPTION }) };
+}
+
+/** A keepalived outside the cluster would claim the addresses as soon as the others are silent. */
+function checkKeepalived({ hosts, imported, units }: Takeover, all: readonly Host[]): void {
+  if (units.length === 0) throw refusal("keepalived's configuration has no vrrp_instance");
+  for (const { keyword, at } of imported.peers) {
+    if (!all.some(({ addresses }) => addresses.includes(canonicalAddress(keyword))))
+      throw refusal(`${at.file}:${at.line}: the peer ${keyword} is not a node: add that machine to the cluster first`);
+  }
+  for (const address of addressesIn(units)) {
+    const holders = holdersOf(hosts, address);
+    if (holders.length === 0)
+      throw refusal(
+        `no node has ${address}: repair keepalived, or add the machine that has the address to the cluster`,
+      );
+    if (holders.length > 1) throw refusal(`${address} is on ${holders.join(" and ")} at once: repair keepalived first`);
+  }
+}
+
+export function holdersOf(hosts: readonly Host[], address: string): NodeName[] {
+  return hosts.filter(({ addresses }) => addresses.includes(address)).map(({ node }) => node);
+}
+
+function refuseConflicts(current: Configuration, { additions, units }: Takeover): void {
+  const takenIds = objectIds(current);
+  const id = objectIds(additions).find((each) => takenIds.includes(each));
+  if (id) throw refusal(`the configuration already has an object named ${id}: rename or delete it`);
+  const address = addressesIn(current.resources).find((each) => addressesIn(units).includes(each));
+  if (address) throw refusal(`${address} already belongs to a resource: delete that resource`);
+}
+
+/** The file may be one that keepalived includes, and needs again on the way back. */
+async function refuseOverwrites(session: Session, all: readonly Host[], { imported }: Takeover): Promise<void> {
+  for (const { path, text } of imported.files) {
+    for (const { node } of all) {
+      if (((await readHostFile(session, node, path)) ?? text) !== text)
+        throw refusal(`the takeover would overwrite ${path} on ${node}: rename that file, and any include of it`);
+    }
+  }
+}

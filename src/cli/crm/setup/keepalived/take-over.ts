@@ -1,0 +1,241 @@
+/** `crm setup from-keepalived`. See docs/internals/keepalived-takeover.md for the order of the steps. */
+import { setTimeout as delay } from "node:timers/promises";
+import { DEFAULT_CONFIGURATIONS } from "../../../../agents/host-programs.js";
+import { primitivesOf, type Resource } from "../../../../core/cib/configuration.js";
+import { effectiveValues, optionsOf } from "../../../../core/cib/options/attribute-sets.js";
+import { proposedChecks } from "../../../../core/impact/checks.js";
+import { forecast, locations } from "../../../../core/impact/forecast.js";
+import type { Millis } from "../../../../core/model/duration.js";
+import { primitiveId } from "../../../../core/model/names.js";
+import { OcfRc } from "../../../../core/model/ocf.js";
+import type { ClusterState } from "../../../../core/protocol/client-api.js";
+import { formatImportNotes } from "../../../../formats/common/import-notes.js";
+import { problemText } from "../../../../formats/common/problem.js";
+import { CommandError } from "../../../common/command-error.js";
+import { ExitCode } from "../../../common/exit-codes.js";
+import { formatChanges } from "../../../operations/change-lines.js";
+import { requireValid } from "../../../operations/configuration-issues.js";
+import type { Session } from "../../../operations/session.js";
+import type { Invocation } from "../../command.js";
+import { distributeImportedFiles, registerImportedFiles } from "../../configure/imported-files.js";
+import { runHostChecks } from "../host-checks.js";
+import { describeMode } from "../mode.js";
+import { giveBack } from "./give-back.js";
+import { findDuplicates, inspectHost, inspectHosts, requireLiveCluster } from "./hosts.js";
+import { holdersOf, type ProxyTakeover, planTakeover, type Takeover, withTakeover } from "./plan.js";
+import { addressesIn, idsIn, isHealthy, requireNoFailedStart, runningNodes, Steps, section } from "./steps.js";
+
+/** By then a backup has claimed the addresses of a silent master, with the default `advert_int` (RFC 5798, section 6.1). */
+const ELECTION_MS: Millis = 4000;
+
+export async function takeOver(call: Invocation): Promise<number> {
+  const { session, options, line: comment } = call;
+  requireLiveCluster(session);
+  const state = await session.state();
+  const takeover = await planTakeover(session, state, await inspectHosts(session, state), options.proxy);
+  const { configuration: current, version: base } = state.revision;
+  const configuration = withTakeover(current, takeover);
+  const issues = await requireValid(state, configuration, !session.options.force);
+  const mode = describeMode(state, { configuration, vips: takeover.units.flatMap(primitivesOf) });
+  await checkHosts(session, state, takeover);
+  for (const { kind, text } of formatImportNotes(takeover.imported.notes))
+    if (kind === "unneeded") session.info(text);
+    else session.warn(text);
+  for (const issue of issues) session.warn(problemText(issue));
+  session.print([
+    ...section(`Mode: ${mode.name}`, mode.explanation),
+    ...(session.options.dryRun ? [] : section("Changes to the configuration:", formatChanges(current, configuration))),
+    ...section("Steps:", describeSteps(takeover)),
+  ]);
+  const send = await session.approveSteps(
+    [{ kind: "replace-configuration", configuration, base, comment }],
+    idsIn(takeover.additions.resources),
+    {
+      question: "Do you want to take over from keepalived",
+    },
+  );
+  const steps = new Steps(session, send, comment);
+  await steps.runOrRollBack(
+    async () => {
+      await distributeImportedFiles(call, takeover.imported.files);
+      await takeOverAddresses(steps, takeover);
+      const earliestEnd = performance.now() + ELECTION_MS;
+      await registerImportedFiles(call, takeover.imported.files);
+      if (takeover.proxy) await takeOverProxy(steps, takeover, takeover.proxy);
+      await delay(Math.max(0, earliestEnd - performance.now()));
+      await requireComplete(steps, takeover);
+    },
+    () => giveBack(steps, addressesIn(takeover.units), { mayInterrupt: true }),
+    "the takeover was rolled back, and keepalived is in charge",
+  );
+  reportResult(session, await session.state(), takeover, mode.advice);
+  return ExitCode.ok;
+}
+
+function describeSteps({ hosts, units, proxy, additions, imported }: Takeover): string[] {
+  const held = addressesIn(units).map((address) => `${address} on ${holdersOf(hosts, address)}`);
+  return [
+    ...imported.files.map(({ path }) => `Install the virtual servers as the managed file ${path}, and check it.`),
+    ...(usingAgent(additions.resources, "check").length > 0 ? ["Start the checks, while keepalived still runs."] : []),
+    `Disable keepalived on ${hosts.map(({ node }) => node).join(", ")}, and kill it, so that it leaves its addresses in place.`,
+    ...imported.files.map(
+      ({ resource }) => `Start the health checker as ${resource}. The kernel keeps its IPVS table.`,
+    ),
+    ...(held.length > 0 ? [`Adopt ${held.join(", ")}.`] : []),
+    ...(usingAgent(additions.resources, "notify").length > 0
+      ? ["Run the notify scripts as at a start of keepalived: BACKUP on every node, and then MASTER on the holder."]
+      : []),
+    ...(proxy
+      ? [
+          `On one node at a time: move the addresses away, disable and stop ${proxy.program}, and start it as a resource.`,
+        ]
+      : []),
+    "If a step fails, restore keepalived.",
+  ];
+}
+
+/** The agents must not take keepalived's addresses, or the proxy that runs now, for those of a stranger. */
+async function checkHosts(session: Session, state: ClusterState, takeover: Takeover): Promise<void> {
+  const { proxy, units } = takeover;
+  const configuration = withTakeover(state.revision.configuration, takeover);
+  const checked = [...units, ...(proxy ? [proxy.clone] : [])].flatMap(primitivesOf);
+  const proxyParams = {
+    CRM_meta_proposed: "true",
+    CRM_meta_replaces: proxy?.program ?? "",
+    CRM_meta_addresses: addressesIn(units.filter(({ id }) => proxy?.served.includes(id))).join(" "),
+    unit: "none",
+  };
+  const checks = proposedChecks(state, { ...state, revision: { ...state.revision, configuration } }, Date.now());
+  await runHostChecks(session, state, (node) =>
+    checks.flatMap(({ node: target, operation }) => {
+      const primitive = checked.find(({ id }) => id === primitiveId(operation.resource));
+      if (target !== node || primitive?.agent.provider !== "quorate") return [];
+      const params = primitive === proxy?.clone.child ? proxyParams : { CRM_meta_new_addresses: "" };
+      return { ...primitive, params: optionsOf({ ...operation.params, ...params }) };
+    }),
+  );
+}
+
+async function takeOverAddresses(steps: Steps, takeover: Takeover): Promise<void> {
+  const { hosts, units, proxy, additions } = takeover;
+  const nodes = hosts.map(({ node }) => node);
+  const resources = additions.resources.filter(({ id }) => id !== proxy?.clone.id);
+  const checks = usingAgent(resources, "check");
+  const notifiers = usingAgent(resources, "notify");
+  const services = resources.filter((each) => ![...checks, ...notifiers, ...units].includes(each));
+  const allBut = (added: readonly Resource[]) => idsIn(additions.resources.filter((each) => !added.includes(each)));
+  const start = async (added: readonly Resource[], awaited: readonly Resource[]) => {
+    await steps.configure((current) => withTakeover(current, takeover, allBut(added)));
+    return steps.settle((state) => {
+      requireNoFailedStart(state, awaited);
+      return describeStopped(state, awaited);
+    });
+  };
+
+  if (checks.length > 0) steps.session.info("starting the checks");
+  await start(checks, checks);
+  await steps.waitFor((state) => {
+    const configuration = withTakeover(state.revision.configuration, takeover, allBut(resources));
+    const placed = locations(
+      forecast({ ...state, revision: { ...state.revision, configuration } }, [], Date.now()).view,
+    );
+    const stopped = units.flatMap(primitivesOf).find(({ id }) => !placed.get(id)?.active.length);
+    return stopped && `the cluster would not run ${stopped.id} on any node: a check fails, or the nodes are in standby`;
+  });
+
+  steps.session.info(`stopping keepalived on ${nodes.join(", ")}`);
+  await steps.changeHosts(nodes, "retire", "keepalived");
+  if (services.length > 0) await start([...checks, ...services], services);
+  steps.session.info("adopting the addresses");
+  await start(resources, units);
+  await clearProbeFailures(steps, units);
+}
+
+/** An address on keepalived's virtual interface (`use_vmac`) fails its probe, and recovers on the real interface. */
+async function clearProbeFailures(steps: Steps, units: readonly Resource[]): Promise<void> {
+  const { status } = await steps.session.state();
+  const records = Object.values(status.nodes).flatMap(({ operations }) => Object.values(operations));
+  for (const { id } of units.flatMap(primitivesOf)) {
+    const hasFailed = records.some(({ resource, rc }) => resource === id && rc === OcfRc.error);
+    if (hasFailed) await steps.request({ kind: "cleanup", resource: id });
+  }
+}
+
+/** The nodes without addresses go first, which saves a move. */
+async function takeOverProxy(steps: Steps, takeover: Takeover, { program, clone, served, ties }: ProxyTakeover) {
+  const { session } = steps;
+  const initial = await session.state();
+  const load = (node: string) => served.filter((id) => runningNodes(initial, id).includes(node)).length;
+  const nodes = takeover.hosts.map(({ node }) => node).sort((a, b) => load(a) - load(b));
+  for (const [index, node] of nodes.entries()) {
+    const banFrom = (first: number) => ({ kind: "ban", resources: [clone.id], nodes: nodes.slice(first) }) as const;
+    session.info(`restarting ${program} on ${node} as a resource`);
+    await steps.evacuate(served, [node], banFrom(index));
+    const listeners = async () => (await inspectHost(session, node)).programs[program].listeners;
+    const expected = await listeners();
+    await steps.changeHosts([node], "retire", program);
+    const avoid = { kind: "avoid", resources: served, nodes: [node] } as const;
+    await steps.configure((current) => withTakeover(current, takeover, ties), avoid, banFrom(index + 1));
+    await steps.settle((state) => {
+      requireNoFailedStart(state, [clone]);
+      return isHealthy(state, clone, node) ? undefined : `${program} does not run on ${node}`;
+    });
+    const actual = await listeners();
+    const lost = expected.filter((each) => !actual.includes(each));
+    if (lost.length > 0)
+      throw new CommandError(
+        ExitCode.error,
+        `${program} on ${node} no longer listens on ${lost.join(", ")}: it ran with other options or an older configuration`,
+      );
+  }
+  await steps.configure((current) => withTakeover(current, takeover));
+}
+
+async function requireComplete(steps: Steps, takeover: Takeover): Promise<void> {
+  const { units, proxy } = takeover;
+  await steps.settle(async (state) => {
+    const hosts = await inspectHosts(steps.session, state);
+    for (const program of ["keepalived", ...(proxy ? [proxy.program] : [])] as const) {
+      const host = hosts.find(({ programs }) => programs[program].commands.length > 0);
+      if (host) throw new CommandError(ExitCode.error, `something has started ${program} on ${host.node} again`);
+    }
+    const address = addressesIn(units).find((each) => holdersOf(hosts, each).length !== 1);
+    return describeStopped(state, units) ?? (address && `${address} is not on exactly one node`);
+  });
+  for (const { node } of takeover.hosts) {
+    const [address] = await findDuplicates(steps.session, node, addressesIn(units));
+    if (address)
+      throw new CommandError(
+        ExitCode.error,
+        `another machine answers for ${address}: stop its keepalived, or add it to the cluster`,
+      );
+  }
+}
+
+function describeStopped(state: ClusterState, resources: readonly Resource[]): string | undefined {
+  const stopped = resources.find((resource) => !isHealthy(state, resource));
+  return stopped && `${stopped.id} does not run`;
+}
+
+function usingAgent(resources: readonly Resource[], type: string): Resource[] {
+  return resources.filter((resource) => primitivesOf(resource).every(({ agent }) => agent.type === type));
+}
+
+function reportResult(session: Session, state: ClusterState, { units, proxy }: Takeover, advice: readonly string[]) {
+  const conf = proxy && (effectiveValues(proxy.clone.child.params).conf ?? DEFAULT_CONFIGURATIONS[proxy.program]);
+  session.print([
+    ...units.map((unit) => `${runningNodes(state, unit.id)} serves ${addressesIn([unit]).join(", ") || unit.id}.`),
+    ...(proxy ? [`${proxy.program} runs on ${runningNodes(state, proxy.clone.id).join(", ")}.`] : []),
+    "",
+    ...section("Next steps:", [
+      ...advice,
+      "Watch the cluster: crm_mon",
+      ...(proxy
+        ? [
+            `Keep the proxy's configuration the same on all nodes: crm file add ${conf} --resource ${proxy.clone.child.id}`,
+          ]
+        : []),
+      "Go back: crm setup to-keepalived",
+    ]).slice(0, -1),
+  ]);
+}

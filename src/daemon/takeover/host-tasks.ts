@@ -1,0 +1,108 @@
+/** Runs the tasks of core/protocol/host-tasks.ts on this machine. */
+import { readdirSync, readlinkSync, statSync } from "node:fs";
+import { Network } from "../../agents/builtin/vip/network.js";
+import { parseAddresses } from "../../agents/builtin/vip/settings.js";
+import { configurationPaths, findProcesses, readCommand } from "../../agents/host-programs.js";
+import { readMatchingFiles, readScript } from "../../agents/keepalived-files.js";
+import type { Millis } from "../../core/model/duration.js";
+import { errorSummary } from "../../core/model/invariant.js";
+import {
+  HOST_PROGRAMS,
+  type HostProgram,
+  type HostReport,
+  type HostTask,
+  type HostTaskResult,
+  type ProgramReport,
+} from "../../core/protocol/host-tasks.js";
+import { announceAddresses, probeNeighbours } from "../../linux/neighbour.js";
+import { listTcpSockets } from "../../linux/netlink/tcp-sockets.js";
+import { type Directories, findUnmanaged, isUnitEnabled, readRecord, restore, retire } from "./retirement.js";
+
+/** A result must fit into one peer message. */
+const MAX_RESULT_LENGTH = 1024 * 1024;
+const PROBE_MS: Millis = 300;
+
+/** Never rejects. */
+export async function runHostTask(task: HostTask, directories: Directories): Promise<HostTaskResult> {
+  try {
+    const message = JSON.stringify((await execute(task, directories)) ?? null);
+    if (message.length > MAX_RESULT_LENGTH) throw new Error("the files are larger than 1 MiB");
+    return { kind: "done", message };
+  } catch (error) {
+    return { kind: "failed", message: `${task.task} ${task.subject}: ${errorSummary(error)}` };
+  }
+}
+
+async function execute({ task, subject }: HostTask, directories: Directories): Promise<unknown> {
+  switch (task) {
+    case "report":
+      return report(directories);
+    case "read-files":
+      return readMatchingFiles(subject);
+    case "read-script":
+      return readScript(subject);
+    case "find-duplicates": {
+      const held = new Network().holders(parseAddresses(subject));
+      const targets = held.map(({ link, address }) => ({ index: link.index, address }));
+      return (await probeNeighbours(targets, PROBE_MS)).map(({ address }) => address);
+    }
+    case "retire":
+      return retire(parseProgram(subject), directories);
+    case "restore":
+      return restore(parseProgram(subject), directories);
+    case "announce":
+      for (const { link, address } of new Network().holders(parseAddresses(subject)))
+        for (const error of announceAddresses(link, [address])) throw error;
+      return undefined;
+  }
+}
+
+function parseProgram(name: string): HostProgram {
+  const program = HOST_PROGRAMS.find((each) => each === name);
+  if (!program) throw new Error(`the program must be one of ${HOST_PROGRAMS.join(", ")}`);
+  return program;
+}
+
+function report(directories: Directories): HostReport {
+  const sockets = listTcpSockets(["listening"], () => true);
+  const describe = (program: HostProgram): ProgramReport => {
+    const descriptors = new Set(findProcesses(program).flatMap(listDescriptors));
+    const listeners = sockets.filter(({ inode }) => descriptors.has(`socket:[${inode}]`));
+    const commands = findUnmanaged(program, directories).map(readCommand);
+    return {
+      commands,
+      configurations: commands
+        .flatMap((each) => configurationPaths(program, each))
+        .filter((path) => !isEmptyDirectory(path)),
+      isEnabled: isUnitEnabled(`${program}.service`),
+      retiredCommand: readRecord(program, directories)?.command,
+      listeners: [...new Set(listeners.map(({ local }) => `${local.address}:${local.port}`))],
+    };
+  };
+  return {
+    addresses: new Network().addresses.map(({ address }) => address),
+    programs: { keepalived: describe("keepalived"), haproxy: describe("haproxy"), nginx: describe("nginx") },
+  };
+}
+
+/** Some distributions start HAProxy with a second `-f`, for a directory that is empty at first. */
+function isEmptyDirectory(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true && readdirSync(path).length === 0;
+}
+
+/** A busy proxy has many thousands of descriptors, but it opens its listeners first. */
+const MAX_DESCRIPTORS = 4096;
+
+function listDescriptors(pid: number): string[] {
+  const unlessClosed = (read: () => string[]) => {
+    try {
+      return read();
+    } catch {
+      return [];
+    }
+  };
+  return unlessClosed(() => readdirSync(`/proc/${pid}/fd`))
+    .sort((a, b) => Number(a) - Number(b))
+    .slice(0, MAX_DESCRIPTORS)
+    .flatMap((name) => unlessClosed(() => [readlinkSync(`/proc/${pid}/fd/${name}`)]));
+}

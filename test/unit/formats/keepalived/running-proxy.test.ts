@@ -1,0 +1,53 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runImport } from "./run-import.js";
+
+const instance = (id: number, lines: string) =>
+  `vrrp_instance VI_${id} {\ninterface eth0\nvirtual_router_id ${id}\nvirtual_ipaddress {\n198.18.0.${id}\n}\n${lines}\n}\n`;
+const TRACKED = `vrrp_script up {\nscript /check.sh\n}\n${instance(1, "track_script {\nup\n}")}`;
+
+function importWithNginx(text: string, script: string) {
+  const files = ["lb1", "lb2"].map((node) => ({ node, file: `${node}:/etc/keepalived/keepalived.conf`, text }));
+  return runImport(files, { scripts: { "/check.sh": script }, proxy: "nginx" });
+}
+
+for (const [script, isKept] of [
+  ["pidof nginx || systemctl stop keepalived", false],
+  ["systemctl is-active nginx.service", false],
+  ["[ -f /run/nginx.pid ]", false],
+  ["if ! curl localhost; then /usr/sbin/nginx; fi", false],
+  ["curl --fail localhost/nginx-status", true],
+  ["grep -q ready /etc/nginx/state # systemctl start nginx", true],
+  ["systemctl is-active nginx-exporter", true],
+] as const) {
+  test(`the check \`${script}\` is ${isKept ? "kept" : "left out, with a warning"}`, () => {
+    const { configuration, notes } = importWithNginx(TRACKED, script);
+    assert.deepEqual(
+      configuration.resources.map(({ id }) => id),
+      isKept ? ["up-clone", "lb-vip"] : ["lb-vip"],
+    );
+    assert.equal(
+      notes.some(({ message }) => message.includes("leaves out the whole script")),
+      !isKept,
+    );
+  });
+}
+
+test("only the instances that track the proxy use it, or all if none does", () => {
+  const usesProxy = (script: string) =>
+    importWithNginx(instance(2, "") + TRACKED, script).units.map(({ id, usesProxy }) => `${id} ${usesProxy}`);
+  assert.deepEqual(usesProxy("pidof nginx"), ["VI_2 false", "lb-vip true"]);
+  assert.deepEqual(usesProxy("true"), ["lb-vip true", "VI_1 true"]);
+});
+
+test("a notify script that controls the proxy is reported", () => {
+  const lineOf = (script: string) => importWithNginx(instance(1, "notify /check.sh"), script).proxyScript?.at.line;
+  assert.equal(lineOf("service nginx start"), 7);
+  assert.equal(lineOf("logger the nginx node is now $3"), undefined);
+});
+
+test("_PWD is the directory on the node", () => {
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: this is keepalived's syntax
+  const { configuration } = importWithNginx(instance(1, "notify ${_PWD}/notify.sh"), "");
+  assert.match(JSON.stringify(configuration), /"any":"\/etc\/keepalived\/notify.sh"/);
+});
