@@ -21,3 +21,19 @@ export interface AddressFindings {
   /** Absent if there is no gateway, and while its state is changing. */
   readonly gateway?: GatewayState;
 }
+
+/** One of two nodes that hold the same address. */
+export interface Holder {
+  readonly gateway: GatewayState | undefined;
+  /** The call id of its latest start of the address; -Infinity if a probe found the address. */
+  readonly startCallId: number;
+}
+
+/**
+ * Negative if the clients use `a`, positive if they use `b`, and 0 if that is unknown. A node that has been without its
+ * gateway had no clients. Otherwise they have followed the announcement of the later start.
+ */
+export function compareHolders(a: Holder, b: Holder): number {
+  const byGateway = Number(b.gateway === "reachable") - Number(a.gateway === "reachable");
+  return byGateway || Number(b.startCallId > a.startCallId) - Number(a.startCallId > b.startCallId);
+}

@@ -6,6 +6,7 @@ import { newestEntries } from "../journal/state.js";
 import { membershipDeadline } from "../membership/membership.js";
 import type { SchedulerResult } from "../planner/scheduler-job.js";
 import type { NodeInput } from "../protocol/host-io.js";
+import { withoutConflictCheck } from "./availability/addresses.js";
 import { withStopDelay } from "./availability/duplicate-addresses.js";
 import { listJoinTokens, maintainCredentials } from "./config/credentials.js";
 import { sendRevisionToNonMember } from "./config/reconfiguration.js";
@@ -74,7 +75,7 @@ export const SHARED_HANDLERS = {
     },
     execute(context, message) {
       prepareActivation(context, message.operation);
-      executeOperation(context, message, (spec) => withStopDelay(context.state, spec));
+      executeOperation(context, message, (spec) => withoutConflictCheck(context, withStopDelay(context.state, spec)));
     },
   },
   continuations: {

@@ -2,7 +2,6 @@
  * A virtual machine resumes after another node has taken over its leased address. The invariants check that it does not
  * renew its old lease (S1). This check adds that the node which now serves the address keeps it.
  */
-import { clusterProperty } from "../../core/cib/options/registry.js";
 import type { Millis } from "../../core/model/duration.js";
 import { Random } from "../random.js";
 import type { World } from "../world/world.js";
@@ -19,8 +18,6 @@ export function checkResumedNode<State>(world: World<State>): void {
   const resource = [...world.invariants.leased].find((each) => world.holders(each).length === 1);
   const [node] = resource === undefined ? [] : world.holders(resource);
   if (resource === undefined || node === undefined) return;
-  // In availability mode, both nodes may hold the address, and checks/availability.ts says which one must give way.
-  if (clusterProperty(world.invariants.configuration, "two-node-mode") === "availability") return;
   // A fenced machine would never resume.
   for (const { id } of world.invariants.configuration.resources) world.devices.behaviour(id).mode = "fails";
   world.pause(node);

@@ -34,7 +34,8 @@ export function readSettings(call: AgentCall): VipSettings {
     nic: nic || undefined,
     prefix,
     label: label || undefined,
-    conflictWaitMs: timeToMs(wait),
+    // In availability mode, the address of a peer whose daemon is dead is taken over before it expires there.
+    conflictWaitMs: call.parameter("CRM_meta_abandoned") === "true" ? 0 : timeToMs(wait),
     drainTimeoutMs: timeToMs(drain),
     isLeased: call.parameter("CRM_meta_requires") === "lease",
   };

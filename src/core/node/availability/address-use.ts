@@ -24,6 +24,8 @@ export interface UseInput {
   readonly isHeld: boolean;
   /** Another host has answered for the address. */
   readonly isAnswered: boolean;
+  /** The peer's daemon is dead, so its address is about to expire. */
+  readonly isAbandoned: boolean;
   /** The peer's machine has answered on the address's network, and its daemon may be running. */
   readonly isPeerPresent: boolean;
   readonly gateway: GatewayState | undefined;
@@ -39,6 +41,7 @@ export function probeWaitMs({ use }: UseTracker): Millis {
 /** `now` is monotonic time. */
 export function trackUse(previous: UseTracker, input: UseInput, now: number): UseTracker {
   const streak = input.isAnswered ? Math.max(previous.streak, 0) + 1 : Math.min(previous.streak, 0) - 1;
+  if (input.isAnswered && input.isAbandoned) return { use: "free", streak: 1, due: now + CONTESTED_PAUSE_MS };
   if (input.isHeld && mustYield(input, streak)) return { use: "yielding", streak: 0, due: now + YIELD_MS };
   if (input.isAnswered) return { use: "in-use", streak, due: now + CONTESTED_PAUSE_MS };
   if (previous.use === "in-use" && streak > -MISSES_TO_FREE) return { use: "in-use", streak, due: now };

@@ -4,22 +4,24 @@
  */
 
 import { isAddressConflict } from "../../cib/address-agents.js";
+import type { OperationSpec } from "../../cib/operation-spec.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import { isDown } from "../../cib/status.js";
 import type { AddressFindings } from "../../cib/two-node.js";
 import { isAvailabilityMode } from "../../fencing/availability-mode.js";
 import { actingView } from "../../membership/membership.js";
 import { deepEqual } from "../../model/deep-equal.js";
-import type { ResourceId } from "../../model/names.js";
+import type { NodeName, ResourceId } from "../../model/names.js";
 import { getOwn } from "../../model/records.js";
 import type { NetworkProbe, NodeInput, OperationResult } from "../../protocol/host-io.js";
-import { currentQuorum, newestRevision } from "../context/queries.js";
+import { currentQuorum, isInMaintenance, newestRevision } from "../context/queries.js";
 import type { Call } from "../executor/state.js";
 import { computePlan } from "../executor/takeover-plan.js";
 import { probeWaitMs, trackUse } from "./address-use.js";
 import type { NodeState, StepContext } from "./context.js";
 import { holding, peerStatus } from "./duplicate-addresses.js";
 import { GATEWAY_TIMEOUT_MS, trackGateway } from "./gateway.js";
+import { addressLifetimeMs, renewLifetimes } from "./lifetimes.js";
 import type { AddressWatch, TwoNodeState } from "./state.js";
 import { setAvailabilityState } from "./writer.js";
 
@@ -32,12 +34,13 @@ export function updateTwoNode(context: StepContext): void {
   for (const [resource, watch] of Object.entries(twoNode.addresses)) {
     if (view && (view.members.length === 1) !== (watch.usage !== undefined)) {
       const usage = watch.usage ? undefined : ({ use: "probing", streak: 0, due: context.now.mono } as const);
-      updateWatch(context, resource, { usage });
+      updateWatch(context, resource, { usage, isPeerPresent: undefined, peerDeadSince: undefined });
     }
     startDueProbes(context, resource);
     announceIfSoleHolder(context, resource);
   }
   announceAfterHeal(context);
+  renewLifetimes(context);
 }
 
 /** Monotonic time at which the next probe is due. */
@@ -97,8 +100,30 @@ function startDueProbes(context: StepContext, resource: ResourceId): void {
 
 /** Undefined if the peer is known to be down. */
 function absentPeer({ state, self }: StepContext) {
-  const mayRun = (node: string) => !isDown(state.status.nodes[node]);
+  const mayRun = (node: string) => !isDown(state.status.nodes[node]) && !isDaemonDead(state, node);
   return Object.entries(state.membershipConfig.nodes).find(([node]) => node !== self && mayRun(node))?.[1];
+}
+
+/** The node's daemon has closed its connections, and has not restarted within the grace period. */
+function isDaemonDead({ status, fencer }: NodeState, node: NodeName): boolean {
+  const exit = fencer.peerExits[node];
+  const { state, awaited } = status.nodes[node] ?? {};
+  return exit !== undefined && exit.newIncarnation === undefined && state === "lost" && !awaited;
+}
+
+/**
+ * Whether the peer's address is expiring, so that this node may take it while it still answers. If it answers for longer
+ * than a lifetime, it belongs to another host, or the peer's daemon has restarted out of reach.
+ */
+function isAbandoned({ peerDeadSince }: AddressWatch, state: NodeState, now: number): boolean {
+  return peerDeadSince !== undefined && now < peerDeadSince + addressLifetimeMs(state);
+}
+
+/** Lets the agent start an abandoned address although the peer still answers for it. */
+export function withoutConflictCheck({ state, now }: StepContext, spec: OperationSpec): OperationSpec {
+  const watch = getOwn(state.availability.twoNode?.addresses, spec.resource);
+  if (spec.operation !== "start" || !watch || !isAbandoned(watch, state, now.mono)) return spec;
+  return { ...spec, params: { ...spec.params, CRM_meta_abandoned: "true" } };
 }
 
 export function handleProbeResult(context: StepContext, input: Extract<NodeInput, { kind: "network-probed" }>): void {
@@ -128,13 +153,28 @@ function recordUse(context: StepContext, resource: ResourceId, isAnswered: boole
   const isHeld = state.executor.execution.active[resource] !== undefined;
   const hasLowerId = state.nodeIds[self] === Math.min(...Object.values(state.nodeIds));
   const { hadGateway, gateway } = watch;
+  // The addresses of a node in maintenance do not expire.
+  const isPeerDead = Object.keys(state.nodeIds).some(
+    (node) => isDaemonDead(state, node) && !isInMaintenance(state, node),
+  );
+  const peerDeadSince = isPeerDead ? (watch.peerDeadSince ?? now.mono) : undefined;
   const input = { isHeld, isAnswered, isPeerPresent, gateway: gateway.state, hadGateway, hasLowerId };
-  const usage = trackUse(watch.usage, input, now.mono);
-  updateWatch(context, resource, { usage, hadGateway: hadGateway && usage.use !== "yielding" });
+  const usage = trackUse(
+    watch.usage,
+    { ...input, isAbandoned: isAbandoned({ ...watch, peerDeadSince }, state, now.mono) },
+    now.mono,
+  );
+  updateWatch(context, resource, {
+    usage,
+    peerDeadSince,
+    isPeerPresent: isHeld ? isPeerPresent : undefined,
+    hadGateway: hadGateway && usage.use !== "yielding",
+  });
   // The other holder has gone, and the neighbours may still use its MAC address.
   if (isHeld && !isAnswered && watch.usage.streak > 0) context.emit({ kind: "network-healed" });
   if (usage.use === watch.usage.use) return;
-  const text = `${resource}: ${USE_TEXTS[usage.use]}`;
+  const isTakenEarly = usage.use === "free" && isAnswered;
+  const text = `${resource}: ${isTakenEarly ? "the peer's daemon is dead, so its address is expiring" : USE_TEXTS[usage.use]}`;
   context.trace(usage.use === "free" ? "info" : "warn", "operation.address-use", { resource, use: usage.use }, text);
 }
 
@@ -155,13 +195,17 @@ export function recordLostRace(context: StepContext, { spec }: Call, result: Ope
 
 /** While this node was cut off or its daemon was down, the peer may have announced the address and then failed. */
 function announceIfSoleHolder(context: StepContext, resource: ResourceId): void {
-  const watch = context.state.availability.twoNode?.addresses[resource];
-  if (!watch) return;
-  const isSoleHolder = watch.usage?.use === "free" && context.state.executor.execution.active[resource] !== undefined;
+  const { twoNode } = context.state.availability;
+  const watch = twoNode?.addresses[resource];
+  if (!twoNode || !watch) return;
+  const isUncontested = watch.usage ? watch.usage.use === "free" : twoNode.phase === "single";
+  const isSoleHolder = isUncontested && context.state.executor.execution.active[resource] !== undefined;
   const announced = isSoleHolder ? (watch.gateway.state ?? "unknown") : undefined;
   if (announced === watch.announced) return;
   updateWatch(context, resource, { announced });
-  if (isSoleHolder && (!watch.announced || announced === "reachable")) context.emit({ kind: "network-healed" });
+  // With the peer in the view, the start or the heal has just announced the address.
+  const mustAnnounce = watch.announced ? announced === "reachable" : watch.usage !== undefined;
+  if (mustAnnounce) context.emit({ kind: "network-healed" });
 }
 
 /** Replaces the announcement of peers/reconnect.ts, which would also come from the node that is about to stop. */

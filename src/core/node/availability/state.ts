@@ -12,9 +12,15 @@ export interface AvailabilitySlice {
   readonly twoNode: TwoNodeState | undefined;
   /** Derived from `twoNode`. The readiness report carries them to the DC. */
   readonly findings: NodeConditions["addresses"];
+  /** The lifetimes that this node has given the addresses that it holds (lifetimes.ts). */
+  readonly lifetimes: Readonly<Record<ResourceId, Lifetime>>;
 }
 
-export const INITIAL_AVAILABILITY_STATE: AvailabilitySlice = { twoNode: undefined, findings: {} };
+export type Lifetime =
+  | { readonly kind: "permanent" }
+  | { readonly kind: "limited"; readonly seconds: number; readonly renewedAt: number };
+
+export const INITIAL_AVAILABILITY_STATE: AvailabilitySlice = { twoNode: undefined, findings: {}, lifetimes: {} };
 
 export interface TwoNodeState {
   readonly addresses: Readonly<Record<ResourceId, AddressWatch>>;
@@ -31,8 +37,12 @@ export interface AddressWatch {
   readonly gateway: GatewayTracker;
   /** See `UseInput.hadGateway`. */
   readonly hadGateway: boolean;
-  /** While this node is the only holder without its peer: the gateway's state, whose recovery is announced. */
+  /** While this node is the only holder: the gateway's state, whose recovery is announced. */
   readonly announced?: GatewayState | "unknown" | undefined;
+  /** See `UseInput.isPeerPresent`. Known only while this node holds the address without its peer. */
+  readonly isPeerPresent?: boolean | undefined;
+  /** When this node concluded that the absent peer's daemon is dead. */
+  readonly peerDeadSince?: number | undefined;
   /** Present while the peer is absent. */
   readonly usage?: UseTracker | undefined;
 }

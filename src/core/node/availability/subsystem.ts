@@ -3,12 +3,15 @@
 import type { Subsystem } from "../context/subsystem.js";
 import { handleProbeResult, twoNodeDeadline, updateTwoNode } from "./addresses.js";
 import type { NodeState } from "./context.js";
+import { renewalDeadline, renewLifetimes } from "./lifetimes.js";
 import { INITIAL_AVAILABILITY_STATE } from "./state.js";
 
 export const AVAILABILITY = {
   name: "availability",
   initialState: () => INITIAL_AVAILABILITY_STATE,
   inputs: { "network-probed": handleProbeResult },
+  // Before the shutdown subsystem, so that an announced restart extends the lifetimes before the daemon exits.
+  reconcile: renewLifetimes,
   finish: updateTwoNode,
-  deadline: twoNodeDeadline,
+  deadline: (state, now) => Math.min(twoNodeDeadline(state), renewalDeadline(state, now)),
 } as const satisfies Subsystem<NodeState>;

@@ -2,12 +2,15 @@
 
 import { pendingRepairs, withRepairs } from "../../cib/address-repair.js";
 import type { MembershipConfig, MembershipNode } from "../../cib/membership-config.js";
+import { effectiveValues } from "../../cib/options/attribute-sets.js";
+import { clusterProperty } from "../../cib/options/registry.js";
 import type { Revision } from "../../cib/revision.js";
 import type { QuorumStatus } from "../../cib/status.js";
 import { actingView } from "../../membership/membership.js";
 import { invariant } from "../../model/invariant.js";
 import type { NodeName } from "../../model/names.js";
 import { sameViewId } from "../../model/view-id.js";
+import { isAttributeSet } from "../../scheduler/observe/nodes.js";
 import type { SharedState } from "./state.js";
 
 /** The membership configuration of the newest revision, or that of quorate.yaml if the revision has none. */
@@ -50,4 +53,13 @@ export function currentQuorum(state: Pick<SharedState, "membership" | "status">)
 
 export function isQuorate(state: Pick<SharedState, "membership" | "status">): boolean {
   return currentQuorum(state)?.quorate ?? false;
+}
+
+export function isInMaintenance(state: Pick<SharedState, "revisions" | "status">, node: NodeName): boolean {
+  const { configuration } = newestRevision(state);
+  const attributes = {
+    ...effectiveValues(configuration.nodes[node]?.attributes),
+    ...state.status.nodes[node]?.attributes,
+  };
+  return isAttributeSet(attributes.maintenance) || clusterProperty(configuration, "maintenance-mode");
 }

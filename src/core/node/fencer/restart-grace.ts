@@ -212,8 +212,16 @@ function hasExited({ state, now }: StepContext, node: NodeName, status: NodeStat
 
 function gracePeriodEnd({ state }: StepContext, { since, newIncarnation }: PeerExit): number {
   const { tokenMs } = state.settings;
-  const graceMs = Math.max(GRACE_MS, GRACE_TOKENS * tokenMs);
-  return since + graceMs + (newIncarnation === undefined ? 0 : JOIN_EXTENSION_TOKENS * tokenMs);
+  return since + (newIncarnation === undefined ? restartGraceMs(tokenMs) : longestRestartGraceMs(tokenMs));
+}
+
+function restartGraceMs(tokenMs: Millis): Millis {
+  return Math.max(GRACE_MS, GRACE_TOKENS * tokenMs);
+}
+
+/** The longest that the peers wait for a daemon that has exited without an announcement. */
+export function longestRestartGraceMs(tokenMs: Millis): Millis {
+  return restartGraceMs(tokenMs) + JOIN_EXTENSION_TOKENS * tokenMs;
 }
 
 function earliestEnd(gracePeriods: readonly GracePeriod[]): number {

@@ -12,7 +12,6 @@
  * Safety argument: docs/internals/restarts.md. Scenarios: test/scenario/restart/announced-*.scn
  */
 
-import { effectiveValues } from "../../cib/options/attribute-sets.js";
 import { clusterProperty } from "../../cib/options/registry.js";
 import type { NodeStatus } from "../../cib/status.js";
 import { heldLeases } from "../../lease/state.js";
@@ -23,8 +22,7 @@ import type { Millis } from "../../model/duration.js";
 import type { NodeName } from "../../model/names.js";
 import { type Cause, cause } from "../../model/trace.js";
 import { sameViewId } from "../../model/view-id.js";
-import { isAttributeSet } from "../../scheduler/observe/nodes.js";
-import { newestRevision } from "../context/queries.js";
+import { isInMaintenance, newestRevision } from "../context/queries.js";
 import { writeJournal } from "../journal/replication.js";
 import { unextendedAddresses, usesLeases } from "../leases/addresses.js";
 import { strandedBy } from "../quorum/departures.js";
@@ -96,16 +94,7 @@ function restartTimeoutMs(context: StepContext): Millis {
   const { configuration } = newestRevision(state);
   const timeoutMs = clusterProperty(configuration, "daemon-restart-timeout");
   const holdsLease = heldLeases(state.leases.holder).length > 0;
-  return holdsLease && !isInMaintenance(context, self) ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
-}
-
-function isInMaintenance({ state }: StepContext, node: NodeName): boolean {
-  const { configuration } = newestRevision(state);
-  const attributes = {
-    ...effectiveValues(configuration.nodes[node]?.attributes),
-    ...state.status.nodes[node]?.attributes,
-  };
-  return isAttributeSet(attributes.maintenance) || clusterProperty(configuration, "maintenance-mode");
+  return holdsLease && !isInMaintenance(state, self) ? Math.min(timeoutMs, EXTENDED_LEASE_MS) : timeoutMs;
 }
 
 /** Agents are killed when the daemon exits. That is harmless only for recurring monitors. */
@@ -177,13 +166,15 @@ function isLeavingOrAwaited({ state, attributes, awaited, restartTimeoutMs }: No
 function mustWaitForNodes(context: StepContext, { node, receivedAt }: RestartRequest): boolean {
   const stranded = strandedBy(context, [node], grantedWitnessVotes(context));
   if (stranded.length === 0) return false;
-  return context.now.mono - receivedAt < QUORUM_TIMEOUT_MS || stranded.some((each) => isInMaintenance(context, each));
+  return (
+    context.now.mono - receivedAt < QUORUM_TIMEOUT_MS || stranded.some((each) => isInMaintenance(context.state, each))
+  );
 }
 
 function warnAboutQuorum(context: StepContext, node: NodeName): void {
   const stranded = strandedBy(context, [node], grantedWitnessVotes(context));
   if (stranded.length === 0) return;
-  const outcome = stranded.some((each) => isInMaintenance(context, each))
+  const outcome = stranded.some((each) => isInMaintenance(context.state, each))
     ? "or end maintenance"
     : `or all resources will be stopped for the restart in ${QUORUM_TIMEOUT_MS / 1000} s`;
   const text = `restart of ${node} delayed: ${stranded.join(", ")} would lose quorum; start the offline nodes, ${outcome}`;

@@ -73,7 +73,7 @@ function currentActivity(context: CompileContext, instance: ObservedInstance): A
   const usable = staying.filter(({ node }) => context.observation.nodes[node]?.available);
   const healthy = usable.filter(({ failure }) => !failure);
   const started = healthy.filter(({ node }) => lastStartCallId(context, instance, node) >= 0);
-  // In availability mode both partitions have started it, so their call ids say nothing about the order.
+  // In availability mode the gateway counts for more than the order (two-node.ts).
   if (hasGlobalCallIds(context.input) && !instance.resource.availability)
     started.sort((a, b) => lastStartCallId(context, instance, b.node) - lastStartCallId(context, instance, a.node));
   return started[0] ?? healthy[0] ?? usable[0] ?? staying[0] ?? active[0];

@@ -2,19 +2,21 @@
  * Quorate rule: places leased addresses in `two-node-mode=availability` by what the nodes have found on the network
  * (cib/two-node.ts).
  *
- * Never: the gateway leaves an address without a node. It yields a penalty, and only if the other node reaches it.
+ * Never: these rules leave an address without a node while both are online. They yield a penalty, for one node only.
  */
 
-import type { AddressUse } from "../../cib/two-node.js";
+import { type AddressUse, compareHolders } from "../../cib/two-node.js";
 import { getOwn } from "../../model/records.js";
 import { INFINITY } from "../../model/score.js";
 import type { NodeSettings } from "../resolve/settings.js";
 import type { CompileContext } from "./context.js";
+import { lastStartCallId } from "./history.js";
 import type { CompiledInstance } from "./instances.js";
 import { ban } from "./preference.js";
+import type { Source } from "./source.js";
 
 /** Outweighs infinite preferences, but not a failed readiness check. */
-const GATEWAY_PENALTY = -50 * INFINITY;
+const PENALTY = -50 * INFINITY;
 
 const BAN_REASONS: Readonly<Partial<Record<AddressUse, string>>> = {
   probing: "it is checking whether another host answers for the address",
@@ -31,7 +33,7 @@ export function withTwoNodeRules(
   return instances.map((instance) => {
     const [first, second] = online;
     if (instance.observed.resource.availability !== "address" || !first) return instance;
-    return second ? withGatewayPenalty(instance, online) : withUseBan(instance, first);
+    return second ? withPenalty(context, instance, online) : withUseBan(instance, first);
   });
 }
 
@@ -48,14 +50,35 @@ function withUseBan(
   return { ...instance, preferences: [...preferences, ban({ kind: "not-ready", reason }, (node) => node === index)] };
 }
 
-/** Of two holders after a partition, one that has only just regained its gateway loses too: it had no clients. */
-function withGatewayPenalty(instance: CompiledInstance, online: readonly NodeSettings[]): CompiledInstance {
+/**
+ * Penalizes a node that cannot reach the gateway while the other can. Of two holders, it penalizes the one that the
+ * clients do not use, whatever the constraints prefer. They apply again once that node has stopped the address.
+ */
+function withPenalty(
+  context: CompileContext,
+  instance: CompiledInstance,
+  online: readonly NodeSettings[],
+): CompiledInstance {
   const { resource, active, migration } = instance.observed;
-  const gatewayOf = ({ conditions }: NodeSettings) => getOwn(conditions.addresses, resource.id)?.gateway;
-  const [loser, ...others] = online.filter((node) => gatewayOf(node) !== "reachable");
-  if (!loser || others.length > 0 || instance.penalties?.has(loser.index)) return instance;
-  if (gatewayOf(loser) !== "unreachable" && (active.length < 2 || migration)) return instance;
-  const source = { kind: "not-ready", reason: "it cannot reach the gateway" } as const;
-  const penalties = new Map(instance.penalties).set(loser.index, { source, score: GATEWAY_PENALTY });
-  return { ...instance, penalties };
+  const [winner, loser] = online
+    .map(({ index, conditions }) => ({
+      index,
+      gateway: getOwn(conditions.addresses, resource.id)?.gateway,
+      startCallId: lastStartCallId(context, instance.observed, index),
+    }))
+    .sort(compareHolders);
+  if (!winner || !loser || compareHolders(winner, loser) === 0 || instance.penalties?.has(loser.index)) return instance;
+  const isDuplicate = active.length > 1 && !migration;
+  const penalize = (source: Source) => {
+    const penalties = new Map(instance.penalties).set(loser.index, { source, score: PENALTY });
+    return { ...instance, penalties };
+  };
+  if (winner.gateway === "reachable" && loser.gateway !== "reachable")
+    return isDuplicate || loser.gateway === "unreachable"
+      ? penalize({ kind: "not-ready", reason: "it cannot reach the gateway" })
+      : instance;
+  const isServing = active.some(
+    ({ node, failure, pending }) => node === winner.index && !failure && pending !== "stop",
+  );
+  return isDuplicate && isServing ? penalize({ kind: "multiple-active", policy: "stop_unexpected" }) : instance;
 }

@@ -1,0 +1,90 @@
+/**
+ * Gives the addresses of `two-node-mode=availability` a lifetime in the kernel and renews it, so that a holder whose
+ * daemon is dead or frozen gives them up. Unlike a lease, a renewal needs nobody's consent.
+ *
+ * An address is permanent while no other node could take it: it is unmanaged, or the peer's machine does not answer.
+ *
+ * Never: an address is renewed after its lifetime has ended, because a renewal would add it again.
+ */
+import { implementsLease } from "../../cib/address-agents.js";
+import type { NodeStatus } from "../../cib/status.js";
+import { deepEqual } from "../../model/deep-equal.js";
+import type { Millis } from "../../model/duration.js";
+import type { ResourceId } from "../../model/names.js";
+import { getOwn } from "../../model/records.js";
+import { forgetResources } from "../executor/operations.js";
+import { longestRestartGraceMs } from "../fencer/restart-grace.js";
+import type { NodeState, StepContext } from "./context.js";
+import type { Lifetime } from "./state.js";
+import { setAvailabilityState } from "./writer.js";
+
+const RENEWAL_INTERVAL_MS: Millis = 1000;
+/** The time that the peer has to add and announce the address before it disappears here. */
+const TAKEOVER_MS: Millis = 1000;
+
+/** Outlasts the peer's wait for a restart of this daemon, so that clients see no gap whether or not it restarts. */
+export function addressLifetimeMs({ timing }: NodeState): Millis {
+  return longestRestartGraceMs(timing.maxMs) + RENEWAL_INTERVAL_MS + TAKEOVER_MS;
+}
+
+export function renewLifetimes(context: StepContext): void {
+  const { availability, executor, leases } = context.state;
+  if (!availability.twoNode && Object.keys(availability.lifetimes).length === 0) return;
+  const held = Object.values(executor.execution.active)
+    .filter(({ agent }) => implementsLease(agent))
+    .map(({ resource }) => resource);
+  const entries = [...new Set([...held, ...Object.keys(availability.lifetimes)])].flatMap((resource) => {
+    // An agent that adds the address makes it permanent, and the host learns of it only afterwards.
+    if (leases.holder.leased.includes(resource) || isBeingAdded(context.state, resource)) return [];
+    const current = getOwn(availability.lifetimes, resource);
+    if (current && hasExpired(current, context.now.mono)) return [[resource, current] as const];
+    return held.includes(resource) ? [[resource, renew(context, resource, current)] as const] : [];
+  });
+  const lifetimes = Object.fromEntries(entries);
+  if (!deepEqual(lifetimes, availability.lifetimes)) setAvailabilityState(context, { lifetimes });
+}
+
+function isBeingAdded({ executor }: NodeState, resource: ResourceId): boolean {
+  return Object.values(executor.execution.calls).some(
+    ({ spec }) => spec.resource === resource && ["start", "migrate_from"].includes(spec.operation),
+  );
+}
+
+function renew(context: StepContext, resource: ResourceId, current: Lifetime | undefined): Lifetime {
+  const { state, now, self } = context;
+  const watch = getOwn(state.availability.twoNode?.addresses, resource);
+  if (!watch || (watch.usage && watch.isPeerPresent === false)) {
+    if (current?.kind !== "permanent") context.emit({ kind: "lease", resource, seconds: Infinity });
+    return { kind: "permanent" };
+  }
+  const seconds = Math.ceil((addressLifetimeMs(state) + (state.status.nodes[self]?.restartTimeoutMs ?? 0)) / 1000);
+  const isCurrent = current?.kind === "limited" && current.seconds === seconds;
+  if (isCurrent && now.mono < current.renewedAt + RENEWAL_INTERVAL_MS) return current;
+  context.emit({ kind: "lease", resource, seconds });
+  return { kind: "limited", seconds, renewedAt: now.mono };
+}
+
+function hasExpired(lifetime: Lifetime, now: number): boolean {
+  return lifetime.kind === "limited" && now >= lifetime.renewedAt + lifetime.seconds * 1000;
+}
+
+/** Monotonic time of the next renewal after `now`. */
+export function renewalDeadline({ availability: { lifetimes } }: NodeState, now: number): number {
+  const times = Object.values(lifetimes).map((each) =>
+    each.kind === "limited" ? each.renewedAt + RENEWAL_INTERVAL_MS : Infinity,
+  );
+  return Math.min(...times.filter((time) => time > now));
+}
+
+/** Removes the records of addresses that expired during a freeze from a join report, so that the new DC probes them. */
+export function dropEndedLifetimes(
+  context: StepContext,
+  operations: NodeStatus["operations"],
+): NodeStatus["operations"] {
+  const entries = Object.entries(context.state.availability.lifetimes);
+  const ended = entries.flatMap(([resource, lifetime]) => (hasExpired(lifetime, context.now.mono) ? resource : []));
+  if (ended.length === 0) return operations;
+  forgetResources(context, ended);
+  setAvailabilityState(context, { lifetimes: Object.fromEntries(entries.filter(([each]) => !ended.includes(each))) });
+  return Object.fromEntries(Object.entries(operations).filter(([, { resource }]) => !ended.includes(resource)));
+}
